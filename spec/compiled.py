@@ -10,7 +10,7 @@ import enum
 import inspect
 import itertools
 import typing
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 from attrs import field
@@ -25,6 +25,7 @@ from clusterproof.instances import Instance, PropertyInstance, Step, Steps, text
 from clusterproof.promises import Fairness, Group, groups_of
 from clusterproof.recall import Recall
 from clusterproof.recorder import CutRead
+from clusterproof.renumbering import Renumbering
 from clusterproof.schema import Schema
 from clusterproof.system import System
 from clusterproof.values import Timer
@@ -72,7 +73,7 @@ class Compiled:
     constraint: tuple[PropertyInstance, ...] = field(init=False, default=())
     groups: tuple[Group, ...] = field(init=False, default=())
     divisible: bool = field(init=False, default=True)
-    _series: Mapping[int, bool] = field(init=False)
+    _serials: Renumbering = field(init=False)
     _waiting: tuple[Instance, ...] = field(init=False)
     _some_act_last: bool = field(init=False)
 
@@ -103,10 +104,11 @@ class Compiled:
         self._some_act_last = any(instance.last for instance in self.instances)
         there = [slot for slot in self.schema.slots if slot.number not in self.cut]
         self.timer_slots = tuple(slot.number for slot in there if slot.role == "timer")
-        self._series = {s.number: s.role == "held serial" for s in there if s.role in ("serial", "held serial")}
-        self.next_serial = 2 * sum(self._series.values()) + 1
+        serials = {s.number: s.role == "held serial" for s in there if s.role in ("serial", "held serial")}
+        self._serials = Renumbering(self.schema, serials)
+        self.next_serial = 2 * sum(serials.values()) + 1
         self._waiting = tuple(i for i in self.instances if i.deadline_slot >= 0 and i.deadline_slot not in self.cut)
-        self.derived_slots = (*self._series, *(i.deadline_slot for i in self._waiting))
+        self.derived_slots = (*serials, *(i.deadline_slot for i in self._waiting))
         self.evaluate_with = self.evaluate
         self.enabled_with = self.enabled
         self.judge_with = self.judge
@@ -337,7 +339,7 @@ class Compiled:
         raw = self.apply(row, instance, outcome)
         if raw is None:
             return None
-        numbered = outcome.issues or any(slot in self._series for slot, _ in outcome.writes)
+        numbered = outcome.issues or not self._serials.slots.keys().isdisjoint(dict(outcome.writes))
         settled = self._settle(self.renumber(raw) if numbered else raw, (row, instance))
         return Step(instance, outcome.label, settled, raw, outcome.marks)
 
@@ -363,16 +365,7 @@ class Compiled:
 
     def renumber(self, row: str) -> str:
         """Renumber the serial numbers: keep only their order relative to the held ones."""
-        schema, decode = self.schema, self.schema.decode
-        values = {slot: value for slot in self._series if (value := decode[slot][ord(row[slot])]) is not None}
-        held = sorted({v for slot, v in values.items() if self._series[slot]}) if self.next_serial > 1 else []
-        if not held:  # nobody compares them, so all numbers become the first one
-            return patch(row, tuple([(slot, schema.encode(slot, 0)) for slot, value in values.items() if value]))
-        writes = []
-        for number, value in values.items():
-            below = sum(h < value for h in held)
-            writes.append((number, schema.encode(number, 2 * below + (value in held))))
-        return patch(row, tuple(writes))
+        return patch(row, self._serials.writes(row))
 
     # ---------------------------------------------------------------- time
     def is_overdue(self, row: str, instance: Instance) -> bool:

@@ -23,14 +23,15 @@ def insert(root: Node, reads: Sequence[int], row: str | Mapping[int, str], leaf:
         if node is None:
             node = kids[character] = (slot, {})
         elif node.__class__ is not tuple or node[0] != slot:
-            raise _impure(who, "read")
+            raise contradiction(who, "read")
         kids, character = node[1], row[slot]
     known = kids.get(character)
     if known is not None and known != leaf:  # it read more before, or had another result for the same reads
-        raise _impure(who, "read" if known.__class__ is tuple else "did")
+        raise contradiction(who, "read" if known.__class__ is tuple else "did")
     kids[character] = leaf
     return top[""]
 
 
-def _impure(who: str, did: str) -> ImpureError:
+def contradiction(who: str, did: str) -> ImpureError:
+    """The error for a function that does not fit into its tree."""
     return impure(who, f"{did} something else in an equal state")

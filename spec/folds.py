@@ -8,7 +8,7 @@ the result so far; the values that were read meanwhile do not matter.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from itertools import accumulate, chain
+from itertools import accumulate
 from typing import Any, NamedTuple
 
 from attrs import field
@@ -74,14 +74,15 @@ class Folds:
 
     def all_reads(self) -> tuple[int, ...]:
         """Every slot that was read, in the order of the first read."""
-        reads: dict[int, None] = {}
+        reads: list[int] = []
         done = 0
         for fold in self.each:
-            reads.update(dict.fromkeys(self.exact[done : fold.at]))
-            reads.update(dict.fromkeys(chain.from_iterable([part.slots for part in fold.parts])))
+            reads += self.exact[done : fold.at]
+            for part in fold.parts:
+                reads += part.slots
             done = fold.at
-        reads.update(dict.fromkeys(self.exact[done:]))
-        return tuple(reads)
+        reads += self.exact[done:]
+        return tuple(dict.fromkeys(reads))
 
     def trail(self) -> Iterator[tuple[tuple[int, ...], Join | None]]:
         """The path through a tree: the slots up to each join, those of folds included, and the slots after the last."""

@@ -57,7 +57,7 @@ class Instance:
         shown = self.arguments[1:] if self.lane != self.component else self.arguments
         return f"{self.lane}.{self.name}({', '.join(map(text_of, shown))})"
 
-    @property
+    @cached_property
     def info(self) -> StepInfo:
         """Who takes the step and with which arguments, for step properties."""
         return StepInfo(component=self.component, action=self.name, arguments=self.arguments, fault=self.fault)

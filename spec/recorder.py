@@ -7,7 +7,6 @@ recorder is in a ContextVar, so that `require` and `choose` can be plain functio
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, MappingView, Sequence
-from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import partial
 from types import FunctionType, MethodType
@@ -337,14 +336,17 @@ def _changing_part(value: object) -> object:
 _current: ContextVar[Recorder | None] = ContextVar("clusterproof recorder", default=None)
 
 
-@contextmanager
-def recording(recorder: Recorder) -> Iterator[None]:
-    """Make `recorder` the one that require, choose and cover use."""
-    token = _current.set(recorder)
-    try:
-        yield
-    finally:
-        _current.reset(token)
+class recording:  # noqa: N801  (as contextlib's own; a generator would take longer than many evaluations)
+    """A context in which require, choose and cover use this recorder."""
+
+    def __init__(self, recorder: Recorder) -> None:
+        self._recorder = recorder
+
+    def __enter__(self) -> None:
+        self._token = _current.set(self._recorder)
+
+    def __exit__(self, *_: object) -> None:
+        _current.reset(self._token)
 
 
 def current_recorder() -> Recorder | None:

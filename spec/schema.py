@@ -10,6 +10,8 @@ import copy
 import sys
 import typing
 from collections.abc import Iterable, Iterator, Mapping
+from itertools import compress, count
+from operator import ne
 from typing import Any
 
 import attrs
@@ -25,7 +27,7 @@ from clusterproof.slot_roles import Role, id_type_of, role_of
 from clusterproof.state_class import display_name, is_state_class
 from clusterproof.values import Latch
 
-_PIECE = 256
+_PIECE = 64
 
 
 @frozen(kw_only=True)
@@ -286,4 +288,4 @@ def differing_slots(before: str, after: str) -> Iterator[int]:
     for start in range(0, len(before), _PIECE):
         old, new = before[start : start + _PIECE], after[start : start + _PIECE]
         if old != new:
-            yield from (start + n for n, (one, other) in enumerate(zip(old, new, strict=True)) if one != other)
+            yield from compress(count(start), map(ne, old, new))

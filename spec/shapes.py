@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Mapping
 from collections.abc import Set as AbstractSet
 from typing import Any, Literal
 
@@ -38,6 +38,7 @@ class Shape:
     references: tuple[tuple[int, bool], ...] = ()
     members: dict[Any, int] = Factory(dict)
     _key_types: frozenset[Any] | None = field(init=False, default=None)
+    _below: tuple[Shape, ...] | None = field(init=False, default=None)
 
     @property
     def key_types(self) -> frozenset[Any]:
@@ -47,11 +48,11 @@ class Shape:
             self._key_types = frozenset({self.key_type} - {None}).union(*below)
         return self._key_types
 
-    def walk(self) -> Iterator[Shape]:
-        """This shape and everything below it."""
-        yield self
-        for kid in self.kids.values():
-            yield from kid.walk()
+    def walk(self) -> tuple[Shape, ...]:
+        """This shape and everything below it. Only asked for once the tree is complete."""
+        if self._below is None:
+            self._below = (self, *(shape for kid in self.kids.values() for shape in kid.walk()))
+        return self._below
 
 
 def refers(value: Any, identity: Any, *, holds_id: bool) -> bool:

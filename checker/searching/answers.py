@@ -174,7 +174,7 @@ FindLoop = Callable[[Finding], liveness.FairLoop | FairRun | None]
 def answers(search: Explored, findings: Sequence[Finding], find_loop: FindLoop) -> list[Answer]:
     """Decide every property from the result of a search."""
     answers: list[Answer] = []
-    skipped = ""
+    skipped, growing = "", "" if search.cut is None else growing_field(search.compiled)
     for finding in findings:
         loops: list[Counterexample] = []
         if search.options.stop_at_first and any(a.verdict is Verdict.REFUTED for a in answers):
@@ -187,15 +187,18 @@ def answers(search: Explored, findings: Sequence[Finding], find_loop: FindLoop) 
                     loops = _loops(search, finding, find_loop(finding))
                 except KeyboardInterrupt:
                     skipped = INTERRUPTED
-        answer = _answer(search, finding, loops)
+        answer = _answer(search, finding, loops, growing)
         if answer.verdict is not Verdict.REFUTED and skipped and finding.kind in LIVENESS:
             answer = Answer(about=finding.about, verdict=Verdict.UNDETERMINED, reason=skipped)
         answers.append(answer)
     return answers
 
 
-def _answer(search: Explored, finding: Finding, loops: Sequence[Counterexample]) -> Answer:
-    """Decide one property. A search that stopped early proves nothing; a property without a claim was not checked."""
+def _answer(search: Explored, finding: Finding, loops: Sequence[Counterexample], growing: str) -> Answer:
+    """Decide one property. A search that stopped early proves nothing; a property without a claim was not checked.
+
+    growing: what to limit, if the search stopped early.
+    """
     about = finding.about
     places = sorted(finding.places.items(), key=lambda item: item[1].nearness)
     shown = tuple(loops) or tuple(
@@ -215,7 +218,7 @@ def _answer(search: Explored, finding: Finding, loops: Sequence[Counterexample])
     if search.cut is not None:
         met = finding.kind == "reachable" and finding.said and finding.said == finding.places.keys()
         more = MAY_CLAIM_MORE if met else ""
-        reasons = (search.cut, f"{search.states:,} states seen", growing_field(search.compiled), more)
+        reasons = (search.cut, f"{search.states:,} states seen", growing, more)
         return answer(verdict=Verdict.UNDETERMINED, reason="; ".join(filter(None, reasons)))
     if search.exhausted:
         pools = ", ".join(search.exhausted)

@@ -15,7 +15,8 @@ MOST_NUMBERS, MOST_SIZES = 20, 8
 def growing_field(compiled: Compiled) -> str:
     """What to limit, as a part of a reason; empty if no field has had many numbers, or collections of many sizes."""
     schema = compiled.schema
-    values = {slot.path: _growth(schema.decode[slot.number]) for slot in schema.slots if slot.role == "value"}
+    varied = (slot for slot, known in zip(schema.slots, schema.decode, strict=True) if len(known) > MOST_SIZES)
+    values = {slot.path: _growth(schema.decode[slot.number]) for slot in varied if slot.role == "value"}
     path = max(values, key=values.__getitem__, default="")
     return f"{path} {GROWS} with require(...), or write System(constraint=...)" if values.get(path) else ""
 

@@ -15,7 +15,7 @@ from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.evaluation import Judgement
-from clusterproof.instances import Instance, PropertyInstance, Step
+from clusterproof.instances import PropertyInstance, Step
 
 LIVENESS: frozenset[Kind] = RESPONSES | {"eventually_always", "always_eventually", "promise"}
 
@@ -159,7 +159,6 @@ class Judge:
     wants_graph: bool = field(init=False)
     _groups: list[_StepGroup] = field(init=False)
     _broken: bool = field(init=False, default=False)
-    _infos: dict[Instance, StepInfo] = field(init=False, factory=dict)
 
     def __attrs_post_init__(self) -> None:
         self.wants_steps = any(finding.kind == "step" for finding in self.findings)
@@ -196,22 +195,22 @@ class Judge:
 
     def on_step(self, search: Search, source: int, step: Step) -> None:
         """Judge one step."""
-        before = search.rows[source]
+        both = search.rows[source] + step.raw
         for group in self._groups:
-            info = self._info_of(step) if group.wants_step else None
-            place = (group.seen.of(before + step.raw), info)
+            info = step.instance.info if group.wants_step else None
+            place = (group.seen.of(both), info)
             if place in group.fine:
                 continue
             judgements = [self._judge_step(finding, search, source, step) for finding in group.findings]
             if self.remember and all(judgement is not None and judgement.holds for judgement in judgements):
                 if group.seen.widen(slot for judgement in judgements if judgement for slot in judgement.reads):
                     group.fine.clear()
-                group.fine.add((group.seen.of(before + step.raw), info))
+                group.fine.add((group.seen.of(both), info))
 
     def _judge_step(self, finding: Finding, search: Search, source: int, step: Step) -> Judgement | None:
         if finding.error is not None:
             return None
-        info = self._info_of(step) if finding.wants_step else None
+        info = step.instance.info if finding.wants_step else None
         try:
             judgement = self.judge(finding.about, search.rows[source], step.raw, info)
         except (UserCodeError, ImpureError) as error:
@@ -226,12 +225,6 @@ class Judge:
     def _note(self, finding: Finding, says: str, place: Place) -> None:
         self._broken = self._broken or finding.kind != "reachable"
         finding.note(says, place)
-
-    def _info_of(self, step: Step) -> StepInfo:
-        info = self._infos.get(step.instance)
-        if info is None:
-            info = self._infos[step.instance] = step.instance.info
-        return info
 
     def on_deadlock(self, search: Search, state: int) -> None:
         """Record a state without steps, if that is forbidden."""
@@ -263,5 +256,6 @@ class Judge:
             finding.given.append(judgement.response.given)
             finding.good.append(judgement.response.then)
             return
-        finding.said.update(made.says for made, _ in judgement.claims)
+        for made, _ in judgement.claims:
+            finding.said.add(made.says)
         finding.good.append(judgement.holds)

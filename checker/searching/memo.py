@@ -8,7 +8,8 @@ answers are those of the functions themselves, which a test compares.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
+from itertools import chain
 from operator import itemgetter
 
 from attrs import Factory, field
@@ -18,9 +19,9 @@ from clusterproof.checker.searching.stopping import Cut
 from clusterproof.claims import StepInfo
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
-from clusterproof.decision_trees import Node, insert
 from clusterproof.evaluation import Evaluation, Judgement
 from clusterproof.instances import Instance, PropertyInstance
+from clusterproof.radix_trees import Tree, find, insert
 
 
 @define(eq=False)
@@ -38,6 +39,25 @@ class Projection:
         self.slots |= new
         self.of = itemgetter(*sorted(self.slots))
         return True
+
+
+@define(eq=False)
+class KnownReads:
+    """Skips rows that a function cannot tell from earlier ones. look: returns all slots that it has read in a row."""
+
+    look: Callable[[str], Collection[int]]
+    _seen: Projection = field(init=False, factory=Projection)
+    _known: dict[object, Collection[int]] = field(init=False, factory=dict)
+
+    def of(self, row: str) -> Collection[int]:
+        """The slots that the function reads in a row."""
+        reads = self._known.get(self._seen.of(row))
+        if reads is None:
+            reads = self.look(row)
+            if self._seen.widen(reads):
+                self._known.clear()
+            self._known[self._seen.of(row)] = reads
+        return reads
 
 
 @define(eq=False)
@@ -63,9 +83,9 @@ class Memo:
     compiled: Compiled
     most_calls: int | None = None
     calls: int = field(init=False, default=0)
-    _actions: list[Node] = field(init=False)
+    _actions: list[Tree] = field(init=False)
     groups: list[Group] = field(init=False)
-    _properties: dict[tuple[PropertyInstance, object], Node] = field(init=False, factory=dict)
+    _properties: dict[tuple[PropertyInstance, object], Tree] = field(init=False, factory=dict)
 
     def __attrs_post_init__(self) -> None:
         by_object: dict[object, list[Instance]] = {}
@@ -76,9 +96,7 @@ class Memo:
 
     def evaluate(self, row: str, instance: Instance) -> Evaluation:
         """What an instance reads on a row, and its outcomes."""
-        node = self._actions[instance.number]
-        while node.__class__ is tuple:
-            node = node[1].get(row[node[0]])
+        node = find(self._actions[instance.number], row)
         if node is None:
             self._count_call()
             node = self.compiled.evaluate(row, instance)
@@ -103,7 +121,7 @@ class Memo:
     def _evaluated_in(self, group: Group, row: str) -> list[tuple[Instance, Evaluation]]:
         evaluations = [(instance, self.evaluate(row, instance)) for instance in group.instances]
         enabled = [(i, evaluation) for i, evaluation in evaluations if evaluation.outcomes or evaluation.exhausted]
-        if group.seen.widen(slot for _, evaluation in evaluations for slot in evaluation.reads):
+        if group.seen.widen(chain.from_iterable([evaluation.reads for _, evaluation in evaluations])):
             group.known.clear()
         group.known[group.seen.of(row)] = enabled
         return enabled
@@ -111,10 +129,8 @@ class Memo:
     def judge(self, about: PropertyInstance, row: str, after: str = "", step: StepInfo | None = None) -> Judgement:
         """What a property says about a row, or about the step to `after`."""
         key = (about, step)
-        root = node = self._properties.get(key)
-        both = row + after
-        while node.__class__ is tuple:
-            node = node[1].get(both[node[0]])
+        root, both = self._properties.get(key), row + after
+        node: Judgement | None = find(root, both)
         if node is None:
             self.calls += 1  # the states that were found are all judged
             node = self.compiled.judge(about, row, after or None, step)

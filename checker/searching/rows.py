@@ -113,7 +113,9 @@ def told_apart(rows: Rows, slots: set[int], look: Callable[[str], Iterable[int]]
     """
     while True:
         found = rows.distinct(slots)
-        seen = {slot for row in found for slot in look(row)}
+        seen: set[int] = set()
+        for row in found:
+            seen.update(look(row))
         if seen <= slots:
             return found
         slots |= seen

@@ -14,9 +14,9 @@ from attrs import evolve, field
 from clusterproof.claims import StepInfo
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
-from clusterproof.decision_trees import Node, insert
 from clusterproof.evaluation import Evaluation, Judgement, Outcome
 from clusterproof.instances import Instance, PropertyInstance
+from clusterproof.radix_trees import Tree, find, insert
 from clusterproof.recall import Renamed
 from clusterproof.recorder import CutRead
 from clusterproof.values import fresh, is_fresh
@@ -32,8 +32,8 @@ class Recall:
     renamed: dict[object, Renamed] = field(factory=dict)
     classes: dict[object, Any] = field(factory=dict)
 
-    _actions: dict[int, Node] = field(factory=dict)
-    _properties: dict[tuple[Any, ...], Node] = field(factory=dict)
+    _actions: dict[int, Tree] = field(factory=dict)
+    _properties: dict[tuple[Any, ...], Tree] = field(factory=dict)
     _cut: dict[int, frozenset[int]] = field(factory=dict)  # for each evaluation: the slots whose writes it dropped
 
     def evaluation(self, part: Compiled, row: str, instance: Instance) -> Evaluation | None:
@@ -64,14 +64,14 @@ class Recall:
         self._properties[key] = insert(self._properties.get(key), judgement.reads, both, judgement, about.judged.name)
 
 
-def _walk(node: Node, row: str, cut: frozenset[int], slots: int) -> Any:
+def _walk(tree: Tree, row: str, cut: frozenset[int], slots: int) -> Any:
     """The result at the end of the path for a row, or for two rows with this many slots; None if unknown."""
-    while node.__class__ is tuple:
-        slot = node[0]
-        if cut and slot % slots in cut:
-            raise CutRead(slot % slots)
-        node = node[1].get(row[slot])
-    return node
+    found = find(tree, row)
+    if cut and found is not None:
+        for slot in found.reads:
+            if slot % slots in cut:
+                raise CutRead(slot % slots)
+    return found
 
 
 def _as_in(part: Compiled, evaluation: Evaluation, cut: frozenset[int]) -> Evaluation:

@@ -6,10 +6,11 @@ Types decide what is an id: a string in a slot declared as `str` is never one.
 from __future__ import annotations
 
 import typing
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import lru_cache
 from typing import Any
+from weakref import WeakKeyDictionary
 
 from attrs import field
 
@@ -20,7 +21,8 @@ from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.instances import Instance, PropertyInstance
 from clusterproof.ordered_sets import OrderedSet
-from clusterproof.records import parts_of, rebuilt, types_in
+from clusterproof.records import identity_of, parts_of, rebuilt, types_in
+from clusterproof.schema import Schema
 from clusterproof.shapes import Shape
 
 Renaming = Mapping[Any, Mapping[Any, Any]]
@@ -30,6 +32,12 @@ NO_TYPES: frozenset[Any] = frozenset()
 
 MOST_REMEMBERED = 64
 """How many renamed rows are kept."""
+
+MOST_RENAMINGS = 256
+"""For how many renamings of one system it is kept what they do to slots and values."""
+
+_KNOWN: WeakKeyDictionary[Schema, dict[object, Any]] = WeakKeyDictionary()
+"""What renamings do to slots and values. The phases of a check need the same ones again and again."""
 
 
 @lru_cache(maxsize=4096)
@@ -64,13 +72,18 @@ def hints_of(takes: Action[Any] | Property[Any]) -> tuple[Any, ...]:
 @lru_cache(maxsize=4096)
 def id_types_of(takes: Action[Any] | Property[Any]) -> frozenset[Any]:
     """The id types in the parameters of an action or a property."""
-    return frozenset().union(*map(id_types_in, hints_of(takes)))
+    return _id_types_in_all(*hints_of(takes))
 
 
 def id_types_of_values(compiled: Compiled, slot: int) -> frozenset[Any]:
     """The id types whose ids a slot may contain."""
     hints = compiled.schema.ids_in.get(slot)
-    return frozenset().union(*map(id_types_in, hints)) if hints else NO_TYPES
+    return _id_types_in_all(*hints) if hints else NO_TYPES
+
+
+@lru_cache(maxsize=4096)
+def _id_types_in_all(*hints: Any) -> frozenset[Any]:
+    return frozenset().union(*map(id_types_in, hints))
 
 
 @define(eq=False)
@@ -111,7 +124,7 @@ class Renamer:
     moved: list[int] = field(init=False)
     back: list[int] = field(init=False)
     _codes: dict[int, dict[str, str]] = field(init=False, factory=dict)  # for slots that move, or whose values may
-    _types: dict[int, frozenset[Any]] = field(init=False, factory=dict)  # for the same slots
+    _types: dict[int, frozenset[Any]] = field(init=False, factory=dict)  # for slots whose values may change
     _runs: list[_Run] = field(init=False)
     _rows: dict[str, str] = field(init=False, factory=dict)
     _to: dict[frozenset[Any], dict[Any, Any]] = field(init=False, factory=dict)
@@ -121,24 +134,42 @@ class Renamer:
 
     def __attrs_post_init__(self) -> None:
         compiled = self.compiled
+        waiting = (each for each in compiled.instances if each.deadline_slot >= 0)
+        deadlines = tuple((each.deadline_slot, self.instance(each).deadline_slot) for each in waiting)
+        names = tuple(
+            (hint, frozenset(identity_of(pair) for pair in to.items() if pair[0] != pair[1]))
+            for hint, to in self.renaming.items()
+        )
+        known, key = _KNOWN.setdefault(compiled.schema, {}), (compiled.cut, deadlines, names)
+        if key not in known:
+            if len(known) >= MOST_RENAMINGS:
+                known.clear()
+            self._find_slots(deadlines)
+            known[key] = self.moved, self.back, self._codes, self._types, self._runs
+        self.moved, self.back, self._codes, self._types, self._runs = known[key]
+
+    def _find_slots(self, deadlines: Iterable[tuple[int, int]]) -> None:
+        """Find out where slots go, and whose values may change. deadlines: where the slots of these go."""
+        compiled = self.compiled
         self.moved = list(range(len(compiled.schema.slots)))
         self._move(compiled.schema.root, compiled.schema.root)
-        for instance in compiled.instances:
-            if instance.deadline_slot >= 0:
-                self.moved[instance.deadline_slot] = self.instance(instance).deadline_slot
+        for slot, target in deadlines:
+            self.moved[slot] = target
         for slot in compiled.cut:
             self.moved[slot] = slot
-        holding = {slot for slot, hints in compiled.schema.ids_in.items() if hints}
-        changing = {slot for slot, target in enumerate(self.moved) if target != slot}
-        for slot in sorted((holding | changing) - compiled.cut):
-            types = id_types_of_values(compiled, slot)
-            if slot in changing or self._ids(types):
-                self._codes[slot], self._types[slot] = {}, types
+        held = ((slot, id_types_of_values(compiled, slot)) for slot, hints in compiled.schema.ids_in.items() if hints)
+        self._types = {slot: types for slot, types in held if self._ids(types) and slot not in compiled.cut}
+        self._codes = {slot: {} for slot, target in enumerate(self.moved) if target != slot or slot in self._types}
         self._runs = _runs(self.moved, self._codes)
         self.back = sorted(range(len(self.moved)), key=self.moved.__getitem__)
 
     def _move(self, source: Shape, target: Shape) -> None:
         if source is target and all(id_types_in(hint).isdisjoint(self.renaming) for hint in source.key_types):
+            return
+        if not source.key_types:  # both have the same fields, and nothing else
+            for one, other in zip(source.walk(), target.walk(), strict=True):
+                if one.slot >= 0:
+                    self.moved[one.slot] = other.slot
             return
         if source.slot >= 0:
             self.moved[source.slot] = target.slot
@@ -173,7 +204,7 @@ class Renamer:
 
     def _part(self, run: _Run, part: str) -> str:
         """The renamed characters of slots that stay together."""
-        known = run.known[part] = "".join(self.character(slot, c) for slot, c in enumerate(part, start=run.start))
+        known = run.known[part] = "".join(map(self.character, range(run.start, run.end), part))
         return known
 
     def character(self, slot: int, character: str) -> str:
@@ -184,7 +215,9 @@ class Renamer:
         known = codes.get(character)
         if known is None:
             schema = self.compiled.schema
-            value = self._inside(schema.decode[slot][ord(character)], self._types[slot])
+            value = schema.decode[slot][ord(character)]
+            if slot in self._types:
+                value = self._inside(value, self._types[slot])
             known = codes[character] = schema.encode(self.moved[slot], value)
         return known
 

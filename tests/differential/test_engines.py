@@ -23,7 +23,7 @@ from clusterproof.checker.searching.judging import LIVENESS
 from clusterproof.checker.searching.options import Options
 from clusterproof.claims import Claims, always, claim
 from clusterproof.compiled import Compiled
-from clusterproof.decision_trees import insert
+from clusterproof.radix_trees import insert
 
 MOST_STATES = 150
 """Larger systems are not compared, because each engine may stop at a different state."""

@@ -33,8 +33,8 @@ from clusterproof.checker.searching.answers import EngineRun
 from clusterproof.checker.searching.options import Options
 from clusterproof.checker.searching.rows import ListedRows
 from clusterproof.compiled import Compiled
-from clusterproof.decision_trees import insert
 from clusterproof.models import philosophers
+from clusterproof.radix_trees import insert
 
 
 def verified(system: System[Any], engine: Any, states: int = 1_000, **options: Any) -> Verification:

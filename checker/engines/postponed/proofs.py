@@ -17,7 +17,7 @@ from clusterproof.checker.engines.postponed.waiting import Waiting
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.answers import Answer, EngineRun, alternatives, plain
 from clusterproof.checker.searching.judging import LIVENESS, NO_DEADLOCK
-from clusterproof.checker.searching.memo import Memo
+from clusterproof.checker.searching.memo import KnownReads, Memo
 from clusterproof.checker.searching.rows import JoinedRows, Rows, told_apart
 from clusterproof.checker.slicing.names import referred_to
 from clusterproof.claims import RESPONSES, Property
@@ -200,8 +200,8 @@ class Proofs:
         """
         memo, said = Memo(self.compiled), False
 
-        def look(row: str, about: PropertyInstance) -> set[int]:
-            return set[int]().union(*(look_at_step(row, about, by) for by in self.waiting.writes))
+        def look(steps: Sequence[KnownReads], row: str) -> set[int]:
+            return set[int]().union(*[step.of(row) for step in steps])
 
         def look_at_step(row: str, about: PropertyInstance, by: Instance) -> Collection[int]:
             nonlocal said
@@ -228,7 +228,8 @@ class Proofs:
             return reads.union(memo.evaluate(row, by).reads) if early else reads
 
         for about in abouts:
-            looks = self._equal.under_other_names((about.judged, *self.waiting.actions), partial(look, about=about))
+            steps = [KnownReads(partial(look_at_step, about=about, by=by)) for by in self.waiting.writes]
+            looks = self._equal.under_other_names((about.judged, *self.waiting.actions), partial(look, steps))
             told_apart(self.run.rows, set(), looks)
         return not said
 
@@ -238,7 +239,7 @@ class Proofs:
         early: it may have changed these slots in the same step.
         """
         compiled = self.compiled
-        slots = (compiled.writable(by) or frozenset()).intersection(self.waiting.slots_of("serial"))
+        slots = (compiled.writable(by) or frozenset()).intersection(self.waiting.issuing)
         issued = tuple((slot, compiled.schema.encode(slot, compiled.next_serial)) for slot in slots)
         changes = self._restoring.changes(by, row, early) if early else ()
         rows = {row, *(patch(row, each) for each in changes)}

@@ -6,11 +6,13 @@ It visits every state of a compiled system, judges every state and step, and loo
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import partial
 
 from clusterproof.checker.engines.reference.abstract_promises import broken_promise
 from clusterproof.checker.engines.reference.diagnostics import MOST_LIVELOCKS, livelock_line, recurrence_line
 from clusterproof.checker.engines.reference.purity import functions_of
 from clusterproof.checker.graphs import liveness
+from clusterproof.checker.graphs.fairness import Fairness
 from clusterproof.checker.graphs.graph import Graph
 from clusterproof.checker.graphs.strongly_connected import nontrivial_components
 from clusterproof.checker.searching.answers import EngineRun, answers, error_of, fairness_of, has_clock
@@ -40,7 +42,7 @@ def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Opt
         search.run()
         if memo is not None:
             memo.most_calls = None  # it bounds only the search
-        found = answers(search, findings, lambda finding: _find_loop(search, finding))
+        found = answers(search, findings, partial(_find_loop, search, fairness_of(compiled)))
     finally:
         compiled.evaluate_with, compiled.enabled_with, compiled.judge_with = before
     return EngineRun(
@@ -63,12 +65,11 @@ def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Opt
     )
 
 
-def _find_loop(search: Search, finding: Finding) -> liveness.FairLoop | None:
+def _find_loop(search: Search, promises: dict[int, Fairness], finding: Finding) -> liveness.FairLoop | None:
     """A fair run that breaks a liveness property, if the graph has one."""
     graph = search.graph
     if graph is None:
         raise AssertionError("a liveness property needs the graph")
-    promises = fairness_of(search.compiled)
     if finding.kind == "promise":
         return broken_promise(search, graph, promises, finding)
     if finding.kind == "leads_to":

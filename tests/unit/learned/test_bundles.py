@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from numpy.typing import NDArray
 
-from clusterproof.checker.engines.learned.trees.bundles import NOTHING, Bundles
+from clusterproof.checker.engines.learned.trees.bundles import FEWEST_ROWS, NOTHING, Bundles
 from clusterproof.checker.engines.learned.trees.columns import Columns
 from clusterproof.checker.engines.learned.trees.forest import COLUMN_BITS, COLUMN_MASK, HOLE, Forest
 
@@ -73,7 +73,7 @@ def test_together_as_alone(reads, learned, before, rows):
     forest = forest_of(reads)
     for root, row in learned[:before]:
         learn(forest, reads, root, row)
-    array = Bundles(forest, 1, ROOTS).arrays().array
+    array = Bundles(forest, 1, ROOTS).arrays(FEWEST_ROWS).array
     for root, row in learned[before:]:
         learn(forest, reads, root, row)
     for row in rows:
@@ -92,7 +92,7 @@ def test_made_anew_when_needed():
             step()
         elif step is not None:
             learn(forest, reads, *step)
-        arrays.append(bundles.arrays().array)
+        arrays.append(bundles.arrays(FEWEST_ROWS).array)
 
     assert [one is other for one, other in pairwise(arrays)] == [False, True, False, False]
 
@@ -103,8 +103,21 @@ def test_one_look_for_all():
     forest = forest_of(reads)
     for root in range(ROOTS):
         learn(forest, reads, root, (0, 0, 0, 0))
-    array = Bundles(forest, 0, ROOTS).arrays().array
+    array = Bundles(forest, 0, ROOTS).arrays(FEWEST_ROWS).array
 
     assert array[:2].tolist() == [0, 1]
     assert together(array, forest, (1, 1, 0, 1)) == {}
     assert set(together(array, forest, (1, 1, 1, 1)).values()) == {HOLE}
+
+
+def test_not_bundled_for_few_rows():
+    """Trees are walked one by one, with the same leaves, until so many rows were walked that bundling pays."""
+    reads = [[2, 0, 1, 3]] * ROOTS
+    forest = forest_of(reads)
+    for root in range(ROOTS):
+        learn(forest, reads, root, (0, 0, 1, 0))
+    bundles = Bundles(forest, 0, ROOTS)
+    few, many = bundles.arrays(FEWEST_ROWS - 1).array, bundles.arrays(1).array
+
+    assert (few[:2].tolist(), many[:2].tolist()) == ([ROOTS, 0], [0, 1])
+    assert together(few, forest, (0, 0, 1, 0)) == together(many, forest, (0, 0, 1, 0)) != {}

@@ -10,6 +10,7 @@ import enum
 import hashlib
 import sys
 from collections.abc import Iterable, Iterator, Sequence
+from functools import lru_cache
 from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
@@ -140,7 +141,7 @@ def named_by(function: FunctionType) -> Iterator[Any]:
             yield cell.cell_contents
         except ValueError:  # not filled yet
             continue
-    names = sorted(_names(function.__code__))
+    names = _names(function.__code__)
     for name in names:
         item = function.__globals__.get(name)
         if isinstance(item, ModuleType):
@@ -149,6 +150,7 @@ def named_by(function: FunctionType) -> Iterator[Any]:
             yield item
 
 
-def _names(code: CodeType) -> set[str]:
+@lru_cache(maxsize=4096)
+def _names(code: CodeType) -> tuple[str, ...]:
     inner = (_names(constant) for constant in code.co_consts if isinstance(constant, CodeType))
-    return set(code.co_names).union(*inner)
+    return tuple(sorted(set(code.co_names).union(*inner)))

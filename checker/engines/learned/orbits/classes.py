@@ -242,8 +242,8 @@ def _unsuited(compiled: Compiled, candidate: IdClass) -> str:
         return ""
     for shape in schema.root.walk():
         map_of_ids = shape.kind == "map" or shape.key_type is not candidate.hint
-        below = [each.slot for each in shape.walk() if each.slot >= 0 and each.slot not in compiled.cut]
-        if candidate.hint in id_types_in(shape.key_type) and map_of_ids and below:
+        kept = (each.slot >= 0 and each.slot not in compiled.cut for each in shape.walk())
+        if candidate.hint in id_types_in(shape.key_type) and map_of_ids and any(kept):
             return f"{shape.path} remembers what is about an id after it went back to its pool"
     for slot, hints in schema.ids_in.items():
         named = candidate.hint in id_types_of_values(compiled, slot)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from functools import lru_cache
 from typing import Any
 
@@ -55,17 +55,17 @@ def compare_reads(renamer: Renamer, known: Evaluation | Judgement, renamed: Eval
 
 def _in_order(exact: tuple[int, ...], folds: Sequence[Fold]) -> tuple[int, ...]:
     """All reads in order, because the next read depends on the earlier ones."""
-    return Folds(exact, tuple(folds)).all_reads()
+    return Folds(exact, tuple(folds)).all_reads() if folds else exact
 
 
 def _exact(known: Evaluation | Judgement) -> tuple[tuple[int, ...], tuple[Fold, ...]]:
     return (known.reads, ()) if known.folds is None else (known.folds.exact, known.folds.each)
 
 
-def _back(renamer: Renamer, renamed: Iterable[int]) -> Iterator[int]:
+def _back(renamer: Renamer, renamed: Iterable[int]) -> list[int]:
     """Slots of a renamed row as slots of the row."""
-    slots = len(renamer.back)
-    return (slot - slot % slots + renamer.back[slot % slots] for slot in renamed)
+    back, slots = renamer.back, len(renamer.back)
+    return [back[slot] if slot < slots else slots + back[slot - slots] for slot in renamed]
 
 
 def _is_renamed(renamer: Renamer, fold: Fold, other: Fold) -> bool:

@@ -17,6 +17,8 @@ Where other classes are permuted, each renaming of them has its own numbers, and
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from itertools import compress, count
+from operator import gt, ne
 
 import numpy as np
 from attrs import field
@@ -116,16 +118,16 @@ class Numbers:
         """
         keys: list[tuple[int, int, int, NDArray[np.uint64]]] = []
         decode, cut = self.compiled.schema.decode, self.compiled.cut
+        if [*map(len, decode)] == self._known:
+            return False
         grown = True
         while grown:  # naming the images of one value makes new values of other slots
             grown = False
-            for slot, values in enumerate(decode):
-                known, self._known[slot] = self._known[slot], len(values)
-                for value in range(known, self._known[slot]):
-                    grown = True
-                    if slot not in cut:
-                        keys.append((slot, value, *self._keys(slot, value)))
-        moved = any(known > places for known, places in zip(self._known, self._places, strict=True))
+            for slot in compress(count(), map(ne, map(len, decode), self._known)):
+                grown, known, self._known[slot] = True, self._known[slot], len(decode[slot])
+                if slot not in cut:
+                    keys += [(slot, value, *self._keys(slot, value)) for value in range(known, self._known[slot])]
+        moved = any(map(gt, self._known, self._places))
         if moved:
             self._make_room()
         if keys:
@@ -170,15 +172,15 @@ class Numbers:
     def _make_room(self) -> None:
         """New arrays with room for all values: for a power of two of them per slot."""
         first, cell, number, old = self.first, self.cell, self.number, self._places
-        self._places = [max(places, _room(known)) for known, places in zip(self._known, old, strict=True)]
+        self._places = [
+            places if known <= places else _room(known) for known, places in zip(self._known, old, strict=True)
+        ]
         ends = np.cumsum(self._places, dtype=np.int64)
         self.first = ends - np.array(self._places, np.int64)
         self.cell = np.zeros(sum(self._places), np.int32)
         self.number = np.zeros((len(self._renamers), sum(self._places)), np.uint64)
-        for slot, places in enumerate(old):
-            here, there = slice(self.first[slot], self.first[slot] + places), slice(first[slot], first[slot] + places)
-            self.cell[here] = cell[there]
-            self.number[:, here] = number[:, there]
+        moved = np.arange(len(cell)) + np.repeat(self.first - first, old)
+        self.cell[moved], self.number[:, moved] = cell, number
 
 
 def orbits_of(numbers: Sequence[Numbers], slots: Sequence[int] | slice, rest: NDArray[np.uint64]) -> Orbits:

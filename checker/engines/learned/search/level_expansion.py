@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import groupby
+from operator import itemgetter
 from typing import TYPE_CHECKING
 
 import numpy as np
@@ -109,7 +111,7 @@ class LevelExpansion:
         output.make_scratch(expansion.parts, len(learner.actors) + 1, len(columns.slots), columns.kind)
         step_trees = search.notes.step_trees(expansion.parts)
         missed = expansion.take_steps(
-            self._trees(done),
+            self._trees(done, len(todo)),
             kernel.Numbers(columns.offset, columns.numbers),
             None if search.orbits is None else search.orbit_arrays(search.orbits),
             step_trees,
@@ -126,15 +128,14 @@ class LevelExpansion:
             raise search.cut_at(most)
         return missed
 
-    def _trees(self, done: int) -> kernel.Trees:
-        """The trees of the instances that act when rows get this mark."""
+    def _trees(self, done: int, rows: int) -> kernel.Trees:
+        """The trees of the instances that act when so many rows get this mark."""
         learner = self.search.learner
         regular, last, clock = learner.regular_bundles, learner.last_bundles, learner.clock
         if done == kernel.FAULTS_DONE:
             regular, last, clock = learner.fault_bundles, learner.no_bundles, -1
-        return kernel.Trees(
-            learner.actions.nodes, learner.actions.roots, regular.arrays(), last.arrays(), learner.queue_end, clock
-        )
+        bundles = regular.arrays(rows), last.arrays(rows)
+        return kernel.Trees(learner.actions.nodes, learner.actions.roots, *bundles, learner.queue_end, clock)
 
     def _request_memory(self, expansion: Expansion) -> None:
         """Request the memory for new states. Raises Cut if there is not enough; then the rows count as not expanded."""
@@ -187,13 +188,14 @@ class LevelExpansion:
         if most is not None and sum(learner.calls.values()) >= most:
             raise Cut(calls_bound(most))
         met = []
-        for index, root, way in _distinct(holes):
+        for index, of_row in groupby(_distinct(holes), itemgetter(0)):
             row, state = learner.columns.row(search.level[index]), search.trail.first[-1] + index
-            if way < 0:
-                search.error_state = state
-                met.append((root, row, learner.ask(root, row)))
-            else:
-                search.notes.learn_step(root, row, way, state)
+            for _, root, way in of_row:
+                if way < 0:
+                    search.error_state = state
+                    met.append((root, row, learner.ask(root, row)))
+                else:
+                    search.notes.learn_step(root, row, way, state)
         learner.learn_actions(met)
         if search.classes is not None and drew_elsewhere(search.compiled, search.classes):
             raise SymmetryLost(frozenset(), "an action used a pool that was unknown before")

@@ -8,8 +8,7 @@ without a step are not on it.
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterable, Iterator
-from itertools import chain
+from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 import numpy as np
@@ -25,6 +24,9 @@ NOTHING = -2 - DISABLED
 
 MOST_BUNDLES = 4096
 """How many bundles are made at most; deeper in the trees each is walked alone."""
+
+FEWEST_ROWS = 4096
+"""Walking all trees for so many rows takes about as long as bundling them."""
 
 SETTLED = 4
 """Bundles are made anew once more than the fourth part of what is known was learned since."""
@@ -61,18 +63,26 @@ class Bundles:
     _array: NDArray[np.int32] = field(init=False)
     _layout: int = field(init=False, default=-1)
     _stretches: int = field(init=False, default=0)
+    _rows: int = field(init=False, default=0)
 
-    def arrays(self) -> BundleArrays:
-        """Everything for compiled code: bundled anew where that must be, or where much was learned since."""
+    def arrays(self, rows: int) -> BundleArrays:
+        """Everything for compiled code to walk so many rows.
+
+        The trees are bundled anew if much was learned, unless walking has taken less time than bundling would.
+        """
+        self._rows += rows
         layout, stretches = self.forest.layout, len(self.forest.stretches)
-        if layout != self._layout or stretches - self._stretches > self._stretches // SETTLED:
-            self._layout, self._stretches = layout, stretches
-            self._array = np.array(self._made(), np.int32)
+        if layout != self._layout:
+            self._layout, self._stretches = layout, 0
+            self._array = np.array(self._made(0), np.int32)
+        if self._rows >= FEWEST_ROWS and stretches - self._stretches > self._stretches // SETTLED:
+            self._rows, self._stretches = 0, stretches
+            self._array = np.array(self._made(MOST_BUNDLES), np.int32)
         return BundleArrays(self._array, self.first, self.end)
 
-    def _made(self) -> list[int]:
-        """The array, as a list: the lists and bundles nearest to the roots first."""
-        cells, roots = self.forest.nodes.tolist(), self.forest.roots.tolist()
+    def _made(self, most: int) -> list[int]:
+        """The array with about so many bundles at most, as a list: those nearest to the roots first."""
+        cells, roots = self.forest.nodes.data, self.forest.roots.tolist()
         made: list[int] = []
         all_walks = [(root, -1, roots[root]) for root in range(self.first, self.end) if roots[root] != NOTHING]
         pending, bundles = deque([(-1, all_walks)]), 0
@@ -80,25 +90,26 @@ class Bundles:
             referrer, walks = pending.popleft()
             if referrer >= 0:
                 made[referrer] = len(made)
-            alone, bundled = _by_column(walks) if bundles < MOST_BUNDLES else (walks, [])
+            alone, bundled = _by_column(walks) if bundles < most else (walks, [])
             bundles += len(bundled)
-            made += (len(alone), len(bundled), *chain.from_iterable((root, place) for root, place, _ in alone))
+            made += len(alone), len(bundled)
+            for root, place, _ in alone:
+                made += root, place
             positions = len(made)
-            made += (0 for _ in bundled)
+            made += [0] * len(bundled)
             for position, (column, members) in enumerate(bundled, positions):
                 made[position] = len(made)
                 pending.extend(self._after(cells, column, members, len(made) + 1))
-                made += (column, *(0 for _ in range(self.forest.columns.capacity[column])))
+                made += [column] + [0] * self.forest.columns.capacity[column]
         return made
 
     def _after(
-        self, cells: list[int], column: int, members: list[Walk], first: int
+        self, cells: Sequence[int], column: int, members: list[Walk], first: int
     ) -> Iterator[tuple[int, list[Walk]]]:
         """What is left to walk after a look at a column, by value, and where its list is to be named."""
+        nodes = [(root, node >> COLUMN_BITS) for root, _, node in members]
         for value in range(self.forest.columns.capacity[column]):
-            places = ((root, (node >> COLUMN_BITS) + value) for root, _, node in members)
-            after = ((root, place, cells[place]) for root, place in places)
-            left = [walk for walk in after if walk[2] != NOTHING]
+            left = [(root, at + value, child) for root, at in nodes if (child := cells[at + value]) != NOTHING]
             if left:
                 yield first + value, left
 

@@ -93,7 +93,7 @@ class Forest:
         self.nodes = np.full(4096, HOLE, np.int64)
         self._cells = memoryview(self.nodes)  # type: ignore[arg-type]
         self._used = 0
-        self._places = {root: -1 - root for root in range(len(self.names))}
+        self._places = {}
         before, columns = self.columns.column_of, len(self.columns.slots)
         self._column_of = [*before, *(column if column < 0 else columns + column for column in before)]
         self.layout += 1
@@ -150,7 +150,7 @@ class Forest:
 
     def _insert(self, stretch: Stretch, end: int) -> None:
         """Walk down from the start of a stretch, adding the nodes that are missing."""
-        place = self._places[stretch.start]
+        place = -1 - stretch.root if stretch.start == stretch.root else self._places[stretch.start]
         child = self._child(place)
         for slot, character in zip(stretch.slots, stretch.values, strict=True):
             column = self._column_of[slot]

@@ -18,6 +18,7 @@ from clusterproof.evaluation import Evaluation, Outcome
 from clusterproof.folds import Folds
 from clusterproof.instances import Instance, Step
 from clusterproof.parts import Part
+from clusterproof.schema import differing_slots
 
 Writes = tuple[tuple[int, str], ...]
 """What slots become, as (slot, character)."""
@@ -151,10 +152,7 @@ class Transitions:
 
 def _differences(before: str, after: str, slots: Iterable[int]) -> Writes:
     """What became of the slots that differ, and of some others."""
-    there = set(slots)
-    if before != after:
-        there.update(slot for slot, (old, new) in enumerate(zip(before, after, strict=True)) if old != new)
-    return tuple((slot, after[slot]) for slot in sorted(there))
+    return tuple((slot, after[slot]) for slot in sorted({*slots, *differing_slots(before, after)}))
 
 
 def _footprint(evaluation: Evaluation) -> Iterable[int]:

@@ -1,0 +1,60 @@
+"""Decision trees whose nodes read several slots at once, for callers that look up whole rows.
+
+A function of ten pods reads hundreds of slots, and few of their values decide which slot it reads next. So a node has
+all slots up to the next such decision. This takes a fraction of the time and memory of one node for each slot.
+"""
+
+from __future__ import annotations
+
+from operator import itemgetter
+from typing import Any
+
+from clusterproof.decision_trees import contradiction
+
+Tree = Any
+"""An inner node is (a function that reads its slots, {what it returns: tree}, the slots). A leaf is a result, and None
+is unknown."""
+
+
+def find(tree: Tree, row: str) -> Any:
+    """The result for a row; None if it is unknown."""
+    while tree.__class__ is tuple:
+        tree = tree[1].get(tree[0](row))
+    return tree
+
+
+def insert(tree: Tree, reads: tuple[int, ...], row: str, leaf: Any, who: str) -> Tree:
+    """The tree with the result for one more row. reads: the slots that the function read, in order.
+
+    Raises ImpureError if the function is impure: it behaved differently in a row with the same values.
+    """
+    top: dict[object, Tree] = {None: tree}
+    kids, values, done, node = top, None, 0, tree
+    while node.__class__ is tuple:
+        slots = reads[done : done + len(node[2])]
+        if slots != node[2]:
+            common = next((place for place, slot in enumerate(slots) if slot != node[2][place]), len(slots))
+            if not common:
+                raise contradiction(who, "read")
+            node = kids[values] = _split(node, common)
+        kids, values, done = node[1], node[0](row), done + len(node[2])
+        node = kids.get(values)
+    rest = reads[done:]
+    if node is not None and (rest or node != leaf):
+        raise contradiction(who, "read" if rest else "did")
+    if rest:
+        read = itemgetter(*rest)
+        leaf = read, {read(row): leaf}, rest
+    kids[values] = leaf
+    return top[None]
+
+
+def _split(node: Tree, count: int) -> Tree:
+    """The same tree, whose first node reads only so many of its slots."""
+    _, kids, slots = node
+    first, rest = slots[:count], slots[count:]
+    of_first, of_rest, read_rest = itemgetter(*range(count)), itemgetter(*range(count, len(slots))), itemgetter(*rest)
+    between: dict[object, Tree] = {}
+    for values, kid in kids.items():
+        between.setdefault(of_first(values), (read_rest, {}, rest))[1][of_rest(values)] = kid
+    return itemgetter(*first), between, first
