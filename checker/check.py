@@ -17,6 +17,7 @@ from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import joined_statistics
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.checkpoints import Checkpoints
+from clusterproof.checker.searching.machines import RemoteSystem
 from clusterproof.checker.searching.memory import peak_mib
 from clusterproof.checker.searching.options import Options, Progress
 from clusterproof.errors import SpecError
@@ -50,6 +51,7 @@ def check_system(
     workers: int = 1,
     on_refuted: OnRefuted | None = None,
     fewer_faults: bool = False,
+    remote: RemoteSystem | None = None,
 ) -> CheckResult:
     """Check a system and answer each property.
 
@@ -64,7 +66,7 @@ def check_system(
     every order, "merged" in one order if others end the same, and "auto" lets actions that recompute fields of a sliced
     system act last; what this does not prove is checked in all orders. workers: how many cores to use, which changes no
     result. on_refuted: is called with refuted properties as soon as they are known; the result may have more objects
-    for them. fewer_faults: leave out faults that only make a counterexample shorter.
+    for them. fewer_faults: leave out faults that only make a counterexample shorter. remote: other machines for slices.
     Raises CheckpointError if a check cannot be resumed, and SpecError for a wrong specification or an unknown name.
     """
     _reject_contradictions(engine, orders, checkpoints)
@@ -89,6 +91,7 @@ def check_system(
         on_refuted=on_refuted,
         fewer_faults=fewer_faults,
         postpones=orders == AUTO_ORDERS and slices,
+        remote=remote,
     )
     chosen = None if properties is None else list(properties)
     if checkpoints is not None:

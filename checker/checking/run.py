@@ -39,6 +39,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.answers import Answer, EngineRun
 from clusterproof.checker.searching.checkpoints import CheckpointDirectory, Checkpoints
 from clusterproof.checker.searching.judging import needs_every_state
+from clusterproof.checker.searching.machines import RemoteSystem
 from clusterproof.checker.searching.options import Options
 from clusterproof.checker.searching.time_left import TimeLeft
 from clusterproof.checker.symmetry.declared import check_symmetry
@@ -73,7 +74,7 @@ class Run:
 
     fewer_faults: leave out faults that only make a counterexample shorter. postpones: see engines/postponed. broken:
     the properties, with the object, of which a counterexample was found although the system is too large for the
-    shortest one. Their other claims are not searched.
+    shortest one. Their other claims are not searched. remote: where slices are searched, if not here.
     """
 
     system: System[Any]
@@ -83,6 +84,7 @@ class Run:
     on_refuted: OnRefuted | None
     fewer_faults: bool
     postpones: bool = False
+    remote: RemoteSystem | None = None
     whole: Compiled = field(init=False)
     noted: Noted = field(factory=Noted)
     unmerged: list[str] = field(factory=list)
@@ -223,11 +225,9 @@ class Run:
 
         large = self.engine is run_auto and self.noted.engine == "learned"  # then the slices are hardly small either
         engine = run_learned if large else self.engine
-        left = self.time.left()
-        limits = Limits(until=math.inf if left is None else time.monotonic() + left)
-        plan = Plan.of(self.footprints, abouts, limits)
+        plan = Plan.of(self.footprints, abouts, Limits(until=self.time.until()))
         results, noted = explore_slices(
-            plan, engine, self.options, self.time, self.on_refuted, fewer_faults=self.fewer_faults
+            plan, engine, self.options, self.time, self.on_refuted, fewer_faults=self.fewer_faults, remote=self.remote
         )
         self.noted.join(noted)
         return results

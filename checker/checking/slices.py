@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
 import attrs
 
@@ -16,16 +15,17 @@ from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.answers import EngineRun
+from clusterproof.checker.searching.machines import RemoteSystem, Share, ShowProgress
 from clusterproof.checker.searching.options import Options
 from clusterproof.checker.searching.rows import ListedRows, Rows
-from clusterproof.checker.searching.side_by_side import Share, ShowProgress, SideBySide
+from clusterproof.checker.searching.side_by_side import SideBySide
 from clusterproof.checker.searching.time_left import TimeLeft
+from clusterproof.checker.slicing import Limits, OutOfTime, explore_slice
+from clusterproof.checker.slicing.plan import Plan, Task
+from clusterproof.checker.slicing.portable import PortablePlan
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import frozen
 from clusterproof.instances import PropertyInstance
-
-if TYPE_CHECKING:
-    from clusterproof.checker.slicing.plan import Plan, Task
 
 Results = dict[PropertyInstance, PropertyResult]
 
@@ -55,7 +55,14 @@ class SliceResult:
 
 
 def explore_slices(
-    plan: Plan, engine: Engine, options: Options, limit: TimeLeft, on_refuted: OnRefuted | None, *, fewer_faults: bool
+    plan: Plan,
+    engine: Engine,
+    options: Options,
+    limit: TimeLeft,
+    on_refuted: OnRefuted | None,
+    *,
+    fewer_faults: bool,
+    remote: RemoteSystem | None = None,
 ) -> tuple[Results, Noted]:
     """Search what each group of properties depends on, several groups at a time."""
     results, noted = Results(), Noted()
@@ -73,6 +80,11 @@ def explore_slices(
             progress=options.progress,
             on_found=lambda found: tell_refuted(found.results.values(), on_refuted),
         )
+        if remote is not None:
+            portable = PortablePlan.of(plan, tasks, remote.build)
+            plain = attrs.evolve(options, progress=None)
+            search = partial(_explored_remotely, portable, engine, plain, limit, fewer_faults=fewer_faults)
+            searches.run_on(remote.machines, search)
         found = searches.run()
         for number, task in enumerate(tasks):
             if number not in found:
@@ -83,6 +95,23 @@ def explore_slices(
             results |= {task.abouts[place]: result for place, result in found[number].results.items()}
             plan.search_by_name([task.abouts[place] for place in found[number].again])
     return results, noted
+
+
+def _explored_remotely(
+    portable: PortablePlan,
+    engine: Engine,
+    options: Options,
+    limit: TimeLeft,
+    share: Share,
+    progress: ShowProgress,
+    *,
+    fewer_faults: bool,
+) -> SliceResult:
+    """Search the slice for one task on another machine."""
+    until = limit.until()
+    plan, tasks = portable.opened(Limits(until=until))
+    options = attrs.evolve(options, until=until)
+    return _explored(plan, tasks, engine, options, limit, share, progress, fewer_faults=fewer_faults)
 
 
 def _explored(
@@ -97,8 +126,6 @@ def _explored(
     fewer_faults: bool,
 ) -> SliceResult:
     """Search the slice for one task."""
-    from clusterproof.checker.slicing import OutOfTime, explore_slice  # noqa: PLC0415  (few systems are sliced)
-
     task, mergeable = tasks[share.number], plan.mergeable
 
     def search(part: Compiled) -> EngineRun:

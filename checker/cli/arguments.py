@@ -20,6 +20,7 @@ from clusterproof.checker.cli.help_texts import (
 )
 from clusterproof.checker.cli.input_options import add_input_options, input_fields
 from clusterproof.checker.cli.part_option import add_part_option
+from clusterproof.checker.cli.ray_option import add_ray_option
 from clusterproof.checker.cli.reports.finding_options import add_finding_options
 from clusterproof.checker.targets import request as requests
 from clusterproof.checker.targets.errors import UsageError, unknown
@@ -251,6 +252,7 @@ def _add_search_options(parser: argparse.ArgumentParser) -> None:
     )
     add_cores_option(how)
     add_part_option(how)
+    add_ray_option(how)
     how.add_argument("--stats", action="store_true", help="show how often each function was called")
     how.add_argument("--checkpoint", metavar="DIR", help="save the progress in this folder, for --resume")
     how.add_argument("--resume", metavar="DIR", help="continue the check that was saved in this folder")

@@ -35,6 +35,10 @@ class Progress:
     elapsed_seconds: float
 
 
+def _ignore(_run: EngineRun) -> None:
+    """Unlike a lambda, this can be sent to another machine."""
+
+
 @frozen(kw_only=True)
 class Options:
     """The options of a search. Engines ignore those that are not for them."""
@@ -48,7 +52,7 @@ class Options:
     """How long to continue after the first counterexample."""
     progress: Callable[[Progress], None] | None = None
     progress_every_seconds: float = 0.5
-    on_first_run: Callable[[EngineRun], object] = lambda _: None
+    on_first_run: Callable[[EngineRun], object] = _ignore
     """Is called with the result of a first engine, before a faster one searches the same again."""
     memo: bool = True
     """Whether to remember evaluations, which gives the same answers faster."""

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import math
 import time
+from typing import Any
 
-from attrs import field
+from attrs import asdict, field
 
 from clusterproof.checker.results.stop_reason import StopReason, more_seconds_over, seconds_bound
 from clusterproof.data_classes import define
@@ -39,6 +40,19 @@ class TimeLeft:
             left.append(self.share * self.more_seconds - (now - self.refuted_at))
         return max(min(left), 0.0) if left else None
 
+    def until(self) -> float:
+        """When the time that is left ends, by `time.monotonic`."""
+        left = self.left()
+        return math.inf if left is None else time.monotonic() + left
+
+    def __getstate__(self) -> dict[str, Any]:
+        """Moments are pickled as times of day, because `time.monotonic` means nothing on another machine."""
+        return _shifted(asdict(self), time.time() - time.monotonic())
+
+    def __setstate__(self, fields: dict[str, Any]) -> None:
+        for name, value in _shifted(fields, time.monotonic() - time.time()).items():
+            setattr(self, name, value)
+
     def over(self) -> StopReason:
         """The reason if no time is left: the limit, or the end of the time after the first counterexample."""
         if self.refuted_at is None or (
@@ -46,3 +60,8 @@ class TimeLeft:
         ):
             return seconds_bound(self.seconds or 0.0)
         return more_seconds_over(self.more_seconds)
+
+
+def _shifted(fields: dict[str, Any], seconds: float) -> dict[str, Any]:
+    """The fields of a TimeLeft, with its moments so much later."""
+    return fields | {name: fields[name] + seconds for name in ("started", "refuted_at") if fields[name] is not None}

@@ -29,7 +29,8 @@ class Subject:
     files. warnings: what the model ignores. asked: the request. applied: the Manifests of a cluster, one after the
     other. most_seconds: the time limit of the whole check; the system has the rest of it. apart: the independent groups
     of objects, if there are several; the system then only provides information. rooms: the property that verifies the
-    independence of a group. part: what other machines leave to this one, if the check is divided.
+    independence of a group. part: what other machines leave to this one, if the check is divided. build: makes the
+    system again in another process; None if that is not possible.
     """
 
     title: str
@@ -49,6 +50,7 @@ class Subject:
     apart: tuple[Group, ...] = ()
     rooms: str = ""
     part: Part | None = None
+    build: Callable[[], System[Any]] | None = None
 
     @property
     def elsewhere(self) -> frozenset[str]:

@@ -44,7 +44,7 @@ LAYERS = {
     "checker": """
         graphs processes results symmetry whole_files
         process_pool render searching
-        evidence slicing
+        evidence remote slicing
         engines
         checking
         check
@@ -74,7 +74,7 @@ LAYERS = {
         engine
     """,
     "checker/cli": """
-        cores_option help_texts input_options part_option reports
+        cores_option help_texts input_options part_option ray_option reports
         drill local_server
         arguments
         command_line

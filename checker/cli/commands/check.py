@@ -12,16 +12,18 @@ from clusterproof.checker.cli.commands.one_check import OneCheck, with_time_left
 from clusterproof.checker.cli.commands.parts import joined, with_whole_bound
 from clusterproof.checker.cli.cores_option import workers_of
 from clusterproof.checker.cli.part_option import part_of
+from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
 from clusterproof.checker.cli.reports.delivery import deliver
 from clusterproof.checker.cli.reports.expected import expected_findings
 from clusterproof.checker.cli.reports.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import FailOn
 from clusterproof.checker.searching.checkpoints import Checkpoints
+from clusterproof.checker.searching.machines import Machines
 from clusterproof.checker.searching.stopping import noted_interrupts
 from clusterproof.checker.targets.division import divided
 from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.finding import expanded, resolve
+from clusterproof.checker.targets.finding import expanded, is_cluster, resolve
 from clusterproof.checker.targets.request import Request, is_number
 from clusterproof.checker.targets.subject import Preparation, Subject
 
@@ -32,6 +34,7 @@ def run(options: argparse.Namespace) -> int:
     verify, workers, part = _states_to_verify(options.verify), workers_of(options), part_of(options)
     checkpoints = _checkpoints(options, asked)
     request = expanded(asked)
+    address = ray_address_of(options, is_cluster=is_cluster(request))
     progress = ProgressLine(started=options.began)
     try:
         subject = prepared(asked, request, progress)
@@ -46,7 +49,8 @@ def run(options: argparse.Namespace) -> int:
             orders=options.orders,
             workers=workers,
         )
-        result, subject = checked(subject, progress, check)
+        with machines_at(address, progress.say) as machines:
+            result, subject = checked(subject, progress, check, machines)
     finally:
         progress.close()
     fail_on: FailOn = "refuted" if subject.request.allow_undetermined else "undetermined"
@@ -95,7 +99,9 @@ def prepared(asked: Request, request: Request, progress: ProgressLine) -> Subjec
     return attrs.evolve(subject, asked=asked)
 
 
-def checked(subject: Subject, progress: ProgressLine, check: OneCheck | None = None) -> tuple[CheckResult, Subject]:
+def checked(
+    subject: Subject, progress: ProgressLine, check: OneCheck | None = None, machines: Machines | None = None
+) -> tuple[CheckResult, Subject]:
     """The result, with one verdict for each property and object, and the subject with what the check found about it."""
     check = check or OneCheck()
     if subject.is_idle:
@@ -103,7 +109,7 @@ def checked(subject: Subject, progress: ProgressLine, check: OneCheck | None = N
     elif subject.apart:
         from clusterproof.checker.cli.commands.separate_groups import check_groups  # slow to import, and seldom needed
 
-        result, subject = check_groups(subject, check, progress)
+        result, subject = check_groups(subject, check, progress, machines)
     else:
-        result = joined(check.result(subject, progress.search, progress.on_refuted))
+        result = joined(check.result(subject, progress.search, progress.on_refuted, machines))
     return with_whole_bound(result, subject.most_seconds), subject

@@ -13,6 +13,7 @@ from clusterproof.checker.cli.reports.shared_traces import with_origin
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.searching.checkpoints import Checkpoints
+from clusterproof.checker.searching.machines import Machines, RemoteSystem
 from clusterproof.checker.searching.options import Progress
 from clusterproof.checker.targets.subject import Preparation, Subject
 from clusterproof.data_classes import frozen
@@ -31,9 +32,13 @@ class OneCheck:
     workers: int = 1
 
     def result(
-        self, subject: Subject, progress: Callable[[Progress], None], on_refuted: OnRefuted | None = None
+        self,
+        subject: Subject,
+        progress: Callable[[Progress], None],
+        on_refuted: OnRefuted | None = None,
+        machines: Machines | None = None,
     ) -> CheckResult:
-        """The result for a system. Its traces contain what is needed to run them again."""
+        """The result for a system. Its traces contain what is needed to run them again. machines: for its slices."""
         request = subject.request
         if subject.unstarted:
             return unexplored(subject)
@@ -47,6 +52,7 @@ class OneCheck:
             progress=progress,
             on_refuted=on_refuted,
             fewer_faults=subject.is_cluster,
+            remote=RemoteSystem(machines, subject.build) if machines and subject.build else None,
             **attrs.asdict(self, recurse=False),
         )
         if subject.incomplete:

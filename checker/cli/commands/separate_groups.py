@@ -11,14 +11,18 @@ from clusterproof.checker.checking.selection import tell_refuted
 from clusterproof.checker.cli.commands.joined_groups import GroupResult, joined_groups, stopped
 from clusterproof.checker.cli.commands.one_check import OneCheck, with_time_left
 from clusterproof.checker.cli.reports.progress import ProgressLine
+from clusterproof.checker.cli.reports.shared_traces import from_here
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.searching.side_by_side import Share, ShowProgress, SideBySide
+from clusterproof.checker.searching.machines import Machines, Share, ShowProgress
+from clusterproof.checker.searching.side_by_side import SideBySide
 from clusterproof.checker.searching.stopping import noted_interrupts
 from clusterproof.checker.searching.time_left import TimeLeft
 from clusterproof.checker.targets.subject import Group, Preparation, Subject
 
 
-def check_groups(subject: Subject, check: OneCheck, progress: ProgressLine) -> tuple[CheckResult, Subject]:
+def check_groups(
+    subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None = None
+) -> tuple[CheckResult, Subject]:
     """The combined result for the groups of a subject, and the subject with what is known about its initial states."""
     bounds = subject.system.bounds
     limit = TimeLeft(bounds.seconds, subject.request.more_seconds)
@@ -33,6 +37,9 @@ def check_groups(subject: Subject, check: OneCheck, progress: ProgressLine) -> t
         progress=progress.search,
         on_found=lambda found: tell_refuted(found.result.properties, progress.on_refuted),
     )
+    if machines is not None:  # they have other current directories, from which traces must not name files
+        portable = [attrs.evolve(group, request=from_here(group.request)) for group in subject.apart]
+        groups.run_on(machines, partial(_checked, portable, check))
     found = groups.run()
     for number in set(range(len(subject.apart))) - found.keys():
         none = Share(number=number, bounds=attrs.evolve(bounds, seconds=0.0), workers=1)

@@ -15,6 +15,7 @@ from clusterproof.checker.checking.selection import OnRefuted
 from clusterproof.checker.cli.reports.terminal import Terminal
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.searching.options import Progress
+from clusterproof.checker.targets.errors import shown
 from clusterproof.data_classes import define
 
 QUIET_SECONDS = 60.0
@@ -79,6 +80,12 @@ class ProgressLine:
     def applications(self, done: int, of: int) -> None:
         """Report the number of drilled applications."""
         self._show(f"{done} of {of} applications drilled, {self._elapsed()}")
+
+    def say(self, text: str) -> None:
+        """Show a line that stays."""
+        with suppress(OSError):
+            self._erase()
+            print(f"clusterproof: {shown(text)}", file=self.stream, flush=True)
 
     def _about_the_others(self) -> str:
         return f"searching whether the other properties hold, {self._elapsed()} (Ctrl-C ends the search)"

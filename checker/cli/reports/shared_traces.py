@@ -33,11 +33,11 @@ def with_origin(result: CheckResult, request: Request, subject: Subject) -> Chec
 def trace_with_request(trace: Trace, request: Request, fields: Mapping[str, Any]) -> Trace:
     """The trace with the request that builds its system again. fields: what else to record."""
     drawn = attrs.evolve(request, settings={**request.settings, **trace.run.get("drawn", {})})
-    asked = _from_here(with_startup(drawn))
+    asked = from_here(with_startup(drawn))
     return attrs.evolve(trace, run={**trace.run, "request": asked.to_json(), **fields})
 
 
-def _from_here(request: Request) -> Request:
+def from_here(request: Request) -> Request:
     """The request with absolute paths made relative to the current directory."""
     file, colon, attribute = request.target.rpartition(":")
     is_file = colon and file.endswith(".py")

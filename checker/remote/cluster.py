@@ -1,0 +1,163 @@
+"""A Ray cluster as a check sees it: it takes searches, and returns the results of those that succeed."""
+
+from __future__ import annotations
+
+import itertools
+import multiprocessing
+import os
+import pickle
+import signal
+import sys
+import time
+from collections.abc import Callable, Generator, Iterator
+from contextlib import contextmanager, suppress
+from functools import partial
+from multiprocessing.connection import Connection
+
+import attrs
+from attrs import field
+
+from clusterproof.checker.remote.messages import EVERY_SECONDS, Connected, Done, Failed, Reply, Running, Stop, Task
+from clusterproof.checker.searching.machines import Result, Share, ShowProgress
+from clusterproof.checker.searching.options import Progress
+from clusterproof.checker.searching.stopping import noted_interrupts
+from clusterproof.checker.searching.time_left import TimeLeft
+from clusterproof.data_classes import define
+
+SILENT_SECONDS = 60.0
+"""How long a check waits for a cluster in which none of its searches runs."""
+
+LAST_SECONDS = 5.0
+"""The same after Ctrl-C or the time limit."""
+
+
+class ConnectError(Exception):
+    """The cluster cannot be used."""
+
+
+@contextmanager
+def connected(address: str, warn: Callable[[str], object]) -> Iterator[RayCluster]:
+    """The cluster at an address. warn: is told why searches have failed there. Raises ConnectError."""
+    context = multiprocessing.get_context("spawn")
+    here, there = context.Pipe()
+    driver = context.Process(target=_drive, args=(address, there), daemon=True)
+    driver.start()
+    there.close()
+    try:
+        while isinstance(reply := _reply(here, SILENT_SECONDS), Running):
+            pass
+        if not isinstance(reply, Connected):
+            silent = f"no answer, or no free core, within {SILENT_SECONDS:.0f} seconds"
+            raise ConnectError(reply.why if isinstance(reply, Failed) else silent)
+        yield RayCluster(here, reply.cores, warn)
+    finally:
+        here.close()
+        with suppress(KeyboardInterrupt):  # the results are there, and still have to be shown
+            driver.join(LAST_SECONDS)
+        driver.kill()
+
+
+def _drive(address: str, check: Connection) -> None:
+    """Become the driver, which prints nothing, and hears of Ctrl-C only from the check."""
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    if sys.platform != "win32":
+        os.setpgid(0, 0)
+    nowhere = os.open(os.devnull, os.O_WRONLY)
+    os.dup2(nowhere, 1)
+    if not os.environ.get("CLUSTERPROOF_DEBUG"):
+        os.dup2(nowhere, 2)
+    from clusterproof.checker.remote.driver import serve  # noqa: PLC0415  (only this process loads Ray)
+
+    serve(address, check)
+
+
+def _reply(driver: Connection, seconds: float) -> Reply | None:
+    """The next message of the driver; None if there is none in time."""
+    try:
+        return driver.recv() if driver.poll(seconds) else None
+    except (EOFError, OSError):
+        return Failed("the connection has ended")
+
+
+@define(eq=False)
+class RayCluster:
+    """The nodes of a Ray cluster: see `Machines`. done: how many results they have returned."""
+
+    _driver: Connection
+    cores: tuple[int, ...]
+    _warn: Callable[[str], object]
+    interrupted: bool = field(init=False, default=False)
+    done: int = field(init=False, default=0)
+    _numbers: Iterator[int] = field(init=False, factory=itertools.count)
+
+    def run(
+        self,
+        search: Callable[[Share, ShowProgress], Result],
+        shares: Iterator[Share],
+        most: int,
+        limit: TimeLeft,
+        progress: Callable[[int, Progress], None],
+    ) -> Generator[tuple[Share, Result]]:
+        """See `Machines`."""
+        running: dict[int, Share] = {}
+        try:
+            with noted_interrupts() as interrupts:
+                while self.cores:
+                    for share in () if interrupts else itertools.islice(shares, most - len(running)):
+                        running[self._start(search, share, limit)] = share
+                    if not running:
+                        break
+                    match self._wait(limit, interrupts):
+                        case Running(reported):
+                            for number, latest in reported.items():
+                                if number in running and latest is not None:
+                                    progress(running[number].number, latest)
+                        case Done(number, result) if number in running:
+                            self.done += 1
+                            yield running.pop(number), pickle.loads(result)  # noqa: S301  (from the user's own cluster)
+                        case Failed(why, None):
+                            self.cores = ()
+                            self._tell(why)
+                        case Failed(why, int(number)) if running.pop(number, None):
+                            self._tell(why)
+        finally:
+            self.interrupted = self.interrupted or bool(interrupts)
+            self._send(Stop.CANCEL)
+
+    def _start(self, search: Callable[[Share, ShowProgress], Result], share: Share, limit: TimeLeft) -> int:
+        """Send a search, and return the number of its task."""
+        timed = partial(_in_time, search, share, limit)
+        task = Task(number=next(self._numbers), search=pickle.dumps(timed), cores=share.workers)
+        self._send(task)
+        return task.number
+
+    def _wait(self, limit: TimeLeft, interrupts: list[bool]) -> Reply:
+        """The next message, or the failure of a cluster that stays silent. Passes Ctrl-C on."""
+        since = time.monotonic()
+        while True:
+            if interrupts and not self.interrupted:
+                self.interrupted = True
+                self._send(Stop.INTERRUPT)
+            reply, now = _reply(self._driver, EVERY_SECONDS), time.monotonic()
+            if reply is not None:
+                return reply
+            if now - since > (LAST_SECONDS if interrupts or limit.left() == 0 else SILENT_SECONDS):
+                return Failed(f"no search has run for {now - since:.0f} seconds")
+
+    def _send(self, request: Task | Stop) -> None:
+        with suppress(OSError):  # the next reply says that the connection has ended
+            self._driver.send(request)
+
+    def _tell(self, why: str) -> None:
+        if not self.interrupted:
+            self._warn(why)
+
+
+def _in_time(
+    search: Callable[[Share, ShowProgress], Result], share: Share, limit: TimeLeft, progress: ShowProgress
+) -> Result:
+    """Run a search on a node. It may have waited for a core, or be repeated, so its share of time may be gone."""
+    left = limit.left()
+    if left is not None and left < (share.bounds.seconds or 0.0):
+        share = attrs.evolve(share, bounds=attrs.evolve(share.bounds, seconds=left))
+    return search(share, progress)

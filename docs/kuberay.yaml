@@ -1,0 +1,72 @@
+apiVersion: ray.io/v1
+kind: RayCluster
+metadata:
+  name: clusterproof
+spec:
+  headGroupSpec:
+    rayStartParams: {num-cpus: "0"}
+    template:
+      spec:
+        containers:
+          - name: head
+            image: clusterproof-ray
+            resources:
+              requests: {cpu: "1", memory: 4Gi}
+              limits: {memory: 4Gi}
+  workerGroupSpecs:
+    - groupName: searches
+      replicas: 2
+      minReplicas: 2
+      maxReplicas: 2
+      rayStartParams: {num-cpus: "2"}
+      template:
+        metadata:
+          labels: {app: clusterproof-worker}
+        spec:
+          topologySpreadConstraints:
+            - maxSkew: 1
+              topologyKey: topology.kubernetes.io/zone
+              whenUnsatisfiable: ScheduleAnyway
+              labelSelector:
+                matchLabels: {app: clusterproof-worker}
+          containers:
+            - name: worker
+              image: clusterproof-ray
+              readinessProbe:
+                httpGet: {path: /api/local_raylet_healthz, port: 52365}
+              resources:
+                requests: {cpu: "2", memory: 6Gi}
+                limits: {memory: 6Gi}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: clusterproof-worker
+spec:
+  minAvailable: 1
+  selector:
+    matchLabels: {app: clusterproof-worker}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: clusterproof
+spec:
+  backoffLimit: 2
+  template:
+    spec:
+      restartPolicy: Never
+      containers:
+        - name: check
+          image: clusterproof-ray
+          command: [clusterproof, check, -f, /manifests, --ray, "ray://clusterproof-head-svc:10001"]
+          resources:
+            requests: {cpu: "1", memory: 2Gi}
+            limits: {memory: 2Gi}
+          volumeMounts:
+            - name: manifests
+              mountPath: /manifests
+      volumes:
+        - name: manifests
+          configMap:
+            name: manifests

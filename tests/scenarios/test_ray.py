@@ -1,0 +1,184 @@
+"""A check on a Ray cluster says the same as on one machine, whatever happens to the cluster."""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+import signal
+import subprocess
+import sys
+from importlib.util import find_spec
+from pathlib import Path
+
+import pytest
+import ray_nodes
+from group_manifests import AWAY_FROM, service, workload
+
+import clusterproof
+
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.xdist_group("ray"),
+    pytest.mark.skipif(sys.platform != "linux" or not find_spec("ray"), reason="needs Linux and the extra `ray`"),
+]
+
+PROGRAM = """
+import signal, sys
+from clusterproof.checker import check
+from clusterproof.checker.cli import main
+from clusterproof.checker.cli.reports import progress
+from clusterproof.checker.remote import cluster
+
+signal.signal(signal.SIGINT, signal.default_int_handler)
+{}
+sys.exit(main())
+"""
+SLICED_EARLY = "check.check_system.__kwdefaults__['whole_first'] = 200"
+IMPATIENT = "cluster.SILENT_SECONDS = 20"
+
+OF_THE_RUN = re.compile(r'"(seconds|peak_mib)": [0-9.]+')
+ENDLESS = ["--fault=crash-container=9", "--fault=reboot-node=9", "--fault=stop-control-plane=9"]
+
+
+@pytest.fixture(scope="module")
+def nodes():
+    """A cluster that no test damages."""
+    with ray_nodes.started() as started:
+        yield started
+
+
+@pytest.fixture
+def groups(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
+    """The arguments for three independent workloads, of which the first one cannot run all of its pods."""
+    apps = [
+        workload("cannot", replicas=3, spec=AWAY_FROM.format("cannot")),
+        workload("w1", replicas=2),
+        workload("w2", replicas=3),
+    ]
+    (tmp_path / "k8s.yaml").write_text("---\n".join([*apps, service("w1")]))
+    monkeypatch.chdir(tmp_path)
+    return ["-f", str(tmp_path / "k8s.yaml"), "--workers=2"]
+
+
+def start(nodes, *words: str, before: str = "") -> subprocess.Popen:
+    """Start a check. before: a line of Python that runs first."""
+    command = [sys.executable, "-c", PROGRAM.format(before), "check", *words, "--json=-"]
+    return subprocess.Popen(command, env=nodes.environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+
+
+def ended(check: subprocess.Popen) -> tuple[dict, str]:
+    """Return the result of a check without times and memory, and its standard error."""
+    try:
+        output, errors = check.communicate(timeout=240)
+    finally:
+        check.kill()
+    return json.loads(OF_THE_RUN.sub(r'"\1": 0', output or "{}")) | {"exit_code": check.returncode}, errors
+
+
+def traces_in(folder: str) -> dict[str, str]:
+    """Return the traces in a folder, and remove it."""
+    traces = {path.name: OF_THE_RUN.sub("", path.read_text()) for path in Path(folder).glob("*.json")}
+    shutil.rmtree(folder)
+    return traces
+
+
+def test_groups(nodes, groups):
+    """With each kind of address, independent workloads have the same verdicts, counts and trace files."""
+    here, traces = ended(start(nodes, *groups, "--out=out"))[0], traces_in("out")
+    assert traces
+    for address in ("auto", nodes.address, nodes.client_address):
+        there, said = ended(start(nodes, *groups, "--out=out", "--ray", address))
+
+        assert "3 tasks ran on the cluster" in said, said
+        assert (there, traces_in("out")) == (here, traces)
+
+
+def test_slices(nodes):
+    """The slices of one workload have the same verdicts, counts and counterexamples."""
+    words = ["--set=deployment/hello-server.replicas=1", "--fault=crash-node=1", "--fault=crash-container=0"]
+    here, _ = ended(start(nodes, *words, before=SLICED_EARLY))
+    there, said = ended(start(nodes, *words, "--ray=auto", before=SLICED_EARLY))
+
+    assert there == here
+    assert {"PROVED", "REFUTED"} <= {one["verdict"] for one in there["properties"]}
+    assert "tasks ran on the cluster" in said
+    assert "this machine" not in said
+
+
+def test_stop_at_first(nodes, groups):
+    """After the first refutation, the same searches count as on one machine."""
+    words = [*groups, "--stop-at-first"]
+
+    assert ended(start(nodes, *words, "--ray=auto"))[0] == ended(start(nodes, *words))[0]
+
+
+def test_nothing_to_send(nodes):
+    """A check that needs only one search says that it ran here."""
+    result, said = ended(start(nodes, "--fault=crash-container=0", "--ray=auto"))
+
+    assert result["exit_code"] == 0
+    assert "no independent searches to send" in said
+
+
+def test_ctrl_c(nodes, groups):
+    """The progress of the nodes is shown, and after Ctrl-C they return what they have found."""
+    check = start(nodes, *groups, *ENDLESS, "--ray=auto", before="progress.QUIET_SECONDS = 0")
+    assert any("states found" in line for line in check.stderr)
+    check.send_signal(signal.SIGINT)
+    result, said = ended(check)
+
+    assert result["states"] > 0
+    assert any("interrupted" in one["reason"] for one in result["properties"])
+    assert "ran on the cluster" in said
+
+
+def test_time_limit(nodes, groups):
+    """The time limit ends the searches on the nodes."""
+    result, said = ended(start(nodes, *groups, *ENDLESS, "--ray=auto", "--bound=seconds=10"))
+
+    assert any("the bound of 10 seconds" in one["reason"] for one in result["properties"])
+    assert "ran on the cluster" in said
+
+
+def test_a_worker_dies(groups):
+    """If one of two workers is killed during a search, the other one repeats it."""
+    with ray_nodes.started() as nodes:
+        check = start(nodes, *groups, "--ray", nodes.client_address)
+        nodes.when_busy(kill=("first",))
+        there, said = ended(check)
+
+    assert there == ended(start(nodes, *groups))[0]
+    assert "3 tasks ran on the cluster" in said
+
+
+@pytest.mark.parametrize("lost", [("first", "second"), ("head", "first", "second")])
+def test_the_cluster_is_lost(groups, lost):
+    """Without any worker, or without the head, the check says so and does the rest itself."""
+    with ray_nodes.started() as nodes:
+        check = start(nodes, *groups, "--ray", nodes.address, before=IMPATIENT)
+        nodes.when_busy(kill=lost)
+        there, said = ended(check)
+
+    assert there == ended(start(nodes, *groups))[0]
+    assert "this machine searches what is left" in said
+
+
+def test_another_version(nodes, tmp_path):
+    """A cluster whose clusterproof differs in one line is refused."""
+    shutil.copytree(clusterproof.__path__[0], tmp_path / "clusterproof")
+    with (tmp_path / "clusterproof/models/kubernetes/cluster.py").open("a") as source:
+        source.write("CHANGED = True\n")
+    result, said = ended(start(nodes, "--ray=auto", before=f"sys.path.insert(0, {str(tmp_path)!r})"))
+
+    assert result == {"exit_code": 2}
+    assert "a node does not have this version of clusterproof" in said
+
+
+def test_nobody_listens(nodes):
+    """An address without a cluster is refused in one line."""
+    address = f"ray://{ray_nodes.HOST}:{ray_nodes.free_port()}"
+    result, said = ended(start(nodes, "--ray", address, before="cluster.SILENT_SECONDS = 2"))
+
+    assert result == {"exit_code": 2}
+    assert re.fullmatch(f"clusterproof: --ray {address}: .*; name a running cluster .*\n", said)
