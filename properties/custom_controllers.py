@@ -12,6 +12,7 @@ from clusterproof import Claims, Property, StepInfo, always, claim, eventually_a
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod
 from clusterproof.models.kubernetes.state.names import CustomObjectId, PodId
+from clusterproof.surroundings import calls_user_code
 
 _PODS = "exactly the pods that the object asks for are there"
 
@@ -32,6 +33,7 @@ def _says_so(c: Cluster, o: CustomObjectId) -> bool:
 
 
 @eventually_always
+@calls_user_code
 def eventually_stable_reconciliation(c: Cluster, o: CustomObjectId) -> Claims:
     """After the last fault, exactly the wanted pods run, and the object stays converged.
 
@@ -47,6 +49,7 @@ def eventually_stable_reconciliation(c: Cluster, o: CustomObjectId) -> Claims:
 
 
 @always
+@calls_user_code
 def one_converged_state(c: Cluster, o: CustomObjectId) -> Claims:
     """When its controller has nothing left to do, an object is in the one state that its spec asks for.
 
@@ -65,6 +68,7 @@ def one_converged_state(c: Cluster, o: CustomObjectId) -> Claims:
 
 
 @step
+@calls_user_code
 def no_write_at_a_fixpoint(before: Cluster, after: Cluster, by: StepInfo, o: CustomObjectId) -> Claims:
     """A controller writes nothing for an object that is already as wanted.
 

@@ -20,11 +20,15 @@ from collections.abc import Callable, Iterable, Iterator
 from datetime import date
 from functools import cache
 from types import FunctionType, ModuleType
-from typing import Any
+from typing import Any, TypeVar
 
 from clusterproof.data_classes import frozen
 
+F = TypeVar("F", bound=Callable[..., Any])
+
 BUILT_IN = "clusterproof."
+
+_CALLS_USER_CODE = "calls_user_code"
 
 _CLOCKS = (
     "time",
@@ -67,9 +71,15 @@ class Surroundings:
     changed: tuple[str, ...] = ()
 
 
+def calls_user_code(function: F) -> F:
+    """Declare that a function of a built-in model calls one of the user, so that it is trusted no more than that."""
+    setattr(function, _CALLS_USER_CODE, True)
+    return function
+
+
 def is_built_in(function: Callable[..., Any]) -> bool:
-    """Whether a function belongs to the built-in models."""
-    return str(getattr(function, "__module__", "")).startswith(BUILT_IN)
+    """Whether a function belongs to the built-in models, with all that it calls."""
+    return str(getattr(function, "__module__", "")).startswith(BUILT_IN) and not hasattr(function, _CALLS_USER_CODE)
 
 
 @cache

@@ -75,6 +75,7 @@ class Noted:
             fired={f"{instance.component}.{instance.name}" for instance in run.fired},
             marks=set(run.marks),
             possible_marks=set(run.possible_marks),
+            assumptions=_promised_symmetry(part, run),
             statistics=list(run.statistics),
             engine=run.engine,
             error=run.error,
@@ -95,6 +96,13 @@ class Noted:
         self.error = self.error or later.error
         self.interrupted = self.interrupted or later.interrupted
         self.peak_mib = max(self.peak_mib, later.peak_mib)
+
+
+def _promised_symmetry(part: Compiled, run: EngineRun) -> list[str]:
+    """What is assumed of declared ids by which states were merged: many have too many orders to try them all."""
+    merged = {hint for one in (*run.earlier, run) for hint in one.merged}
+    names = (getattr(hint, "__name__", hint) for hint in part.system.symmetric if hint in merged)
+    return [f"no function depends on the order of {name}s, as symmetric=[{name}] says" for name in names]
 
 
 def _part_name(part: Compiled) -> str:

@@ -118,7 +118,8 @@ def test_who_is_in_which_state(wrong, judged):
         ([1, 2, 0, 0, 1, 2, 2], False, False),
     ],
 )
-def test_who_of_many_is_in_which_state(wanted, declared, judged):
+@pytest.mark.parametrize("sliced", [False, True])
+def test_who_of_many_is_in_which_state(wanted, declared, judged, sliced):
     """This is so for six ids, too, and for seven, which have too many names to try all."""
     component, ids = Component("fleet"), [Host(f"h{number}") for number, _ in enumerate(wanted)]
 
@@ -141,9 +142,11 @@ def test_who_of_many_is_in_which_state(wanted, declared, judged):
 
     start = Fleet(hosts=Map({h: Worker() for h in ids}), ready=SetOf(ids), spare=Map(dict.fromkeys(ids, True)))
     who = {"symmetric": [Host]} if declared else {"alike": {Host: [ids]}}
-    system = System(start, components=[component], properties=[works], **who)
+    system = System(start, components=[component], properties=[works], sliced=sliced, **who)
 
     assert answers(system, engine="learned") == {("works", ""): (Verdict.REFUTED, sum(wanted) + (not judged))}
+    promise = "no function depends on the order of Hosts, as symmetric=[Host] says"
+    assert (promise in check_system(system, engine="learned").assumptions) == declared
 
 
 # ---------------------------------------------------------------- random systems

@@ -7,18 +7,21 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
+from types import FunctionType
 from typing import Any
 
 from attrs import Factory, field
 
 from clusterproof import Component, SpecError, Timer, require, weak
 from clusterproof.data_classes import define
+from clusterproof.errors import impure
 from clusterproof.models.kubernetes.components import apiserver, watch
 from clusterproof.models.kubernetes.custom.crd import CustomResourceDefinition
 from clusterproof.models.kubernetes.custom.reconcile import Reconcile
 from clusterproof.models.kubernetes.objects import PodTemplate
 from clusterproof.models.kubernetes.state import Cluster, Value
 from clusterproof.models.kubernetes.state.names import ControllerId, CustomObjectId
+from clusterproof.surroundings import surroundings_of
 
 _OWNED = ("Pod",)
 _WATCHED = tuple(kind.__name__ for kind in watch.KINDS)
@@ -69,7 +72,8 @@ class CustomController:
             item.queued = False
             function(self._call(c, o))
 
-        reconcile.__doc__ = function.__doc__
+        # In the user's module, it does not count as built in, and the checks of impure functions follow the call.
+        reconcile.__doc__, reconcile.__module__ = function.__doc__, function.__module__
         self.component.action(reconcile)
         self.component.action(self._requeue())
         return function
@@ -80,7 +84,9 @@ class CustomController:
         return function
 
     def is_converged(self, c: Cluster, o: CustomObjectId) -> bool:
-        """Whether this condition is true for an object; True without one."""
+        """Whether this condition is true for an object; True without one. Raises ImpureError."""
+        if isinstance(self._converged, FunctionType) and (calls := surroundings_of(self._converged).changing):
+            raise impure(f"{self.name}.converged", f"calls {calls}")
         return self._converged is None or self._converged(self._call(c, o))
 
     def _call(self, c: Cluster, o: CustomObjectId) -> Reconcile:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import random
+
 import attrs
 import pytest
-from custom_controllers import OTOFU, TOFU, controller, definition, otofu_system
+from custom_controllers import OTOFU, TOFU, controller, definition, looks, otofu_system
 from kubernetes_systems import after
 
 from clusterproof import Claims, SpecError, StepInfo, claim, step
@@ -40,6 +42,28 @@ def test_faults_and_actions_that_nobody_knows_are_refused(options, message):
         otofu_system(controller(), **options)
 
     assert str(caught.value).startswith(message)
+
+
+def skips_at_random(r):
+    """Reconcile nearly always."""
+    if random.random() > 1e-9:
+        looks(r)
+
+
+def doubts_at_random(_r):
+    """Call an object converged nearly always."""
+    return random.random() > 1e-9
+
+
+@pytest.mark.parametrize(("reconcile", "converged"), [(skips_at_random, bool), (looks, doubts_at_random)])
+def test_a_controller_that_depends_on_chance_is_not_proved(reconcile, converged):
+    """The functions of a controller are examined like every other function of a user."""
+    made = controller(reconcile)
+    made.converged(converged)
+    stable = check_system(otofu_system(made)).properties[0]
+
+    assert stable.verdict is Verdict.ERROR
+    assert "calls random.random" in stable.reason
 
 
 def test_a_controller_has_a_reconcile_function():

@@ -45,13 +45,12 @@ class TooManyNamesError(Exception):
 class AllNames:
     """The names of the interchangeable ids of a compiled system.
 
-    most: so many names are tried. reads_more: also if more has to be read to find out which ids are equal.
+    most: so many names are tried.
     """
 
     compiled: Compiled
     classes: tuple[IdClass, ...]
     most: int = MOST_NAMES
-    reads_more: bool = True
     _in_paths: list[tuple[Named, ...]] = field(init=False)
     _equals: dict[int, list[int]] = field(init=False)
     _known: dict[object, Renamer] = field(init=False, factory=dict)
@@ -61,20 +60,27 @@ class AllNames:
         self._equals = slots_of_equals(self.compiled, self.classes)
 
     def failing(
-        self, row: str, reads: Collection[int], look: Look, seen: dict[int, None], given: Collection[Named] = ()
+        self,
+        row: str,
+        reads: Collection[int],
+        look: Look,
+        seen: dict[int, None],
+        given: Collection[Named] = (),
+        *,
+        reads_more: bool = True,
     ) -> Renamer | None:
         """Look at a state under all names that make a difference to what is read, until one look fails.
 
         row: one, or two for a step. reads: what is read under the present names. seen: what else decides which names
-        are tried; grows. given: the ids in the arguments. Returns the names under which the look failed. Raises
-        TooManyNamesError.
+        are tried; grows. given: the ids in the arguments. reads_more: more may be read to find out which ids are
+        equal. Returns the names under which the look failed. Raises TooManyNamesError.
         """
         if self._ways(row, reads, given) <= self.most:
             with suppress(TooManyNamesError):
                 return self._failing(row, reads, look, given, None)[0]
         fields = self._with_equals(reads)
         reads_all = fields.issubset(reads)
-        if not (reads_all or self.reads_more):
+        if not (reads_all or reads_more):
             raise TooManyNamesError
         while True:
             seen.update(dict.fromkeys(sorted(fields.difference(reads))))

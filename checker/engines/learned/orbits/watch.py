@@ -35,6 +35,7 @@ from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.evaluation import Evaluation, Judgement
 from clusterproof.instances import Instance, PropertyInstance
 from clusterproof.recall import Renamed
+from clusterproof.surroundings import is_built_in
 
 _SELDOM = 16
 """Of the evaluations of a function that is declared to ignore names, one in so many is compared."""
@@ -67,7 +68,7 @@ class SymmetryWatch:
 
     def __attrs_post_init__(self) -> None:
         self._names = OtherNames(self.compiled, self.classes, self.most_renamings)
-        self._all_names = AllNames(self.compiled, self.classes.of, reads_more=not self.compiled.system.sliced)
+        self._all_names = AllNames(self.compiled, self.classes.of)
         self._pools = PoolUse(self.compiled, self.classes)
         self._ids = tuple((each.hint, each.ids) for each in self.classes.of)
         if len(self.classes.of) == 1:  # the renamings of several classes at once do not make up each other
@@ -228,11 +229,12 @@ class SymmetryWatch:
                 return None
             return read if found.there is None else found.there
 
+        is_tested = self.compiled.system.sliced and _is_built_in(function)  # Kubernetes' controllers look at many pods
         try:
-            failing = self._all_names.failing(row, read, look, besides, given)
+            failing = self._all_names.failing(row, read, look, besides, given, reads_more=not is_tested)
         except TooManyNamesError:
-            if self.compiled.system.sliced or all(each.declared for each in self.classes.of):
-                return []  # controllers look at many pods, and who declares ids says that functions treat them equally
+            if is_tested or all(each.declared for each in self.classes.of):
+                return []  # who declares ids says that functions treat them equally
             if isinstance(function, Action):
                 raise SymmetryLost(self.classes.hints, f"{function} may treat ids differently") from None
             failing = self._names.always[0]
@@ -315,6 +317,12 @@ class SymmetryWatch:
         if known.response != renamed.response or _claims(known, renamer.renaming) != _claims(renamed, {}):
             return None
         return compare_reads(renamer, known, renamed)
+
+
+def _is_built_in(function: Function) -> bool:
+    """Whether a function is built in. An action also depends on when its component runs."""
+    runs_when = function.component.runs_when if isinstance(function, Action) else None
+    return is_built_in(function.function) and (runs_when is None or is_built_in(runs_when))
 
 
 def _at(row: str, slots: Sequence[int]) -> tuple[str, ...]:
