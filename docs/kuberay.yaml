@@ -52,7 +52,11 @@ kind: Job
 metadata:
   name: clusterproof
 spec:
-  backoffLimit: 2
+  backoffLimit: 6  # the check ends with 2 until the cluster is ready
+  podFailurePolicy:
+    rules:
+      - action: FailJob
+        onExitCodes: {operator: In, values: [1, 3, 4]}
   template:
     spec:
       restartPolicy: Never

@@ -7,6 +7,7 @@ import multiprocessing
 import os
 import pickle
 import signal
+import socket
 import sys
 import time
 from collections.abc import Callable, Generator, Iterator
@@ -24,6 +25,9 @@ from clusterproof.checker.searching.stopping import noted_interrupts
 from clusterproof.checker.searching.time_left import TimeLeft
 from clusterproof.data_classes import define
 
+CONNECT_SECONDS = 90.0
+"""How long a check waits for a connection and a free core. Ray may take a minute to abort an attempt."""
+
 SILENT_SECONDS = 60.0
 """How long a check waits for a cluster in which none of its searches runs."""
 
@@ -38,16 +42,17 @@ class ConnectError(Exception):
 @contextmanager
 def connected(address: str, warn: Callable[[str], object]) -> Iterator[RayCluster]:
     """The cluster at an address. warn: is told why searches have failed there. Raises ConnectError."""
+    _require_listener(address)
     context = multiprocessing.get_context("spawn")
     here, there = context.Pipe()
     driver = context.Process(target=_drive, args=(address, there), daemon=True)
     driver.start()
     there.close()
     try:
-        while isinstance(reply := _reply(here, SILENT_SECONDS), Running):
+        while isinstance(reply := _reply(here, CONNECT_SECONDS), Running):
             pass
         if not isinstance(reply, Connected):
-            silent = f"no answer, or no free core, within {SILENT_SECONDS:.0f} seconds"
+            silent = f"no answer, or no free core, within {CONNECT_SECONDS:.0f} seconds"
             raise ConnectError(reply.why if isinstance(reply, Failed) else silent)
         yield RayCluster(here, reply.cores, warn)
     finally:
@@ -55,6 +60,16 @@ def connected(address: str, warn: Callable[[str], object]) -> Iterator[RayCluste
         with suppress(KeyboardInterrupt):  # the results are there, and still have to be shown
             driver.join(LAST_SECONDS)
         driver.kill()
+
+
+def _require_listener(address: str) -> None:
+    """Raise ConnectError if nobody listens at an address. Ray would try for minutes."""
+    host, _, port = address.removeprefix("ray://").rpartition(":")
+    try:
+        if host:
+            socket.create_connection((host.strip("[]"), int(port)), timeout=10).close()
+    except (OSError, UnicodeError) as error:
+        raise ConnectError(getattr(error, "strerror", None) or str(error)) from None
 
 
 def _drive(address: str, check: Connection) -> None:

@@ -178,7 +178,7 @@ def test_another_version(nodes, tmp_path):
 def test_nobody_listens(nodes):
     """An address without a cluster is refused in one line."""
     address = f"ray://{ray_nodes.HOST}:{ray_nodes.free_port()}"
-    result, said = ended(start(nodes, "--ray", address, before="cluster.SILENT_SECONDS = 2"))
+    result, said = ended(start(nodes, "--ray", address))
 
     assert result == {"exit_code": 2}
-    assert re.fullmatch(f"clusterproof: --ray {address}: .*; name a running cluster .*\n", said)
+    assert re.fullmatch(f"clusterproof: --ray {address}: Connection refused; name a running cluster .*\n", said)
