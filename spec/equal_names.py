@@ -7,6 +7,7 @@ from typing import Any, TypeVar
 
 from clusterproof.claims import Property
 from clusterproof.components import Action
+from clusterproof.surroundings import is_built_in
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -30,6 +31,12 @@ def is_declared_to_ignore_names(takes: Action[Any] | Property[Any]) -> bool:
     if not _is_marked(takes.function):
         return False
     return isinstance(takes, Property) or takes.component.runs_when is None or _is_marked(takes.component.runs_when)
+
+
+def is_all_built_in(takes: Action[Any] | Property[Any]) -> bool:
+    """Whether an action or a property runs no code of the user, so that tests have tried it under other names."""
+    runs_when = takes.component.runs_when if isinstance(takes, Action) else None
+    return is_built_in(takes.function) and (runs_when is None or is_built_in(runs_when))
 
 
 def _is_marked(function: Callable[..., Any]) -> bool:

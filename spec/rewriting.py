@@ -10,7 +10,7 @@ import inspect
 import textwrap
 from collections.abc import Callable, Iterator, Mapping
 from functools import cache
-from types import CodeType, FunctionType
+from types import CellType, CodeType, FunctionType
 from typing import Any
 
 
@@ -30,11 +30,16 @@ class Rewriter:
         if function in self._made or tree is None:
             return self._made.get(function, function)
         names = {**function.__globals__, **self.names}
-        made = FunctionType(
-            self._compiled(tree, function), names, function.__name__, function.__defaults__, function.__closure__
+        known, variables = named(function), function.__code__.co_freevars
+        called = {name: CellType() for name in variables if _is_of(known.get(name), self.module)}
+        closure = tuple(
+            called.get(name, cell) for name, cell in zip(variables, function.__closure__ or (), strict=True)
         )
+        made = FunctionType(self._compiled(tree, function), names, function.__name__, function.__defaults__, closure)
         made.__kwdefaults__ = function.__kwdefaults__
         self._made[function] = made
+        for name, cell in called.items():
+            cell.cell_contents = self.function(known[name])
         for name in _names_in(function.__code__):
             if _is_of(names.get(name), self.module):
                 names[name] = self.function(names[name])

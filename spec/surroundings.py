@@ -18,8 +18,8 @@ import uuid
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from datetime import date
-from functools import cache
-from types import FunctionType, ModuleType
+from functools import cache, partial
+from types import FunctionType, MethodType, ModuleType
 from typing import Any, TypeVar
 
 from clusterproof.data_classes import frozen
@@ -77,6 +77,13 @@ def calls_user_code(function: F) -> F:
     return function
 
 
+def function_behind(value: object) -> FunctionType | None:
+    """A function itself, or that of a method or a partial; None for anything else."""
+    while isinstance(value, MethodType | partial):
+        value = value.func if isinstance(value, partial) else value.__func__
+    return value if isinstance(value, FunctionType) else None
+
+
 def is_built_in(function: Callable[..., Any]) -> bool:
     """Whether a function belongs to the built-in models, with all that it calls."""
     return str(getattr(function, "__module__", "")).startswith(BUILT_IN) and not hasattr(function, _CALLS_USER_CODE)
@@ -98,8 +105,8 @@ def surroundings_of(function: Callable[..., Any]) -> Surroundings:
                 changing[name] = None
             elif any(value is each for each in _OUTSIDE):
                 used[name] = None
-            elif isinstance(value, FunctionType) and value.__module__ == function.__module__:
-                pending.append(value)
+            elif (called := function_behind(value)) and called.__module__ == function.__module__:
+                pending.append(called)
             elif isinstance(value, Iterator):  # taking something from it changes what the next call finds
                 changed[name] = None
         changed |= dict.fromkeys(_changed(tree, _known(one, tree)))

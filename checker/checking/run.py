@@ -225,10 +225,20 @@ class Run:
 
         large = self.engine is run_auto and self.noted.engine == "learned"  # then the slices are hardly small either
         engine = run_learned if large else self.engine
-        plan = Plan.of(self.footprints, abouts, Limits(until=self.time.until()))
-        results, noted = explore_slices(
-            plan, engine, self.options, self.time, self.on_refuted, fewer_faults=self.fewer_faults, remote=self.remote
-        )
+        try:
+            plan = Plan.of(self.footprints, abouts, Limits(until=self.time.until()))
+            results, noted = explore_slices(
+                plan,
+                engine,
+                self.options,
+                self.time,
+                self.on_refuted,
+                fewer_faults=self.fewer_faults,
+                remote=self.remote,
+            )
+        except KeyboardInterrupt:  # between searches; the answers for the whole system stay
+            self.noted.interrupted = True
+            return {about: result_for(about, Verdict.UNDETERMINED, INTERRUPTED) for about in abouts}
         self.noted.join(noted)
         return results
 

@@ -12,7 +12,7 @@ from clusterproof.checker.checking.selection import OnRefuted, result_for, tell_
 from clusterproof.checker.engines.choice import Engine
 from clusterproof.checker.processes import start_method
 from clusterproof.checker.results.result import PropertyResult
-from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
+from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.answers import EngineRun
 from clusterproof.checker.searching.machines import RemoteSystem, Share, ShowProgress
@@ -47,10 +47,14 @@ class SliceResult:
     def undecided(cls, task: Task, reason: StopReason) -> SliceResult:
         """The result if the search did not begin."""
         results = {place: result_for(about, Verdict.UNDETERMINED, reason) for place, about in enumerate(task.abouts)}
-        return cls(noted=Noted(), results=results, again=(), refuted=False, resumed=False)
+        return cls(
+            noted=Noted(interrupted=reason is INTERRUPTED), results=results, again=(), refuted=False, resumed=False
+        )
 
     def is_stopped_by(self, what: StoppedBy) -> bool:
         """Whether this ended the search."""
+        if what is StoppedBy.USER and self.noted.interrupted:
+            return True
         return any(stopped_by(one.cut) is what for one in self.noted.explorations)
 
 
@@ -94,6 +98,10 @@ def explore_slices(
             noted.join(found[number].noted)
             results |= {task.abouts[place]: result for place, result in found[number].results.items()}
             plan.search_by_name([task.abouts[place] for place in found[number].again])
+        if searches.interrupted:
+            noted.interrupted = True
+            left = (about for task in plan.take() for about in task.abouts)
+            results |= {about: result_for(about, Verdict.UNDETERMINED, INTERRUPTED) for about in left}
     return results, noted
 
 
@@ -126,7 +134,8 @@ def _explored(
     fewer_faults: bool,
 ) -> SliceResult:
     """Search the slice for one task."""
-    task, mergeable = tasks[share.number], plan.mergeable
+    task = tasks[share.number]
+    mergeable = plan.mergeable(task)
 
     def search(part: Compiled) -> EngineRun:
         left = [seconds for seconds in (share.bounds.seconds, limit.left()) if seconds is not None]
@@ -144,6 +153,8 @@ def _explored(
         part, run = explore_slice(plan.slice_for(task), search, _rows_that_matter, _silent)
     except OutOfTime:
         return SliceResult.undecided(task, limit.over())
+    except KeyboardInterrupt:  # while the slice was found or verified
+        return SliceResult.undecided(task, INTERRUPTED)
     settled = plan.settled(part, run)
     noted = Noted.of(part.compiled, run, cut_away=part.cut_away)
     noted.assumptions += part.assumptions

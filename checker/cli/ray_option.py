@@ -15,7 +15,7 @@ from clusterproof.checker.targets.errors import UsageError
 if TYPE_CHECKING:
     from clusterproof.checker.searching.machines import Machines
 
-ADDRESS = r"auto|(ray://)?([\w.-]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}"
+ADDRESS = r"auto|(ray://)?([\w.-]+|\[[0-9a-fA-F:]+\]):(?P<port>[0-9]{1,5})"
 """The addresses of running clusters. For some others, such as `local`, Ray would start a new one."""
 
 
@@ -31,7 +31,8 @@ def ray_address_of(options: argparse.Namespace, *, is_cluster: bool) -> str | No
     address: str | None = options.ray
     if address is None:
         return None
-    if not re.fullmatch(ADDRESS, address):
+    found = re.fullmatch(ADDRESS, address)
+    if not found or int(found["port"] or 0) > 65535:
         raise UsageError(f"--ray: {address!r} is not an address; write ray://HOST:10001, or auto on a node of Ray")
     if not is_cluster:
         raise UsageError("--ray sends manifests, and no systems in Python; leave it out, or write --part 1/4")
@@ -63,7 +64,7 @@ def machines_at(address: str | None, say: Callable[[str], None]) -> Iterator[Mac
         if cluster.done:
             say(f"--ray {address}: {counted(cluster.done, 'task')} ran on the cluster")
         elif not said and not cluster.interrupted:
-            say(f"--ray {address}: the check had no independent searches to send, and ran on this machine")
+            say(f"--ray {address}: the check ended before it had a task for the cluster")
     except ConnectError as error:
         advice = "name a running cluster with the same Python, Ray and clusterproof as here"
         raise UsageError(f"--ray {address}: {error}; {advice}") from None

@@ -15,6 +15,7 @@ from clusterproof.checker.slicing.slicer import Slicer
 from clusterproof.checker.symmetry.renaming import id_types_of
 from clusterproof.claims import Property
 from clusterproof.data_classes import define, frozen
+from clusterproof.equal_names import is_all_built_in
 from clusterproof.instances import PropertyInstance
 
 
@@ -52,15 +53,26 @@ class Plan:
 
     def slice_for(self, task: Task) -> Slice:
         """The slice for these properties."""
-        return self.slicer.slice_for(task.abouts, named=task.named)
+        return self.slicer.slice_for(task.abouts, named=task.named, named_types=self._doubted(task))
 
-    @property
-    def mergeable(self) -> frozenset[Any]:
+    def mergeable(self, task: Task) -> frozenset[Any]:
         """The id types by which states of a slice may be merged: those that the whole system does not distinguish.
 
         What the slice leaves out is then evaluated in only one of the merged states.
         """
-        return frozenset(self.slicer.footprints.interchangeable())
+        return frozenset(self.slicer.footprints.interchangeable()) - self._doubted(task)
+
+    def _doubted(self, task: Task) -> frozenset[Any]:
+        """The id types that only seemed interchangeable so far, if functions of the user take part.
+
+        These may distinguish ids in later states. Nobody would notice: what a slice leaves out is not tried under other
+        names, and a slice that takes other free ids than the whole system may never reach such a state.
+        """
+        whole = self.slicer.compiled
+        actions = {instance.action for instance in whole.instances if instance.action is not None}
+        if all(map(is_all_built_in, actions)) and all(is_all_built_in(about.judged) for about in task.abouts):
+            return frozenset()
+        return frozenset(self.slicer.footprints.interchangeable()).difference(whole.system.symmetric)
 
     def settled(self, part: Slice, run: EngineRun) -> list[Answer]:
         """The final answers; the other properties need a search by name."""

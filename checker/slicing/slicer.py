@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Sequence
 from contextlib import suppress
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from attrs import Factory, field
 
@@ -42,15 +42,17 @@ class Slicer:
         self._shadow = Compiled(self.compiled.system)
         self._shadow.initial_rows()  # gives every slot a value
 
-    def slice_for(self, properties: Sequence[PropertyInstance], *, named: bool = False) -> Slice:
+    def slice_for(
+        self, properties: Sequence[PropertyInstance], *, named: bool = False, named_types: Iterable[Any] = ()
+    ) -> Slice:
         """The part of the system that some properties depend on, judging by its first states.
 
-        named: it always matters which free id is used. Whether any step is possible depends on everything, so for this
-        the slice is the whole system.
+        named: it always matters which free id is used. named_types: the same for these types only. Whether any step is
+        possible depends on everything, so for this the slice is the whole system.
         """
         cone = self._guess(properties)
         cone.footprints = self.footprints.copied()  # so that a slice does not depend on those that were searched before
-        for hint in self.footprints.interchangeable() if named else ():
+        for hint in self.footprints.interchangeable() if named else named_types:
             cone.name(hint)
         return _rehearsed(cone)
 

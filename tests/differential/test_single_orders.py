@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import attrs
 import phased_systems
 import pytest
 import reporting_systems
 from variety import SYSTEMS
 
 from clusterproof import Bounds
+from clusterproof.checker.check import check_system
+from clusterproof.checker.engines import choice, postponed
 from clusterproof.checker.engines.choice import run_learned
 from clusterproof.checker.engines.reference.engine import run as run_reference
 from clusterproof.checker.engines.single_orders import refute
 from clusterproof.checker.evidence.replay import replay_steps
+from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.options import Options
 from clusterproof.compiled import Compiled
@@ -57,3 +61,16 @@ def test_clusters(name):
 
     answers = run_learned(compiled, [*found], Options(bounds=Bounds(states=500_000))).answers if found else ()
     assert {answer.about for answer in answers if answer.verdict is Verdict.REFUTED} == found
+
+
+def test_ctrl_c_ends_the_check(monkeypatch):
+    """After Ctrl-C in a single order, no other search begins."""
+
+    def interrupted(*arguments):
+        yield next(refute(*arguments)).stopped_by(INTERRUPTED)
+
+    monkeypatch.setattr(postponed, "refute", interrupted)
+    monkeypatch.setattr(choice, "SMALL_STATES", 5)
+    system = attrs.evolve(SYSTEMS["crash twice"](), properties=CATALOGUE["no-double-binding"])
+
+    assert check_system(system, whole_first=10).explorations[-1].cut == INTERRUPTED

@@ -118,7 +118,7 @@ def test_nothing_to_send(nodes):
     result, said = ended(start(nodes, "--fault=crash-container=0", "--ray=auto"))
 
     assert result["exit_code"] == 0
-    assert "no independent searches to send" in said
+    assert "ended before it had a task" in said
 
 
 def test_ctrl_c(nodes, groups):

@@ -49,7 +49,7 @@ def run(options: argparse.Namespace) -> int:
             orders=options.orders,
             workers=workers,
         )
-        with machines_at(address, progress.say) as machines:
+        with machines_at(None if subject.is_idle else address, progress.say) as machines:
             result, subject = checked(subject, progress, check, machines)
     finally:
         progress.close()

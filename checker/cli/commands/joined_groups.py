@@ -57,7 +57,9 @@ class GroupResult:
 
     def is_stopped_by(self, what: StoppedBy) -> bool:
         """Whether this ended the check of the group."""
-        reasons = (self.incomplete, *(each.cut for each in self.result.explorations))
+        reasons = [self.incomplete, *(each.cut for each in self.result.explorations)]
+        if what is StoppedBy.USER:  # Ctrl-C may come between two searches
+            reasons += (one.reason for one in self.result.properties)
         return any(stopped_by(reason) is what for reason in reasons)
 
 

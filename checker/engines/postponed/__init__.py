@@ -35,7 +35,7 @@ def run(compiled: Compiled, begun: EngineRun, options: Options, engine: Engine) 
         for run in refute(compiled, left, options.after(time.monotonic() - started), engine):
             options.on_first_run(run)
             runs.append(run)
-        if _undecided(runs) == left:
+        if _undecided(runs) == left and stopped_by(runs[-1].cut) is not StoppedBy.USER:
             runs += prove(compiled, left, options.after(time.monotonic() - started).for_proofs(), engine)
         left = _undecided(runs)
     if stopped_by(runs[-1].cut) is StoppedBy.USER:

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from types import FunctionType
 from typing import Any
 
 from attrs import Factory, field
@@ -21,7 +20,8 @@ from clusterproof.models.kubernetes.custom.reconcile import Reconcile
 from clusterproof.models.kubernetes.objects import PodTemplate
 from clusterproof.models.kubernetes.state import Cluster, Value
 from clusterproof.models.kubernetes.state.names import ControllerId, CustomObjectId
-from clusterproof.surroundings import surroundings_of
+from clusterproof.set_orders import in_other_orders
+from clusterproof.surroundings import function_behind, surroundings_of, taken_for_granted
 
 _OWNED = ("Pod",)
 _WATCHED = tuple(kind.__name__ for kind in watch.KINDS)
@@ -73,7 +73,7 @@ class CustomController:
             function(self._call(c, o))
 
         # In the user's module, it does not count as built in, and the checks of impure functions follow the call.
-        reconcile.__doc__, reconcile.__module__ = function.__doc__, function.__module__
+        reconcile.__doc__, reconcile.__module__ = function.__doc__, (function_behind(function) or function).__module__
         self.component.action(reconcile)
         self.component.action(self._requeue())
         return function
@@ -85,9 +85,22 @@ class CustomController:
 
     def is_converged(self, c: Cluster, o: CustomObjectId) -> bool:
         """Whether this condition is true for an object; True without one. Raises ImpureError."""
-        if isinstance(self._converged, FunctionType) and (calls := surroundings_of(self._converged).changing):
-            raise impure(f"{self.name}.converged", f"calls {calls}")
-        return self._converged is None or self._converged(self._call(c, o))
+        if self._converged is None:
+            return True
+        function, who = function_behind(self._converged), f"{self.name}.converged"
+        if function is not None and (calls := surroundings_of(function).changing):
+            raise impure(who, f"calls {calls}")
+        found = self._converged(self._call(c, o))
+        others = in_other_orders(function) if function is self._converged else ()
+        if any(turned(self._call(c, o)) != found for turned in others):
+            raise impure(who, "depends on the order of a set")
+        return found
+
+    @property
+    def assumptions(self) -> tuple[str, ...]:
+        """What verdicts assume of the definition and of `converged`. Checks find those of `reconcile` themselves."""
+        function = function_behind(self._converged)
+        return *self.crd.not_modelled, *taken_for_granted([function] if function else [])
 
     def _call(self, c: Cluster, o: CustomObjectId) -> Reconcile:
         return Reconcile(c, o, self.crd.status, self.name)

@@ -94,7 +94,7 @@ def controller_system(
             f"{controllers[0].name}: a run without faults does not end within {MOST_STATES:,} states.\n"
             '  write start="apply", and check that no counter grows forever'
         )
-    notes = [note for k in controllers for note in k.crd.not_modelled]
+    notes = [note for k in controllers for note in k.assumptions]
     return attrs.evolve(system, narration=NARRATION, assumptions=(*system.assumptions, *_ASSUMPTIONS, *notes))
 
 

@@ -16,6 +16,7 @@ from clusterproof.checker.searching.time_left import TimeLeft
     ("words", "said"),
     [
         (["--ray=local"], "'local' is not an address; write ray://HOST:10001"),
+        (["--ray=127.0.0.1:99999"], "is not an address"),
         (["--ray="], "'' is not an address"),
         (["--ray=http://127.0.0.1:8265"], "is not an address"),
         (["--ray=auto", "two-phase-commit"], "no systems in Python"),

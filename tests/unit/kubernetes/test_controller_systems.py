@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+from functools import partial
 
 import attrs
 import pytest
@@ -55,15 +56,36 @@ def doubts_at_random(_r):
     return random.random() > 1e-9
 
 
-@pytest.mark.parametrize(("reconcile", "converged"), [(skips_at_random, bool), (looks, doubts_at_random)])
-def test_a_controller_that_depends_on_chance_is_not_proved(reconcile, converged):
+def skips_by_a_set(r):
+    """Reconcile if a set begins with a certain member."""
+    if doubts_by_a_set(r):
+        looks(r)
+
+
+def doubts_by_a_set(_r):
+    """Tell whether a set begins with a certain member."""
+    return next(iter({"a", "b"})) == "a"
+
+
+@pytest.mark.parametrize(
+    ("reconcile", "converged", "why"),
+    [
+        (skips_at_random, bool, "calls random.random"),
+        (partial(skips_at_random), bool, "calls random.random"),
+        (looks, doubts_at_random, "calls random.random"),
+        (looks, partial(doubts_at_random), "calls random.random"),
+        (skips_by_a_set, bool, "depends on the order of a set"),
+        (looks, doubts_by_a_set, "depends on the order of a set"),
+    ],
+)
+def test_a_controller_that_depends_on_chance_is_not_proved(reconcile, converged, why):
     """The functions of a controller are examined like every other function of a user."""
     made = controller(reconcile)
     made.converged(converged)
     stable = check_system(otofu_system(made)).properties[0]
 
     assert stable.verdict is Verdict.ERROR
-    assert "calls random.random" in stable.reason
+    assert why in stable.reason
 
 
 def test_a_controller_has_a_reconcile_function():

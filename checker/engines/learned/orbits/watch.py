@@ -30,12 +30,11 @@ from clusterproof.claims import Property
 from clusterproof.compiled import Compiled
 from clusterproof.components import Action
 from clusterproof.data_classes import define
-from clusterproof.equal_names import is_declared_to_ignore_names
+from clusterproof.equal_names import is_all_built_in, is_declared_to_ignore_names
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.evaluation import Evaluation, Judgement
 from clusterproof.instances import Instance, PropertyInstance
 from clusterproof.recall import Renamed
-from clusterproof.surroundings import is_built_in
 
 _SELDOM = 16
 """Of the evaluations of a function that is declared to ignore names, one in so many is compared."""
@@ -229,7 +228,7 @@ class SymmetryWatch:
                 return None
             return read if found.there is None else found.there
 
-        is_tested = self.compiled.system.sliced and _is_built_in(function)  # Kubernetes' controllers look at many pods
+        is_tested = self.compiled.system.sliced and is_all_built_in(function)  # controllers look at many pods
         try:
             failing = self._all_names.failing(row, read, look, besides, given, reads_more=not is_tested)
         except TooManyNamesError:
@@ -317,12 +316,6 @@ class SymmetryWatch:
         if known.response != renamed.response or _claims(known, renamer.renaming) != _claims(renamed, {}):
             return None
         return compare_reads(renamer, known, renamed)
-
-
-def _is_built_in(function: Function) -> bool:
-    """Whether a function is built in. An action also depends on when its component runs."""
-    runs_when = function.component.runs_when if isinstance(function, Action) else None
-    return is_built_in(function.function) and (runs_when is None or is_built_in(runs_when))
 
 
 def _at(row: str, slots: Sequence[int]) -> tuple[str, ...]:
