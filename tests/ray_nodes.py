@@ -40,7 +40,7 @@ class Nodes:
     client_address: str
 
     def when_busy(self, *, kill: tuple[str, ...] = ()) -> None:
-        """Wait until the first worker runs a search; then kill some of the nodes `head`, `first` and `second`."""
+        """Wait until a worker runs a search; then kill some of the nodes: `head`, `busy` and `other`."""
         print(*kill, file=self.process.stdin, flush=True)
         assert self.process.stdout.readline() == "done\n"
 
@@ -62,15 +62,15 @@ def free_port() -> int:
         return server.getsockname()[1]
 
 
-def wait_for_a_search(node) -> None:
-    """Wait until a process of a node has the title of a search."""
+def busy_one(workers: list):
+    """Wait until a process of a worker has the title of a search, and return that worker."""
     import psutil  # comes with Ray
 
-    raylet = psutil.Process(node.all_processes["raylet"][0].process.pid)
-    for _ in range(6000):
+    for worker in workers * 3000:
         with suppress(psutil.Error):
+            raylet = psutil.Process(worker.all_processes["raylet"][0].process.pid)
             if any("".join(each.cmdline()).startswith("ray::run") for each in raylet.children()):
-                return
+                return worker
         time.sleep(0.02)
     raise TimeoutError("no search has begun")
 
@@ -86,10 +86,11 @@ def main() -> None:
     head = {"ray_client_server_port": port, "no_monitor": True, "include_dashboard": False}
     with mock.patch.object(Node, "start_api_server"):
         nodes = {"head": cluster.add_node(num_cpus=0, _system_config=QUICK_TO_NOTICE, **head, **common)}
-    nodes |= {name: cluster.add_node(num_cpus=1, **common) for name in ("first", "second")}
+    workers = [cluster.add_node(num_cpus=1, **common) for _ in range(2)]
     print(json.dumps([cluster.address, f"ray://{HOST}:{port}"]), flush=True)  # noqa: T201
     for line in sys.stdin:
-        wait_for_a_search(nodes["first"])
+        busy = busy_one(workers)
+        nodes |= {"busy" if worker is busy else "other": worker for worker in workers}
         for name in line.split():
             nodes[name].kill_all_processes(check_alive=False, allow_graceful=False, wait=True)
         print("done", flush=True)  # noqa: T201

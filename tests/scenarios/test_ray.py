@@ -145,14 +145,14 @@ def test_a_worker_dies(groups):
     """If one of two workers is killed during a search, the other one repeats it."""
     with ray_nodes.started() as nodes:
         check = start(nodes, *groups, "--ray", nodes.client_address)
-        nodes.when_busy(kill=("first",))
+        nodes.when_busy(kill=("busy",))
         there, said = ended(check)
 
     assert there == ended(start(nodes, *groups))[0]
     assert "3 tasks ran on the cluster" in said
 
 
-@pytest.mark.parametrize("lost", [("first", "second"), ("head", "first", "second")])
+@pytest.mark.parametrize("lost", [("busy", "other"), ("head", "busy", "other")])
 def test_the_cluster_is_lost(groups, lost):
     """Without any worker, or without the head, the check says so and does the rest itself."""
     with ray_nodes.started() as nodes:
