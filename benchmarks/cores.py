@@ -18,8 +18,11 @@ from keeping import names
 from measuring import Measured, measured
 from rows import CoresRow
 
-MODELS = ("2PC9", "L", "Phil10")
+MODELS = ("Phil10", "L", "2PC9", "2PC10")
 PEERS = ("clusterproof", "Spin BFS")
+
+MOST_FOR_SPIN = 20_000_000
+"""With more states, each run of Spin takes minutes."""
 
 
 def runs(peer: str, anchor: Anchor, cores: Sequence[int], repeat: int, seconds: float) -> dict[int, Measured]:
@@ -45,15 +48,16 @@ def runs(peer: str, anchor: Anchor, cores: Sequence[int], repeat: int, seconds: 
 
 def rows(peer: str, anchor: Anchor, fastest: dict[int, Measured]) -> list[CoresRow]:
     """Return a row for each number of cores."""
-    one = next(iter(fastest.values())).wall_seconds
+    one = next(iter(fastest.values()))
+    is_own = peer == "clusterproof"
     return [
         CoresRow(
             model=anchor.name,
             peer=peer,
             cores=number,
-            cpu_seconds=run.cpu_seconds,
+            cpu_seconds=run.cpu_seconds if is_own or number == 1 else None,
             wall_seconds=run.wall_seconds,
-            times_faster=one / run.wall_seconds,
+            times_faster=one.wall_seconds / run.wall_seconds,
         )
         for number, run in fastest.items()
     ]
@@ -73,6 +77,8 @@ def main() -> None:
     found: list[CoresRow] = []
     for model in options.models:
         for peer in options.peers:
+            if peer == "Spin BFS" and ANCHORS[model].states > MOST_FOR_SPIN:
+                continue
             missing = spin.absent() if peer == "Spin BFS" else ""
             if missing:
                 found.append(CoresRow(model=model, peer=peer, cores=1, note=missing))

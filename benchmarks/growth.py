@@ -27,9 +27,9 @@ CURVES = {
 COMMANDS = ("check", "check --orders all")
 
 
-def row(curve: str, value: int, command: str) -> GrowthRow:
-    """Check the cluster once, for at most 60 seconds."""
-    words = [*command.split(), *CURVES[curve][0].format(value).split(), "--bound", "seconds=60", "--json", "-"]
+def checked(curve: str, value: int, command: str, arguments: list[str]) -> GrowthRow:
+    """Check a cluster once, for at most 60 seconds."""
+    words = [*command.split(), *arguments, "--bound", "seconds=60", "--json", "-"]
     run = measured([*CLUSTERPROOF, *words], seconds=300)
     if not run.output:
         raise SystemExit(run.errors)
@@ -47,7 +47,7 @@ def rows(curve: str) -> Iterator[GrowthRow]:
     """Yield a row for each command and value, up to the first value with an UNDETERMINED answer."""
     for command in COMMANDS:
         for value in CURVES[curve][1]:
-            found = row(curve, value, command)
+            found = checked(curve, value, command, CURVES[curve][0].format(value).split())
             yield found
             if found.undetermined:
                 break

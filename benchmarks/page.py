@@ -21,14 +21,20 @@ def renew() -> None:
     page.write_text(with_tables(page.read_text(encoding="utf-8")), encoding="utf-8")
     pictures.draw_side_by_side(_rows(), TITLES, DOCS / "pictures" / "side-by-side.svg")
     pictures.draw_growth(_growth_rows(), DOCS / "pictures" / "growth.svg")
+    pictures.draw_cores(_cores_rows(), DOCS / "pictures" / "cores.svg")
 
 
 def with_tables(text: str) -> str:
     """Return the page with tables of the saved measurements."""
     text = with_table(text, "side-by-side", tables.as_markdown(tables.side_by_side(_rows(), TITLES)))
     text = with_table(text, "growth", tables.as_markdown(tables.growth(_growth_rows())))
-    cores = keeping.read_rows(keeping.RESULTS / "cores.csv", CoresRow)
-    return with_table(text, "cores", tables.as_markdown(tables.cores(cores)))
+    questions = keeping.read_rows(keeping.RESULTS / "questions.csv", GrowthRow)
+    text = with_table(text, "questions", tables.as_markdown(tables.growth(questions, tables.QUESTIONS)))
+    return with_table(text, "cores", tables.as_markdown(tables.cores(_cores_rows())))
+
+
+def _cores_rows() -> list[CoresRow]:
+    return keeping.read_rows(keeping.RESULTS / "cores.csv", CoresRow)
 
 
 def _rows() -> list[Row]:

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from rows import GrowthRow, Row
+from rows import CoresRow, GrowthRow, Row
 
 COLOURS = ["#0b6e4f", "#c44536", "#e8998d", "#2f6690", "#81a4cd", "#8a8a8a"]
 MARKERS = ["o", "s"]
@@ -49,6 +49,21 @@ def draw_growth(rows: Sequence[GrowthRow], path: Path) -> None:
         axes.set_title(curve.replace(" (", "\n("), fontsize=9)
     all_axes[0].set_ylabel("CPU seconds")
     all_axes[0].yaxis.set_major_formatter("{x:g}")
+    figure.legend(*all_axes[0].get_legend_handles_labels(), loc="outside lower center", ncols=2, frameon=False)
+    _save(figure, path)
+
+
+def draw_cores(rows: Sequence[CoresRow], path: Path) -> None:
+    """Draw how much faster more cores are: a part for each model, a line for each measured program."""
+    models = list(dict.fromkeys(row.model for row in rows))
+    peers = dict.fromkeys(row.peer for row in rows)
+    figure, all_axes = _figure(1, len(models), width=2.2 * len(models), height=3.2)
+    for axes, model in zip(all_axes, models, strict=True):
+        for peer, colour, marker in zip(peers, COLOURS, MARKERS, strict=False):
+            own = [row for row in rows if (row.model, row.peer) == (model, peer)]
+            axes.plot([row.cores for row in own], [row.times_faster for row in own], marker + "-", label=peer, c=colour)
+        axes.set(title=model, xlabel="cores", xticks=sorted({row.cores for row in rows}))
+    all_axes[0].set_ylabel("times as fast as one core")
     figure.legend(*all_axes[0].get_legend_handles_labels(), loc="outside lower center", ncols=2, frameon=False)
     _save(figure, path)
 

@@ -52,7 +52,7 @@ class CoresRow:
 
 @frozen(kw_only=True)
 class GrowthRow:
-    """A check of the built-in cluster in which one size has grown to `value`.
+    """A check of a cluster in which one size has grown to `value`.
 
     undetermined: the number of answers that the bound prevented.
     """

@@ -13,6 +13,7 @@ RIGHT_OF = 2
 RATIOS = {"spin-bfs": "x Spin BFS", "minicheck": "x minicheck", "reference": "x reference"}
 SIDE_BY_SIDE = ["model", "peer", "CPU s", "wall s", "peak MiB", "B/state", "states/s", "generated/s", *RATIOS.values()]
 CORES = ["model", "peer", "cores", "CPU s", "wall s", "x one core"]
+QUESTIONS = ("what happens", "replicas")
 
 
 def side_by_side(rows: Sequence[Row], titles: Mapping[str, str]) -> list[Cells]:
@@ -32,10 +33,10 @@ def side_by_side(rows: Sequence[Row], titles: Mapping[str, str]) -> list[Cells]:
     return lines
 
 
-def growth(rows: Sequence[GrowthRow]) -> list[Cells]:
+def growth(rows: Sequence[GrowthRow], headings: Sequence[str] = ("what grows", "to")) -> list[Cells]:
     """Return the headings and a line for each size, with the commands beside each other."""
     commands = list(dict.fromkeys(row.command for row in rows))
-    lines = [["what grows", "to", *(f"{command}: {what}" for command in commands for what in ("CPU s", "peak MiB"))]]
+    lines = [[*headings, *(f"{command}: {what}" for command in commands for what in ("CPU s", "peak MiB"))]]
     for size in dict.fromkeys((row.curve, row.value) for row in rows):
         found = {row.command: row for row in rows if (row.curve, row.value) == size}
         lines.append([size[0], str(size[1]), *(cell for command in commands for cell in _cost(found.get(command)))])

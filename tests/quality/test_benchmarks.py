@@ -125,7 +125,7 @@ def test_memory_is_that_of_the_process(load: Any) -> None:
 
 def test_growth_is_measured(load: Any) -> None:
     """A check of the built-in cluster becomes a row with its CPU seconds, its memory and no open answer."""
-    row = load("growth").row("replicas", 1, "check")
+    row = load("growth").checked("replicas", 1, "check", ["--set=deployment/hello-server.replicas=1"])
 
     assert (row.curve, row.value, row.undetermined) == ("replicas", 1, 0)
     assert row.cpu_seconds > 0
