@@ -6,8 +6,6 @@ import time
 from collections.abc import Callable, Iterable
 from typing import Any
 
-import attrs
-
 from clusterproof.checker.checking.assumptions import assumptions_of, declared_marks
 from clusterproof.checker.checking.run import Run
 from clusterproof.checker.checking.selection import OnRefuted
@@ -99,17 +97,19 @@ def check_system(
     results = run.check(chosen, sliced=slices, merged=orders == MERGED_ORDERS)
     taken = (run.noted.engine or engine) if engine == AUTO else engine
     verified = run.verified(chosen, verify, taken) if verify and not run.noted.interrupted else None
-    result = _result_of(run, [*results, *verification_results(verified)], engine=run.noted.engine or engine)
-    succeeded = str(verified) if verified is not None and verified.succeeded else ""
-    return attrs.evolve(result, verified=succeeded, seconds=time.monotonic() - started)
+    return _result_of(run, results, verified, engine=run.noted.engine or engine, seconds=time.monotonic() - started)
 
 
-def _result_of(run: Run, results: list[PropertyResult], engine: str) -> CheckResult:
+def _result_of(
+    run: Run, results: list[PropertyResult], verified: Verification | None, *, engine: str, seconds: float
+) -> CheckResult:
     """The result of a check that has ended."""
     return CheckResult(
         engine=engine,
         timing=run.system.timing,
-        properties=tuple(results),
+        properties=(*results, *verification_results(verified)),
+        verified=str(verified) if verified is not None and verified.succeeded else "",
+        seconds=seconds,
         explorations=tuple(run.noted.explorations),
         assumptions=tuple(dict.fromkeys((*assumptions_of(run.whole), *run.noted.assumptions))),
         never_fired=run.never(fault=False),

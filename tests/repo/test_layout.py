@@ -74,8 +74,8 @@ LAYERS = {
         engine
     """,
     "checker/cli": """
-        cores_option help_texts input_options part_option ray_option reports
-        drill local_server
+        cores_option help_texts input_options part_option reports
+        drill local_server ray_option
         arguments
         command_line
         commands
