@@ -226,7 +226,7 @@ class Run:
         large = self.engine is run_auto and self.noted.engine == "learned"  # then the slices are hardly small either
         engine = run_learned if large else self.engine
         try:
-            plan = Plan.of(self.footprints, abouts, Limits(until=self.time.until()))
+            plan = Plan.of(self.footprints, abouts, Limits.within(self.time.left()))
             results, noted = explore_slices(
                 plan,
                 engine,

@@ -116,9 +116,9 @@ def _explored_remotely(
     fewer_faults: bool,
 ) -> SliceResult:
     """Search the slice for one task on another machine."""
-    until = limit.until()
-    plan, tasks = portable.opened(Limits(until=until))
-    options = attrs.evolve(options, until=until)
+    limits = Limits.within(limit.left())
+    plan, tasks = portable.opened(limits)
+    options = attrs.evolve(options, until=limits.until)
     return _explored(plan, tasks, engine, options, limit, share, progress, fewer_faults=fewer_faults)
 
 

@@ -40,11 +40,6 @@ class TimeLeft:
             left.append(self.share * self.more_seconds - (now - self.refuted_at))
         return max(min(left), 0.0) if left else None
 
-    def until(self) -> float:
-        """When the time that is left ends, by `time.monotonic`."""
-        left = self.left()
-        return math.inf if left is None else time.monotonic() + left
-
     def __getstate__(self) -> dict[str, Any]:
         """Moments are pickled as times of day, because `time.monotonic` means nothing on another machine."""
         return _shifted(asdict(self), time.time() - time.monotonic())

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import random
+import time
 from collections.abc import Iterable
 from contextlib import suppress
 from copy import copy
@@ -45,6 +46,11 @@ class Limits:
     evaluations: int = 3_000
     values: int = 2_000
     until: float = math.inf
+
+    @classmethod
+    def within(cls, seconds: float | None) -> Limits:
+        """The usual limits, with so many seconds from now; None for any time."""
+        return cls(until=math.inf if seconds is None else time.monotonic() + seconds)
 
 
 @define(eq=False)

@@ -23,7 +23,6 @@ from clusterproof import (
     strong,
     weak,
 )
-from clusterproof.checker import slicing
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.judging import NO_DEADLOCK
@@ -249,7 +248,7 @@ def test_a_slice_is_given_up_when_the_time_is_over():
 
 def test_a_check_ends_when_its_slices_have_no_time(monkeypatch):
     """A property whose slice is given up is UNDETERMINED, and the reason is the limit."""
-    monkeypatch.setattr(slicing, "Limits", lambda **_: Limits(until=0.0))
+    monkeypatch.setattr(Limits, "within", lambda _: Limits(until=0.0))
     system = attrs.evolve(planted([rise, count]), properties=[below_two])
 
     result = check_system(system, sliced=True, whole_first=0, bounds=Bounds(seconds=60.0))

@@ -188,7 +188,7 @@ def test_images_are_made_in_their_order(checkpoints: Checkpoints) -> None:
 def test_numbers_would_differ_otherwise(checkpoints: Checkpoints, monkeypatch: pytest.MonkeyPatch) -> None:
     """If renamed states were not recorded, numbers would stand for other values, which is refused."""
     forget(monkeypatch, journal.RENAME)
-    monkeypatch.setattr(AllNames, "failing", lambda *_: None)  # else the first call makes all images at once
+    monkeypatch.setattr(AllNames, "failing", lambda *_, **__: None)  # else the first call makes all images at once
     merged(checkpoints)
 
     with pytest.raises(CheckpointError, match="does not fit this model"):
