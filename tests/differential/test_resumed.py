@@ -108,7 +108,7 @@ def test_symmetric_systems(declared: bool, seen: Counter[str]) -> None:
     """A check of a symmetric system has the same counts, verdicts and traces, whether it is interrupted or not."""
     properties = st.lists(st.sampled_from(FAIR_TO_IDS + UNFAIR_TO_IDS), min_size=1, max_size=3, unique=True)
 
-    @settings(settled, max_examples=5)
+    @settings(settled, max_examples=15)
     @given(recipes(fair=True, counting=True), properties, LIVES)
     def live(recipe: Any, judged: Any, lives: list[tuple[str, int]]) -> None:
         compare(lambda: symmetric_system(recipe, *judged, declared=declared), lives, seen)
