@@ -16,7 +16,7 @@ from typing import Any, Generic
 
 from attrs import field
 
-from clusterproof.checker.processes import WATCHER, Result, Task
+from clusterproof.checker.processes import WATCHER, Result, Task, ignore_ctrl_c
 from clusterproof.data_classes import define
 
 __all__ = ["BrokenProcessPool", "ProcessPool"]
@@ -95,9 +95,7 @@ def _begin(work: Callable[[Any], Any]) -> None:
     """Prepare a process, which ends with its parent."""
     global _work  # noqa: PLW0603  (the pool has no other place for it)
     _work = work
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
-    if sys.platform != "win32":
-        os.setpgid(0, 0)  # Ctrl-C reaches only the first process, which passes it on
+    ignore_ctrl_c()
     threading.Thread(target=_end_with, args=(multiprocessing.parent_process(),), name=WATCHER, daemon=True).start()
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import signal
 import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator
@@ -45,6 +46,13 @@ def cores() -> int:
 def start_method() -> str:
     """How processes start: on Linux as copies of this one, elsewhere anew."""
     return "fork" if sys.platform == "linux" else "spawn"
+
+
+def ignore_ctrl_c() -> None:
+    """Let Ctrl-C reach only the process that has started this one, which passes it on."""
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    if sys.platform != "win32":
+        os.setpgid(0, 0)
 
 
 def processes_for(tasks: int, workers: int) -> int:

@@ -6,9 +6,7 @@ import itertools
 import multiprocessing
 import os
 import pickle
-import signal
 import socket
-import sys
 import time
 from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager, suppress
@@ -18,6 +16,7 @@ from multiprocessing.connection import Connection
 import attrs
 from attrs import field
 
+from clusterproof.checker.processes import ignore_ctrl_c
 from clusterproof.checker.remote.messages import EVERY_SECONDS, Connected, Done, Failed, Reply, Running, Stop, Task
 from clusterproof.checker.searching.machines import Result, Share, ShowProgress
 from clusterproof.checker.searching.options import Progress
@@ -74,9 +73,7 @@ def _require_listener(address: str) -> None:
 
 def _drive(address: str, check: Connection) -> None:
     """Become the driver, which prints nothing, and hears of Ctrl-C only from the check."""
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
-    if sys.platform != "win32":
-        os.setpgid(0, 0)
+    ignore_ctrl_c()
     nowhere = os.open(os.devnull, os.O_WRONLY)
     os.dup2(nowhere, 1)
     if not os.environ.get("CLUSTERPROOF_DEBUG"):
