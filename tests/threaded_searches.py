@@ -12,7 +12,7 @@ import numpy as np
 from clusterproof import System
 from clusterproof.checker.checking.selection import instances_of, selected
 from clusterproof.checker.engines.learned.engine import run
-from clusterproof.checker.engines.learned.search import expansion, notes, table
+from clusterproof.checker.engines.learned.search import breadth_first, expansion, notes, table
 from clusterproof.checker.engines.learned.search.breadth_first import LearnedSearch
 from clusterproof.checker.searching.options import Options
 from clusterproof.compiled import Compiled
@@ -24,6 +24,7 @@ def threads_for_everything() -> Iterator[None]:
     with ExitStack() as stack:
         stack.enter_context(mock.patch.object(expansion, "FEWEST_ROWS", 1))
         stack.enter_context(mock.patch.object(notes, "FEWEST_JUDGED", 1))
+        stack.enter_context(mock.patch.object(breadth_first, "FEWEST_COUNTED", 1))
         stack.enter_context(mock.patch.object(table, "FEWEST_PLACES", 1))
         stack.enter_context(mock.patch.object(table, "FIRST_TABLE", 128))
         yield

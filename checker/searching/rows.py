@@ -31,6 +31,10 @@ class Rows(Protocol):
         """The same, for callers that will distinguish states only by these slots. Duplicates may remain."""
         ...
 
+    def sample(self) -> Rows:
+        """A small part of the states; none if looking at all of them takes little time."""
+        ...
+
 
 @frozen
 class ListedRows:
@@ -51,6 +55,10 @@ class ListedRows:
     def narrowed(self, slots: Collection[int]) -> Rows:
         """The same, for callers that will distinguish states only by these slots."""
         return ListedRows(self.distinct(slots))
+
+    def sample(self) -> Rows:
+        """No state, because lists are short."""
+        return ListedRows()
 
 
 @frozen
@@ -73,6 +81,10 @@ class JoinedRows:
     def narrowed(self, slots: Collection[int]) -> Rows:
         """The same, for callers that will distinguish states only by these slots. The parts may still share some."""
         return JoinedRows([part.narrowed(slots) for part in self.parts])
+
+    def sample(self) -> Rows:
+        """A small part of the states of each search."""
+        return JoinedRows([part.sample() for part in self.parts])
 
 
 @frozen
@@ -99,6 +111,10 @@ class RememberedRows:
         """The same, for callers that will distinguish states only by these slots."""
         return RememberedRows(self.rows.narrowed(slots))
 
+    def sample(self) -> Rows:
+        """A small part of the states."""
+        return self.rows.sample()
+
 
 def distinct(rows: Iterable[str], slots: Collection[int]) -> list[str]:
     """One row for each combination of values in some slots."""
@@ -111,6 +127,8 @@ def told_apart(rows: Rows, slots: set[int], look: Callable[[str], Iterable[int]]
 
     slots: the slots that are known to be read; grows. look: returns the slots that are read in a row.
     """
+    if len(sample := rows.sample()):  # it shows most slots, so that all states are compared less often
+        told_apart(sample, slots, look)
     while True:
         found = rows.distinct(slots)
         seen: set[int] = set()

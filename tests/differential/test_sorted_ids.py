@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 
 from clusterproof import Component, Map, SetOf, System, state
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.learned.loops.kernel_orbits import Orbits, full_states, orbits_of_rows
+from clusterproof.checker.engines.learned.loops.kernel_orbits import Orbits, for_parts, full_states, orbits_of_rows
 
 VALUES = 3
 
@@ -79,6 +79,7 @@ class Ids:
             rest=rest,
             width=width,
             cells=np.zeros_like(rest),
+            begun=np.zeros_like(rest),
             sums=np.zeros((1, 1), np.uint64),
             keys=np.zeros((2, width), np.uint64),
             order=np.zeros((2, width), np.int64),
@@ -109,7 +110,8 @@ def fingerprints(ids: Ids, tables: list[np.ndarray]) -> list[int]:
 
 def states_of(ids: Ids, tables: list[np.ndarray]) -> int:
     """Return how many different tables the renamings of some tables are, as the search counts them."""
-    return full_states(np.array([table.ravel() for table in tables], np.uint8), ids.orbits(), ids.renamings)
+    rows = np.array([table.ravel() for table in tables], np.uint8)
+    return full_states(rows, for_parts(ids.orbits(), 1), ids.renamings, 0)
 
 
 def compare(ids: Ids, tables: list[np.ndarray]) -> None:

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+from unittest import mock
+
+import attrs
 import numpy as np
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from clusterproof.checker.engines.learned.search import kept_rows
 from clusterproof.checker.engines.learned.search.kept_rows import KeptRows
 from clusterproof.checker.engines.learned.trees.columns import Columns
-from clusterproof.checker.searching.rows import ListedRows
+from clusterproof.checker.searching.rows import ListedRows, told_apart
 
 SLOTS = 5
 ROWS = st.lists(st.text(alphabet="\0\1\2\3\4\5", min_size=SLOTS, max_size=SLOTS), min_size=1, max_size=40)
@@ -38,3 +42,29 @@ def test_rows_in_arrays_are_told_apart_as_in_a_list(rows, slots, parts):
     assert set(found) <= set(rows)
     assert list(kept(rows, parts)) == rows
     assert len(kept(rows, parts)) == len(rows)
+
+
+@settings(deadline=None)
+@given(rows=ROWS, slots=st.sets(st.integers(0, SLOTS - 1)), workers=st.integers(1, 5))
+def test_the_first_of_equal_rows_is_found(rows, slots, workers):
+    """The first one of equal rows is found, also by several threads and while the table of fingerprints grows."""
+    firsts = {}
+    for row in rows:
+        firsts.setdefault(tuple(row[slot] for slot in sorted(slots)), row)
+
+    with mock.patch.multiple(kept_rows, AT_ONCE=3, FEWEST_ROWS=1):
+        assert attrs.evolve(kept(rows, 2), workers=workers).distinct(slots) == [*firsts.values()]
+
+
+@settings(deadline=None)
+@given(rows=ROWS)
+def test_a_sample_hides_no_row(rows):
+    """A function that reads one slot, and then the slot that this one names, sees the same with a sample as without."""
+
+    def look(row):
+        return 0, ord(row[0]) % SLOTS
+
+    expected = told_apart(kept(rows, 2), set(), look)
+    with mock.patch.object(kept_rows, "SAMPLED", 1):
+        assert bool(kept(rows, 2).sample()) == (len(rows) >= 10)
+        assert told_apart(kept(rows, 2), set(), look) == expected

@@ -28,9 +28,9 @@ class Orbits(NamedTuple):
     first: int64[columns], where the values of a column begin. cell: int32[places], and number: uint64[fingerprints,
     renamings, places], see orbits/numbers.py. rest: uint64[fingerprints, renamings, cells], what is in each cell
     whatever the row says. width: how many cells there are for each mixing id, see IdTable.
-    The others are working memory. cells: like rest, for one row the numbers of each cell put together. sums:
-    uint64[fingerprints, renamings], without sorted ids the sum of what becomes of all cells but the first. keys, order:
-    see IdTable.
+    The others are working memory. cells: like rest, for one row the numbers of each cell put together. begun: the same
+    before a step. sums: uint64[fingerprints, renamings], without sorted ids the sum of what becomes of all cells but
+    the first before a step. keys, order: see IdTable.
     """
 
     first: NDArray[np.int64]
@@ -39,9 +39,13 @@ class Orbits(NamedTuple):
     rest: NDArray[np.uint64]
     width: int
     cells: NDArray[np.uint64]
+    begun: NDArray[np.uint64]
     sums: NDArray[np.uint64]
     keys: NDArray[np.uint64]
     order: NDArray[np.int64]
+
+
+WORKING_MEMORY = "cells", "begun", "sums", "keys", "order"
 
 
 @part
@@ -54,6 +58,7 @@ def orbits_of_part(orbits: Orbits, number: int) -> Orbits:
         orbits.rest,
         orbits.width,
         orbits.cells[number],
+        orbits.begun[number],
         orbits.sums[number],
         orbits.keys[number],
         orbits.order[number],
@@ -67,9 +72,7 @@ def for_parts(orbits: Orbits, parts: int) -> Orbits:
         *outer, inner = array.shape
         return np.empty((parts, *outer, inner + GAP_BYTES // array.itemsize), array.dtype)
 
-    return orbits._replace(
-        cells=apart(orbits.cells), sums=apart(orbits.sums), keys=apart(orbits.keys), order=apart(orbits.order)
-    )
+    return orbits._replace(**{name: apart(getattr(orbits, name)) for name in WORKING_MEMORY})
 
 
 @part
@@ -79,43 +82,34 @@ def id_table(which: int, renaming: int, orbits: Orbits) -> IdTable:
 
 
 @part
-def exchange(place: int, orbits: Orbits) -> None:
-    """Add a value to the cells, or take it out again."""
-    cells, cell = orbits.cells, orbits.cell[place]
-    for which in range(cells.shape[0]):
-        for renaming in range(cells.shape[1]):
-            before = cells[which, renaming, cell]
-            after = before ^ orbits.number[which, renaming, place]
-            cells[which, renaming, cell] = after
-            if cell > 0 and orbits.width == 1:
-                orbits.sums[which, renaming] += mixed(after) - mixed(before)
-
-
-@part
 def begin_orbit(rows: NDArray[np.uint8], r: int, orbits: Orbits) -> None:
     """Put the cells of a row together."""
-    cells, sums = orbits.cells, orbits.sums
-    for which in range(cells.shape[0]):
-        for renaming in range(cells.shape[1]):
+    for which in range(orbits.cells.shape[0]):
+        for renaming in range(orbits.cells.shape[1]):
+            cells, number = orbits.cells[which, renaming], orbits.number[which, renaming]
             for cell in range(orbits.rest.shape[2]):
-                cells[which, renaming, cell] = orbits.rest[which, renaming, cell]
+                cells[cell] = orbits.rest[which, renaming, cell]
             for column in range(rows.shape[1]):
                 place = orbits.first[column] + rows[r, column]
-                cells[which, renaming, orbits.cell[place]] ^= orbits.number[which, renaming, place]
-            sums[which, renaming] = 0
-            for cell in range(1, orbits.rest.shape[2]):
-                sums[which, renaming] += mixed(cells[which, renaming, cell])
+                cells[orbits.cell[place]] ^= number[place]
+            total = np.uint64(0)
+            for cell in range(orbits.rest.shape[2]):
+                orbits.begun[which, renaming, cell] = cells[cell]
+                total += mixed(cells[cell])
+            orbits.sums[which, renaming] = total - mixed(cells[0])
 
 
 @part
 def exchange_writes(rows: NDArray[np.uint8], r: int, way: int, ways: WayArrays, orbits: Orbits) -> None:
     """Put what a way writes into the cells of a row in the place of what was there, or the other way round."""
     for write in range(ways.ways[way, FIRST], ways.ways[way, END]):
-        column, value = ways.writes[write, 0], ways.writes[write, 1]
-        old = int(rows[r, column])
-        if old != value:
-            exchange(orbits.first[column] + old, orbits)
-            exchange(orbits.first[column] + value, orbits)
+        column = ways.writes[write, 0]
+        old, new = orbits.first[column] + rows[r, column], orbits.first[column] + ways.writes[write, 1]
+        old_cell, new_cell = orbits.cell[old], orbits.cell[new]
+        for which in range(orbits.cells.shape[0]):
+            for renaming in range(orbits.cells.shape[1]):
+                orbits.cells[which, renaming, old_cell] ^= orbits.number[which, renaming, old]
+                orbits.cells[which, renaming, new_cell] ^= orbits.number[which, renaming, new]
 
 
 @part
@@ -124,8 +118,39 @@ def orbit_of_step(
 ) -> None:
     """Put the fingerprints of the orbit that a way leads to from the row that was begun with into `keys`."""
     exchange_writes(rows, r, way, ways, orbits)
-    put_together(orbits, keys)
-    exchange_writes(rows, r, way, ways, orbits)
+    if orbits.width > 1:
+        put_together(orbits, keys)
+        exchange_writes(rows, r, way, ways, orbits)
+        return
+    renamings = orbits.cells.shape[1]
+    for which in range(orbits.cells.shape[0]):
+        key = np.uint64(0)
+        for renaming in range(renamings):
+            cells, begun = orbits.cells[which, renaming], orbits.begun[which, renaming]
+            key += mixed(orbits.sums[which, renaming] + taken_back(rows, r, way, ways, orbits, cells, begun))
+        keys[which] = mixed(key) if renamings > 1 else key
+
+
+@part
+def taken_back(
+    rows: NDArray[np.uint8],
+    r: int,
+    way: int,
+    ways: WayArrays,
+    orbits: Orbits,
+    cells: NDArray[np.uint64],
+    begun: NDArray[np.uint64],
+) -> np.uint64:
+    """The first cell, plus what a way has changed in the sum of the others. The cells become what they were before."""
+    total, cells[0] = cells[0], begun[0]
+    for write in range(ways.ways[way, FIRST], ways.ways[way, END]):
+        column = ways.writes[write, 0]
+        for value in (np.int64(rows[r, column]), np.int64(ways.writes[write, 1])):
+            cell = orbits.cell[orbits.first[column] + value]
+            if cells[cell] != begun[cell]:
+                total += mixed(cells[cell]) - mixed(begun[cell])
+                cells[cell] = begun[cell]
+    return total
 
 
 @part
@@ -161,13 +186,15 @@ def orbits_of_rows(rows: NDArray[Any], orbits: Orbits, keys: NDArray[np.uint64])
 
 
 @compiled
-def full_states(rows: NDArray[np.uint8], orbits: Orbits, permutations: int) -> int:
-    """How many states the orbits of some rows have, all together.
+def full_states(rows: NDArray[np.uint8], of_parts: Orbits, permutations: int, number: int) -> int:
+    """How many states the orbits of one part of some rows have, all together.
 
-    permutations: how many renamings there are. Those that change nothing in a row make its orbit smaller.
+    of_parts: see `for_parts`. permutations: how many renamings there are. Those that change nothing in a row make its
+    orbit smaller.
     """
+    orbits, parts = orbits_of_part(of_parts, number), of_parts.cells.shape[0]
     total = 0
-    for r in range(rows.shape[0]):
+    for r in range(rows.shape[0] * number // parts, rows.shape[0] * (number + 1) // parts):
         begin_orbit(rows, r, orbits)
         unchanged = renamings_without_effect(id_table(0, 0, orbits))
         same, first = 0, np.uint64(0)

@@ -81,6 +81,7 @@ def look_up(
     steps: Steps,
     spans: NDArray[np.int64],
     chosen: NDArray[np.int64],
+    new: NDArray[np.int64],
     again: int,
     most: int,
     callers: int,
@@ -90,7 +91,8 @@ def look_up(
 
     Each caller has some shares of the table, and looks up all steps that lead there in their order. So the first step
     to a new state finds it, as if there were only one caller. What would leave the places of a caller is put off.
-    chosen: int64[callers, BLOCK], working memory. again: 1 to look up those put off, for a single caller.
+    chosen: int64[callers, BLOCK], working memory. new: int64[callers, spans], counts the new states.
+    again: 1 to look up those put off, for a single caller.
     most: if there are more new states, it stops, and returns -1 - the step to the first one that is left out.
     """
     size, one = table.first.shape[0], np.uint64(1)
@@ -128,6 +130,7 @@ def look_up(
                     if most <= 0:
                         return int(-1 - step)
                     most -= 1
+                    new[number, span] += 1
                     steps.status[step] = NEW
                     table.first[place] = fingerprint
                     if wide:

@@ -193,6 +193,7 @@ def orbits_of(numbers: Sequence[Numbers], slots: Sequence[int] | slice, rest: ND
         rest=rest,
         width=width,
         cells=np.zeros_like(rest),
+        begun=np.zeros_like(rest),
         sums=np.zeros(rest.shape[:2], np.uint64),
         keys=np.zeros((2, width), np.uint64),
         order=np.zeros((2, width), np.int64),

@@ -46,8 +46,8 @@ from clusterproof.instances import Instance
 if TYPE_CHECKING:
     from clusterproof.checker.engines.learned.search.checkpoint import Checkpointer
 
-MOST_COUNTED, COUNTED_AT_ONCE = 2**53, 2**10
-"""Of so many renamings orbits are counted, and of so many states at a time; their sums fit into 64 bits."""
+MOST_COUNTED, FEWEST_COUNTED = 2**53, 2**10
+"""Of so many renamings orbits are counted, and of so many states at least by each thread."""
 
 
 @define(eq=False)
@@ -217,10 +217,13 @@ class LearnedSearch:
         if orbits is None or orbits.merging.permutations > MOST_COUNTED:
             return
         self.level = self.overflow.widened(self.level)
-        arrays = self.orbit_arrays(orbits)
-        for start in range(0, len(self.level), COUNTED_AT_ONCE):
-            rows = self.level[start : start + COUNTED_AT_ONCE]
-            self.full_states += kernel_orbits.full_states(rows, arrays, orbits.merging.permutations)
+        arrays, threads, permutations = self.orbit_arrays(orbits), self.output.threads, orbits.merging.permutations
+        at_once = (2**63 - 1) // permutations  # their sum fits into 64 bits
+        for start in range(0, len(self.level), at_once):
+            rows = self.level[start : start + at_once]
+            parts = threads.parts(len(rows), FEWEST_COUNTED)
+            of_parts = kernel_orbits.for_parts(arrays, parts)
+            self.full_states += sum(threads.run(parts, kernel_orbits.full_states, rows, of_parts, permutations))
 
     def _stop_at_a_bound(self) -> None:
         """Raise Cut if the level need not or must not be expanded."""
@@ -249,7 +252,7 @@ class LearnedSearch:
         failed = next((limit.error_place for limit in self.limits if limit.error_place is not None), None)
         self.error_state = self.error_state if failed is None else failed.state
         inside = within(self.limits, self.notes, len(self.level))
-        self.beyond += len(inside) - int(np.count_nonzero(inside))
+        self.beyond += len(inside) - int(np.count_nonzero(inside)) if self.limits else 0
         return inside
 
     def _next_level(self, sizes: list[int]) -> None:

@@ -14,7 +14,7 @@ from clusterproof.checker.engines.learned.loops.kernel_judging import StepTrees
 from clusterproof.checker.engines.learned.loops.kernel_new import keep_new, note_edges
 from clusterproof.checker.engines.learned.loops.kernel_orbits import Orbits, for_parts
 from clusterproof.checker.engines.learned.loops.kernel_steps import take_steps
-from clusterproof.checker.engines.learned.loops.kernel_table import NEW, look_up
+from clusterproof.checker.engines.learned.loops.kernel_table import look_up
 from clusterproof.checker.engines.learned.search.output_arrays import OutputArrays, counts_of
 from clusterproof.checker.engines.learned.trees.columns import Columns
 from clusterproof.checker.engines.learned.trees.ways import WayArrays
@@ -30,7 +30,8 @@ class Expansion:
 
     todo: the rows, in their order. done: the mark that they get. known_states: how many states there are without those
     in `output.found`. parts: into how many the work is divided. spans: int64[parts, 2], where the steps of each part
-    begin and end. counts: see kernel.py.
+    begin and end. counts: see kernel.py. new: int64[threads, parts], how many new states each thread has found behind
+    the steps of each part.
     """
 
     output: OutputArrays
@@ -42,11 +43,13 @@ class Expansion:
     parts: int = field(init=False)
     spans: NDArray[np.int64] = field(init=False)
     counts: NDArray[np.int64] = field(init=False)
+    new: NDArray[np.int64] = field(init=False)
 
     def __attrs_post_init__(self) -> None:
         self.parts = self.output.threads.parts(len(self.todo), FEWEST_ROWS)
         self.spans = np.zeros((self.parts, 2), np.int64)
         self.counts = counts_of(self.parts)
+        self.new = np.zeros((len(self.output.chosen), self.parts + kernel.GAP_BYTES // 8), np.int64)
 
     @property
     def steps(self) -> int:
@@ -82,7 +85,7 @@ class Expansion:
         if not self.steps:
             return False
         output.make_table(self.known_states + output.new + self.steps)
-        written = output.table, output.steps, spans, output.chosen
+        written = output.table, output.steps, spans, output.chosen, self.new
         left = most_states - self.known_states - output.new
         if self.steps <= left:
             callers = min(self.parts, len(output.chosen))  # each reads the status of all steps
@@ -103,7 +106,7 @@ class Expansion:
     def keep(self, columns: Columns) -> None:
         """Keep the new states, and the edges if a graph is wanted."""
         output, steps, spans = self.output, self.output.steps, self.spans
-        new = self._new()
+        new = self.new[:, : self.parts].sum(axis=0).tolist()
         output.make_found(sum(new), columns)
         found = self._firsts(new) + output.new - output.moved_states
         rest = output.table, output.found, self.known_states + output.moved_states
@@ -116,11 +119,6 @@ class Expansion:
             first = self.level.first_number
             output.threads.run(self.parts, note_edges, first, self.ways.ways, steps, spans, firsts, output.table, edges)
             self._note_lost(first)
-
-    def _new(self) -> list[int]:
-        """How many steps of each part lead to a new state."""
-        status = self.output.steps.status
-        return [int(np.count_nonzero(status[start:end] == NEW)) for start, end in self.spans.tolist()]
 
     def _note_lost(self, first_number: int) -> None:
         """Note an edge to the unknown state for each instance that needed an id from an exhausted pool."""

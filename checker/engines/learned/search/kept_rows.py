@@ -7,15 +7,22 @@ from itertools import groupby
 from typing import Any
 
 import numpy as np
-from attrs import field
+from attrs import evolve, field
 from numpy.typing import NDArray
 
 from clusterproof.checker.engines.learned.machine_code.machine_code import compiled
+from clusterproof.checker.engines.learned.search.threads import Threads
 from clusterproof.checker.engines.learned.trees.columns import Columns
-from clusterproof.data_classes import frozen
+from clusterproof.data_classes import define, frozen
 
 SMALL = 10_000
 """Levels with fewer rows are joined: a call of machine code costs as much as some hundred rows."""
+
+AT_ONCE, FEWEST_ROWS = 1 << 18, 1 << 13
+"""How many rows are compared at once, and how many a thread takes at least."""
+
+SAMPLED = 20_000
+"""About so many rows are in a sample of at least ten times as many."""
 
 
 def _joined(levels: Sequence[NDArray[Any]]) -> list[NDArray[Any]]:
@@ -29,10 +36,11 @@ def _joined(levels: Sequence[NDArray[Any]]) -> list[NDArray[Any]]:
 
 @frozen(eq=False)
 class KeptRows:
-    """States level by level: each [rows, columns there were then]."""
+    """States level by level: each [rows, columns there were then]. workers: how many threads may compare them."""
 
     columns: Columns
     levels: Sequence[NDArray[Any]] = field(converter=_joined)
+    workers: int = 1
 
     def __len__(self) -> int:
         return sum(map(len, self.levels))
@@ -44,7 +52,12 @@ class KeptRows:
     def chosen(self, those: NDArray[np.bool_]) -> KeptRows:
         """Some of the states. those: bool[states], in the order in which they were found."""
         by_level = np.split(those, np.cumsum([len(level) for level in self.levels])[:-1])
-        return KeptRows(self.columns, [level[some] for level, some in zip(self.levels, by_level, strict=True)])
+        return evolve(self, levels=[level[some] for level, some in zip(self.levels, by_level, strict=True)])
+
+    def sample(self) -> KeptRows:
+        """A small part of many states, from all levels; none of few."""
+        every = len(self) // SAMPLED
+        return evolve(self, levels=[level[::every].copy() for level in self.levels] if every >= 10 else [])
 
     def distinct(self, slots: Collection[int]) -> list[str]:
         """One state for each combination of values in some slots.
@@ -55,47 +68,78 @@ class KeptRows:
 
     def narrowed(self, slots: Collection[int]) -> KeptRows:
         """The same, for callers that will distinguish states only by these slots."""
-        return KeptRows(self.columns, list(self._distinct(slots)))
+        return evolve(self, levels=self._distinct(slots))
 
-    def _distinct(self, slots: Collection[int]) -> Iterator[NDArray[Any]]:
-        """Level by level those that do not agree in these slots with one that came before."""
+    def _distinct(self, slots: Collection[int]) -> list[NDArray[Any]]:
+        """Those that do not agree in these slots with one that came before, in their order."""
         there = np.array(sorted(c for slot in slots if (c := self.columns.column_of[slot]) >= 0), np.int32)
-        seen = np.zeros(1 << (2 * len(self) + 1).bit_length(), np.uint64)
-        for level in self.levels:
-            columns = there[there < level.shape[1]]  # the others were constants then
-            firsts = np.zeros(len(level), np.int32)
-            count = first_rows(level, columns, self.columns.offset[columns], self.columns.numbers[0], seen, firsts)
-            if count:
-                yield level[firsts[:count]]
+        found, seen, threads = list[NDArray[Any]](), _Seen(), Threads(self.workers)
+        with threads:
+            for rows in (level[at : at + AT_ONCE] for level in self.levels for at in range(0, len(level), AT_ONCE)):
+                columns = there[there < rows.shape[1]]  # the others were constants then
+                numbers = self.columns.offset[columns], self.columns.numbers[0]
+                fingerprints, parts = np.empty(len(rows), np.uint64), threads.parts(len(rows), FEWEST_ROWS)
+                threads.run(parts, fingerprints_in, rows, columns, *numbers, fingerprints, parts)
+                firsts = seen.add(fingerprints)
+                found += [rows[firsts]] if len(firsts) else []
+        return found
+
+
+@define(eq=False)
+class _Seen:
+    """A set of fingerprints. Its table grows with it, because most sets stay small enough for the processor's cache."""
+
+    table: NDArray[np.uint64] = field(factory=lambda: np.zeros(0, np.uint64))
+    count: int = 0
+
+    def add(self, fingerprints: NDArray[np.uint64]) -> NDArray[np.int32]:
+        """Add fingerprints; returns the places of those that are new."""
+        most = self.count + len(fingerprints)
+        if 2 * most > len(self.table):
+            known, self.table = self.table[self.table != 0], np.zeros(1 << (2 * most).bit_length(), np.uint64)
+            add_new(known, self.table, np.empty(len(known), np.int32))
+        firsts = np.empty(len(fingerprints), np.int32)
+        new = add_new(fingerprints, self.table, firsts)
+        self.count += new
+        return firsts[:new]
 
 
 @compiled
-def first_rows(
-    level: NDArray[np.uint8],
+def fingerprints_in(
+    rows: NDArray[np.uint8],
     columns: NDArray[np.int32],
     offsets: NDArray[np.int32],
     numbers: NDArray[np.uint64],
-    seen: NDArray[np.uint64],
-    firsts: NDArray[np.int32],
-) -> int:
-    """Find the rows whose values in some columns were not seen before; returns how many.
+    fingerprints: NDArray[np.uint64],
+    parts: int,
+    number: int,
+) -> None:
+    """Write down the fingerprints of the values in some columns, for one part of the rows. None of them is 0.
 
-    numbers: a random one per column and value; those of a column begin at its offset. seen: the fingerprints met so
-    far, a table with room for all rows, 0 where there is none. firsts: gets the rows.
+    numbers: a random one per column and value; those of a column begin at its offset.
     """
-    mask, one = np.uint64(seen.shape[0] - 1), np.uint64(1)
-    count = 0
-    for r in range(level.shape[0]):
-        fingerprint = one  # 0 says that a place is free
+    one = np.uint64(1)
+    for r in range(rows.shape[0] * number // parts, rows.shape[0] * (number + 1) // parts):
+        fingerprint = one
         for index in range(columns.shape[0]):
-            fingerprint ^= numbers[offsets[index] + level[r, columns[index]]]
-        if fingerprint == 0:
-            fingerprint = one
-        place = fingerprint & mask
-        while seen[place] != 0 and seen[place] != fingerprint:
+            fingerprint ^= numbers[offsets[index] + rows[r, columns[index]]]
+        fingerprints[r] = fingerprint if fingerprint != 0 else one
+
+
+@compiled
+def add_new(fingerprints: NDArray[np.uint64], table: NDArray[np.uint64], firsts: NDArray[np.int32]) -> int:
+    """Put fingerprints into a table with room for all, in which 0 is a free place; returns how many are new.
+
+    firsts: gets their places among the fingerprints.
+    """
+    mask, one = np.uint64(table.shape[0] - 1), np.uint64(1)
+    count = 0
+    for index in range(fingerprints.shape[0]):
+        place = fingerprints[index] & mask
+        while table[place] != 0 and table[place] != fingerprints[index]:
             place = (place + one) & mask
-        if seen[place] == 0:
-            seen[place] = fingerprint
-            firsts[count] = r
+        if table[place] == 0:
+            table[place] = fingerprints[index]
+            firsts[count] = index
             count += 1
     return count

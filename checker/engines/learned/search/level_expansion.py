@@ -69,9 +69,8 @@ class LevelExpansion:
     def _take_steps(self, start: int, end: int, done: int) -> None:
         """Take some steps from some rows of the level: faults, or all others. done: the mark that the rows get."""
         search, learner = self.search, self.search.learner
-        inside = self.inside[start:end]
         rows = np.arange(start, end, dtype=np.int32)
-        waiting = [rows if inside.all() else rows[inside]]
+        waiting = [rows[self.inside[start:end]] if search.limits else rows]
         while waiting:
             todo = waiting.pop()
             if not len(todo):

@@ -127,6 +127,9 @@ class OutputArrays:
             return all_moved
         new, found = self.new, self.found
         self.new, self.found, self._other_found = 0, self._other_found, found
+        # If the room grew during the next level, one thread would have to copy what is there.
+        if 2 * new > MANY_FOUND and len(self.found.origins) < new * 3 // 2:
+            self.found = self._found(2 * new, found.rows.shape[1], found.rows.dtype)
         return Found(found.rows[:new], found.hashes[:new], found.origins[:new])
 
     @property
@@ -168,6 +171,8 @@ class OutputArrays:
 
     def missed(self, rows: int, counts: NDArray[np.int64]) -> tuple[NDArray[np.int32], NDArray[np.int32]]:
         """The holes that a loop over so many rows has met, and the rows that it put off."""
+        if not counts[:, DEFERRED].any():
+            return self.misses.holes[0, :0], self.misses.deferred[:0]
         holes = [own[: count[NOTED]] for own, count in zip(self.misses.holes, counts, strict=False)]
         starts = [rows * part // len(counts) for part in range(len(counts))]
         deferred = [self.misses.deferred[at : at + count[DEFERRED]] for at, count in zip(starts, counts, strict=True)]

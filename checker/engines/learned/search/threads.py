@@ -11,7 +11,7 @@ from attrs import field
 from clusterproof.checker.engines.learned.machine_code.machine_code import of_number
 from clusterproof.data_classes import define
 
-PARTS = 4
+PARTS = 16
 """How many parts of a loop there are for each thread: some parts take longer, and some cores are busy."""
 
 
