@@ -120,7 +120,7 @@ def _result_of(
         ),
         diagnostics=tuple(dict.fromkeys(run.noted.diagnostics)),
         statistics=joined_statistics(run.noted.statistics),
-        unmerged=tuple(run.unmerged),
+        unmerged=tuple(dict.fromkeys(run.unmerged)),
         peak_mib=max(run.noted.peak_mib, peak_mib()),
     )
 

@@ -15,6 +15,9 @@ from clusterproof.checker.searching.memory import peak_mib
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
 
+LIMITS_OF_PROOFS = {StoppedBy.STATES, StoppedBy.SECONDS, StoppedBy.MEMORY}
+"""After these, other searches take over from one in which reports are written last."""
+
 
 @define(eq=False)
 class Noted:
@@ -43,7 +46,7 @@ class Noted:
         """What one search found out.
 
         first_look: the bound at which it is only a first look at the whole system. So is a search in which reports are
-        written last: what it leaves open at a bound on states is searched in all orders.
+        written last: what it leaves open at one of its limits is searched in all orders.
         """
         explorations = [
             Exploration(
@@ -60,7 +63,7 @@ class Noted:
                 cut=one.cut,
                 exhausted=one.exhausted,
                 first_look=first_look is not None
-                and (one.cut == first_look or (one.postponed and stopped_by(one.cut) is StoppedBy.STATES)),
+                and (one.cut == first_look or (one.postponed and stopped_by(one.cut) in LIMITS_OF_PROOFS)),
                 chance_missed=one.chance_missed,
                 resumed=one.resumed,
                 beyond=one.beyond,

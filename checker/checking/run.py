@@ -62,6 +62,9 @@ IF_NEAR = 16
 IF_NEAR_FOR_EACH = 4
 """For each property, it may find at most so many times its states: a single one needs a single slice."""
 
+POSTPONED_FOR_EACH, POSTPONED_IF_NEAR = 10, 100
+"""The same two limits for a proof in which reports are written last. It is larger, because slices take all orders."""
+
 LIMITS = {StoppedBy.SECONDS, StoppedBy.STATES, StoppedBy.MEMORY, StoppedBy.REFUTATION}
 """What stops a search that is too large."""
 
@@ -175,20 +178,14 @@ class Run:
 
     def _explore_whole(self, abouts: Sequence[PropertyInstance], *, first_look: bool) -> Results:
         """Let the engine search the whole system. The first attempt stops before it becomes expensive."""
-        options, looked = self._remaining(), None
+        options, looked = attrs.evolve(self._remaining(), on_first_run=partial(self._tell_early, abouts)), None
         if first_look:
-            most = options.bounds.states or math.inf
-            least = min(self.whole_first, SEEN_FIRST)
-            looked = states_bound(least) if least < most else None
-            times = min(IF_NEAR, IF_NEAR_FOR_EACH * len({about.judged.name for about in abouts}))
-            bounds = attrs.evolve(options.bounds, states=int(min(least, most)))
-            options = attrs.evolve(options, bounds=bounds, states_if_near=int(min(times * self.whole_first, most)))
-            if self.postpones and options.checkpoints is None and options.symmetry:
-                options = attrs.evolve(options, postponed_states=int(min(self.whole_first, most)))
+            whole = options.bounds.states
+            options = self._for_first_look(options, properties=len({about.judged.name for about in abouts}))
+            looked = states_bound(options.bounds.states or 0) if options.bounds.states != whole else None
             self.whole.observe, self.whole.recall = self.footprints.note, self.footprints.recall
-        if self.on_refuted is not None:
-            options = attrs.evolve(options, on_first_run=partial(self._tell_early, abouts))
         run = without_leaving(self.engine(self.whole, with_leaving(self.whole, abouts), options))
+        self.unmerged += run.unmerged
         self.noted.assumptions += stays_within(self.whole, run)
         self.whole.observe = self.whole.recall = None
         if first_look:
@@ -200,12 +197,27 @@ class Run:
         tell_refuted(results.values(), self.on_refuted)
         return results
 
+    def _for_first_look(self, options: Options, *, properties: int) -> Options:
+        """The options with the limits on states after which slices are expected to take less time."""
+
+        def states(times: int = 1) -> int:
+            return int(min(times * self.whole_first, options.bounds.states or math.inf))
+
+        bounds = attrs.evolve(options.bounds, states=min(states(), SEEN_FIRST))
+        near = states(min(IF_NEAR, IF_NEAR_FOR_EACH * properties))
+        limited = attrs.evolve(options, bounds=bounds, states_if_near=near)
+        if not self.postpones or options.checkpoints is not None or not options.symmetry:
+            return limited
+        near = states(min(POSTPONED_IF_NEAR, POSTPONED_FOR_EACH * properties))
+        return attrs.evolve(limited, postponed_states=states(), postponed_if_near=near)
+
     def _with_traces(self, answer: Answer, states_seen: int) -> PropertyResult:
         return with_traces(self.whole, answer, states_seen, fewer_faults=self.fewer_faults)
 
     def _tell_early(self, abouts: Collection[PropertyInstance], run: EngineRun) -> None:
-        """Pass on what a search has refuted that another one repeats."""
-        refuted = (a for a in run.answers if a.verdict is Verdict.REFUTED and a.about in abouts)
+        """Pass on what a search has refuted, while others still follow."""
+        refuted = [a for a in run.answers if a.verdict is Verdict.REFUTED and a.about in abouts]
+        self.time.note(refuted=bool(refuted), resumed=False)
         tell_refuted((self._with_traces(answer, run.states) for answer in refuted), self.on_refuted)
 
     def _undecided(self, abouts: Sequence[PropertyInstance], results: Results) -> list[PropertyInstance]:

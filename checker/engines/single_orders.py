@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import random
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from copy import copy
 
 import attrs
@@ -18,6 +19,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.answers import Answer, Counterexample, EngineRun
 from clusterproof.checker.searching.options import Options
 from clusterproof.compiled import Compiled
+from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.instances import Instance, PropertyInstance
 
 ORDERS = 6
@@ -26,8 +28,14 @@ ORDERS = 6
 MOST_STATES = 30_000
 """How many states one order may have."""
 
-SHORTENING_SECONDS = 3.0
-"""How long a counterexample is shortened."""
+SHORTENING_SECONDS = 10.0
+"""How long a counterexample is shortened at most."""
+
+SHORTENING_STATES = 1_000
+"""In so many states a shorter path is looked for. With more, the counterexamples of large clusters got no shorter."""
+
+SAFETY = "always", "step"
+"""The kinds of properties that one order can refute. An endless run in one order may be unfair."""
 
 Engine = Callable[[Compiled, Sequence[PropertyInstance], Options], EngineRun]
 
@@ -37,15 +45,16 @@ def refute(
 ) -> Iterator[EngineRun]:
     """Searches in a few single orders, with answers only for the properties of states and steps that are refuted."""
     started = time.monotonic()
-    left = [about for about in abouts if about.judged.kind in ("always", "step")]
+    left = [about for about in abouts if about.judged.kind in SAFETY]
     options = attrs.evolve(
         options, bounds=attrs.evolve(options.bounds, states=MOST_STATES), states_if_near=0, symmetry=False
     )
-    for part, itself in _in_single_orders(whole):
+    for part in _in_single_orders(whole):
         if not left:
             return
         run = engine(part, left, options.after(time.monotonic() - started))
-        answers = [_of_whole(answer, whole, itself) for answer in run.answers if answer.verdict is Verdict.REFUTED]
+        broken = (each.counterexamples for each in run.answers if each.verdict is Verdict.REFUTED)
+        answers = [answer for each in broken if (answer := of_whole(each, whole)) is not None]
         yield attrs.evolve(run, answers=tuple(answers), cut=run.cut or states_bound(run.states), postponed=True)
         if stopped_by(run.cut) not in (None, StoppedBy.STATES, StoppedBy.DECISION):
             return
@@ -53,8 +62,8 @@ def refute(
         left = [about for about in left if about.key not in refuted]
 
 
-def _in_single_orders(whole: Compiled) -> Iterator[tuple[Compiled, Mapping[Instance, Instance]]]:
-    """The system with each of these orders, and whose steps its instances take.
+def _in_single_orders(whole: Compiled) -> Iterator[Compiled]:
+    """The system with each of these orders.
 
     Faults and users act at any time, and actions with `last=True` after all others, as they always do.
     """
@@ -62,9 +71,8 @@ def _in_single_orders(whole: Compiled) -> Iterator[tuple[Compiled, Mapping[Insta
     for number in range(ORDERS):
         random.Random(number).shuffle(actions)  # noqa: S311  (a sample, not a secret)
         places = {action: place for place, action in enumerate(actions)}
-        itself = {_queued(each): each for each in whole.instances}
-        acting = sorted(itself, key=lambda each: places[each.component, each.name])
-        yield whole.sliced(range(len(whole.schema.slots)), acting), itself
+        acting = sorted(map(_queued, whole.instances), key=lambda each: places[each.component, each.name])
+        yield whole.sliced(range(len(whole.schema.slots)), acting)
 
 
 def _queued(instance: Instance) -> Instance:
@@ -73,16 +81,24 @@ def _queued(instance: Instance) -> Instance:
     return attrs.evolve(instance, last=instance.last or waits, queued=waits)
 
 
-def _of_whole(answer: Answer, whole: Compiled, itself: Mapping[Instance, Instance]) -> Answer:
-    """The answer with counterexamples of the whole system, without steps that they do not need."""
-    from clusterproof.checker.explore.shrink import shrunk  # noqa: PLC0415  (few checks need it)
+def of_whole(found: Sequence[Counterexample], whole: Compiled) -> Answer | None:
+    """A refutation with counterexamples of the whole system, without steps that they do not need.
+
+    found: counterexamples to one property in a system with fewer orders of steps. Their steps are taken again in the
+    whole system. Returns None if they break nothing there.
+    """
+    from clusterproof.checker.explore.attempt import attempt  # noqa: PLC0415  (few checks need it)
+    from clusterproof.checker.explore.shrink import shrunk  # noqa: PLC0415
     from clusterproof.checker.explore.terrain import Terrain  # noqa: PLC0415
 
-    terrain = Terrain(copy(whole), [answer.about])
-
-    def translated(found: Counterexample) -> Counterexample:
-        steps = tuple((itself.get(instance, instance), label) for instance, label in found.path.steps)
-        found = attrs.evolve(found, path=attrs.evolve(found.path, steps=steps))
-        return attrs.evolve(shrunk(terrain, found, time.monotonic() + SHORTENING_SECONDS), shortest=False)
-
-    return attrs.evolve(answer, counterexamples=tuple(map(translated, answer.counterexamples)))
+    terrain = Terrain(copy(whole), [found[0].about])
+    shown: list[Counterexample] = []
+    for each in found:
+        steps = [(terrain.instances[instance.number], label) for instance, label in each.path.steps]
+        with suppress(UserCodeError, ImpureError):  # the search in all orders meets it too, and says after which steps
+            if (real := attempt(terrain, each, steps)) is not None:
+                short = shrunk(terrain, real, time.monotonic() + SHORTENING_SECONDS, most_states=SHORTENING_STATES)
+                shown.append(attrs.evolve(short, shortest=False))
+    if not shown:
+        return None
+    return Answer(about=shown[0].about, verdict=Verdict.REFUTED, reason=shown[0].says, counterexamples=tuple(shown))

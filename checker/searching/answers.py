@@ -21,6 +21,7 @@ from clusterproof.checker.searching.judging import LIVENESS, Finding
 from clusterproof.checker.searching.options import Options
 from clusterproof.checker.searching.rows import ListedRows, Rows
 from clusterproof.checker.searching.search import LevelCounts, Path, Stepped
+from clusterproof.checker.searching.stopping import Pace
 from clusterproof.claims import RESPONSES
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import frozen
@@ -69,7 +70,7 @@ class EngineRun:
     temporary files, because there was no memory for it. ends: the states where runs may end, if they were wanted and
     all runs end; pauses: those in which time passes, or an action with last=True has its turn. postponed: some actions
     acted last, see engines/postponed; possible_marks: the marks that these name. alike: each class of ids by which
-    states were merged, with its type.
+    states were merged, with its type. unmerged: what prevented orders of steps from being merged.
     """
 
     engine: str
@@ -101,6 +102,7 @@ class EngineRun:
     postponed: bool = False
     possible_marks: frozenset[str] = frozenset()
     alike: Collection[tuple[Any, frozenset[Any]]] = ()
+    unmerged: tuple[str, ...] = ()
 
     @property
     def exhaustive(self) -> bool:
@@ -157,6 +159,22 @@ class Explored(Protocol):
         """The shortest way to a state."""
 
 
+class Underway(Explored, Protocol):
+    """A search between two levels."""
+
+    @property
+    def findings(self) -> Sequence[Finding]:
+        """What is known about the properties so far."""
+
+    @property
+    def level_counts(self) -> Sequence[LevelCounts]:
+        """The counts at the beginning of each level."""
+
+    @property
+    def pace(self) -> Pace:
+        """What stops the search at its limits."""
+
+
 @frozen
 class FairRun:
     """See FairLoop; here the steps contain rows instead of their numbers."""
@@ -200,10 +218,7 @@ def _answer(search: Explored, finding: Finding, loops: Sequence[Counterexample],
     growing: what to limit, if the search stopped early.
     """
     about = finding.about
-    places = sorted(finding.places.items(), key=lambda item: item[1].nearness)
-    shown = tuple(loops) or tuple(
-        Counterexample(about=about, says=says, path=place.path(search)) for says, place in places
-    )
+    shown = tuple(loops) or counterexamples_of(search, finding)
     answer = partial(Answer, about=about)
     witnessed = finding.kind == "reachable" and finding.settled
     if finding.error is not None:
@@ -234,6 +249,12 @@ def _answer(search: Explored, finding: Finding, loops: Sequence[Counterexample],
             return answer(verdict=Verdict.PROVED, counterexamples=shown)
         return answer(verdict=Verdict.REFUTED, reason=f"in no reachable state: {'; '.join(missing)}")
     return answer(verdict=Verdict.PROVED)
+
+
+def counterexamples_of(search: Explored, finding: Finding) -> tuple[Counterexample, ...]:
+    """For each broken claim about states or steps the path to where it was broken, the nearest one first."""
+    places = sorted(finding.places.items(), key=lambda item: item[1].nearness)
+    return tuple(Counterexample(about=finding.about, says=says, path=place.path(search)) for says, place in places)
 
 
 def error_of(search: Explored) -> str:

@@ -14,11 +14,10 @@ from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
 
 if TYPE_CHECKING:
-    from clusterproof.checker.searching.answers import EngineRun
+    from clusterproof.checker.searching.answers import EngineRun, Underway
 
 SHARE_OF_PROOFS = 0.5
-"""The share of the time that proofs with fewer orders of steps may take. They show no counterexamples, which need the
-rest."""
+"""The share of the time that proofs with fewer orders of steps may take. The rest is for what they leave open."""
 
 SHARE_AFTER_SEARCH = 0.05
 """How much longer than the time limit it may take to judge the result of a search."""
@@ -35,7 +34,7 @@ class Progress:
     elapsed_seconds: float
 
 
-def _ignore(_run: EngineRun) -> None:
+def _ignore(_: object) -> None:
     """Unlike a lambda, this can be sent to another machine."""
 
 
@@ -54,6 +53,8 @@ class Options:
     progress_every_seconds: float = 0.5
     on_first_run: Callable[[EngineRun], object] = _ignore
     """Is called with the result of a first engine, before a faster one searches the same again."""
+    between_levels: Callable[[Underway], object] = _ignore
+    """Is called by the learned engine before it expands a level, and may raise Cut."""
     memo: bool = True
     """Whether to remember evaluations, which gives the same answers faster."""
     verify: bool = False
@@ -80,6 +81,8 @@ class Options:
     """The learned engine may find so many states, and not only those of the bound, while the end seems near."""
     postponed_states: int = 0
     """How many states the automatic choice may search while some actions act last (see engines/postponed); 0: none."""
+    postponed_if_near: int = 0
+    """The same, while the end seems near."""
     symmetry: bool = True
     """Whether the learned engine may merge states that differ only in interchangeable ids."""
     merge_at_once: bool = True

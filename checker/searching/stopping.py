@@ -42,13 +42,14 @@ class Cut(Exception):
 class Pace:
     """Stops a search at its limits, and reports its progress.
 
-    interrupted: not empty after an interruption; see `noted_interrupts`.
+    interrupted: not empty after an interruption; see `noted_interrupts`. refuted_at: when the first counterexample was
+    found, by this search or by another one.
     """
 
     options: Options
     interrupted: list[bool]
     started: float = Factory(time.monotonic)
-    _refuted_at: float | None = None
+    refuted_at: float | None = None
     _reported: tuple[float, int] = (0.0, 0)
     _memory_due: float = 0.0
 
@@ -66,9 +67,9 @@ class Pace:
         bound = self.options.bounds.seconds
         if bound is not None and (now - self.started >= bound or now >= self.options.until):
             raise Cut(seconds_bound(bound), by_chance=True)
-        if self._refuted_at is None:
-            self._refuted_at = now if refuted else None
-        elif now - self._refuted_at >= self.options.more_seconds:
+        if self.refuted_at is None:
+            self.refuted_at = now if refuted else None
+        elif now - self.refuted_at >= self.options.more_seconds:
             raise Cut(more_seconds_over(self.options.more_seconds), by_chance=True)
         before, known = self._reported
         if self.options.progress is not None and now - before >= self.options.progress_every_seconds:

@@ -10,8 +10,9 @@ from variety import SYSTEMS
 
 from clusterproof import Bounds
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines import choice, postponed
+from clusterproof.checker.engines import choice
 from clusterproof.checker.engines.choice import run_learned
+from clusterproof.checker.engines.postponed import refutations
 from clusterproof.checker.engines.reference.engine import run as run_reference
 from clusterproof.checker.engines.single_orders import refute
 from clusterproof.checker.evidence.replay import replay_steps
@@ -69,7 +70,7 @@ def test_ctrl_c_ends_the_check(monkeypatch):
     def interrupted(*arguments):
         yield next(refute(*arguments)).stopped_by(INTERRUPTED)
 
-    monkeypatch.setattr(postponed, "refute", interrupted)
+    monkeypatch.setattr(refutations, "refute", interrupted)
     monkeypatch.setattr(choice, "SMALL_STATES", 5)
     system = attrs.evolve(SYSTEMS["crash twice"](), properties=CATALOGUE["no-double-binding"])
 

@@ -66,7 +66,7 @@ def explore(
     unmerged: set[PropertyInstance] = set()
 
     def find_loop(finding: Finding) -> FairLoop | FairRun | None:
-        if finding.about in shared.never_broken or finding.about in shared.unknown:
+        if finding.about in shared.never_broken or finding.about in shared.unknown or _is_futile(search):
             return None
         try:
             return graph.find_loop(finding)
@@ -78,10 +78,16 @@ def explore(
     return Explored(run, frozenset(shared.unknown | unmerged), frozenset(unmerged), search.learner.told_apart)
 
 
+def _is_futile(search: LearnedSearch) -> bool:
+    """Whether a search that is needed only for a proof has stopped early, so that its graph is not worth the time."""
+    return search.options.find_ends and search.cut is not None
+
+
 def _run_of(search: LearnedSearch, graph: ExploredGraph, found: Sequence[Answer], classes: Classes | None) -> EngineRun:
     """The result of the engine."""
-    rows = KeptRows(search.learner.columns, search.kept_rows)
+    rows = KeptRows(search.learner.columns, search.kept_rows, search.options.workers)
     ends = graph.ends(rows) if search.options.find_ends else None
+    is_over = search.options.is_late or _is_futile(search)
     return EngineRun(
         engine="learned",
         answers=tuple(found),
@@ -94,7 +100,7 @@ def _run_of(search: LearnedSearch, graph: ExploredGraph, found: Sequence[Answer]
         exhausted=tuple(search.exhausted),
         fired=frozenset(search.fired),
         marks=frozenset(search.marks_met),
-        diagnostics=tuple(graph.diagnostics() if search.wants_graph and not search.options.is_late else ()),
+        diagnostics=tuple(graph.diagnostics() if search.wants_graph and not is_over else ()),
         rows=rows,
         levels=search.level_counts,
         chance_missed=chance_missed(search.states, search.options.fingerprint_bits),

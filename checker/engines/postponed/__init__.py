@@ -8,7 +8,8 @@ from collections.abc import Sequence
 import attrs
 
 from clusterproof.checker.engines.postponed.proving import prove
-from clusterproof.checker.engines.single_orders import Engine, refute
+from clusterproof.checker.engines.postponed.refutations import Refutations
+from clusterproof.checker.engines.single_orders import Engine
 from clusterproof.checker.results.statistics import joined_statistics
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, states_bound, stopped_by
 from clusterproof.checker.results.verdict import Verdict
@@ -17,9 +18,6 @@ from clusterproof.checker.searching.options import Options
 from clusterproof.compiled import Compiled
 from clusterproof.instances import PropertyInstance
 
-TIMES_IF_NEAR = 4
-"""So many times its states a first proof may need while the end seems near. Then counterexamples are looked for."""
-
 
 def run(compiled: Compiled, begun: EngineRun, options: Options, engine: Engine) -> EngineRun:
     """Complete a search that stopped at a bound on states: first prove what is possible, then search in all orders.
@@ -27,23 +25,23 @@ def run(compiled: Compiled, begun: EngineRun, options: Options, engine: Engine) 
     begun: that search; what it decided stays. engine: it searches while some actions act last, and in all orders.
     """
     begun = begun.stopped_by(states_bound(options.bounds.states or 0))
-    started = time.monotonic()
-    first = attrs.evolve(options, states_if_near=min(options.states_if_near, TIMES_IF_NEAR * options.postponed_states))
-    runs = [begun, *prove(compiled, _undecided([begun]), first.for_proofs(), engine, [*begun.rows])]
-    left = _undecided(runs)
-    if left and len(runs) > 1 and stopped_by(runs[-1].cut) is StoppedBy.STATES:
-        for run in refute(compiled, left, options.after(time.monotonic() - started), engine):
-            options.on_first_run(run)
-            runs.append(run)
-        if _undecided(runs) == left and stopped_by(runs[-1].cut) is not StoppedBy.USER:
-            runs += prove(compiled, left, options.after(time.monotonic() - started).for_proofs(), engine)
-        left = _undecided(runs)
+    started, found = time.monotonic(), Refutations(compiled, begun, options, engine)
+    proving = attrs.evolve(options, states_if_near=options.postponed_if_near, between_levels=found.between_levels)
+    unmerged: list[str] = []
+    proofs = prove(compiled, _undecided([begun]), proving.for_proofs(), engine, [*begun.rows], unmerged.extend)
+    runs = [begun, *found.runs, *proofs]
+    if proofs:
+        last = proofs[-1]
+        later = found.look(_undecided(runs), last.states) if stopped_by(last.cut) is StoppedBy.STATES else []
+        runs[-1:] = attrs.evolve(last, answers=(*last.answers, *found.answers)), *later
+    left = found.still_open(_undecided(runs))
     if stopped_by(runs[-1].cut) is StoppedBy.USER:
         runs[0] = begun.stopped_by(INTERRUPTED)
-    elif left:
+    elif left and stopped_by(runs[-1].cut) is not StoppedBy.REFUTATION:
         runs.append(engine(compiled, left, options.after(time.monotonic() - started)))
     *earlier, last = runs
     known = {answer.about: answer for each in runs for answer in each.answers}
+    known |= {answer.about: answer for answer in found.refuted}  # a counterexample needs no promise to be kept
     return attrs.evolve(
         last,
         answers=tuple(known[answer.about] for answer in begun.answers),
@@ -51,6 +49,7 @@ def run(compiled: Compiled, begun: EngineRun, options: Options, engine: Engine) 
         marks=frozenset().union(*(each.marks for each in runs)),
         possible_marks=frozenset().union(*(each.possible_marks for each in runs)),
         statistics=joined_statistics([one for each in runs for one in each.statistics]),
+        unmerged=tuple(unmerged),
         earlier=(*earlier, *last.earlier),
     )
 

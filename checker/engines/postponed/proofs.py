@@ -65,6 +65,13 @@ class Proofs:
                 found[answer.about] |= self._entangled
         return {about: actions for about, actions in found.items() if actions}
 
+    def obstacles(self) -> Iterator[str]:
+        """Why properties need more orders of steps, in sentences."""
+        if self.run.exhaustive and self._may_miss_states():
+            yield "reports cannot be written last: states recur, or actions recompute fields from each other"
+        names = {(about.judged.name, action) for about, actions in self.noticed.items() for action in actions}
+        yield from sorted(f"{name} may notice when {action} acts" for name, action in names)
+
     # ---------------------------------------------------------------- for all properties
     def _may_miss_states(self) -> bool:
         """Whether the search may not have found every state of the others: where postponed actions never rest."""

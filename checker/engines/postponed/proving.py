@@ -7,7 +7,7 @@ finds far fewer states. The conditions and the argument are in docs/adr/0064.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import Any
 
 import attrs
@@ -36,14 +36,18 @@ def prove(
     options: Options,
     engine: Engine,
     known: Sequence[str] = (),
+    tell: Callable[[Iterable[str]], object] = lambda _: None,
 ) -> list[EngineRun]:
     """Searches with answers only for what is true in all orders; none if no action can wait.
 
     If a property notices when some actions act, it is searched again while only the others wait. known: some states.
+    tell: gets sentences about what prevents orders from being merged.
     """
     if not compiled.evaluator.timed or compiled.constraint:  # then nothing is urgent, or some states have no steps
         return []
-    actions = _waiting(compiled)
+    at_once = _written_at_once(compiled)
+    actions = _with(at_once, {})
+    tell(_lines(at_once, "the clock, a budget or a held serial number depends on it"))
     runs: list[EngineRun] = []
     options = attrs.evolve(options, bounds=attrs.evolve(options.bounds, states=options.postponed_states or None))
     while actions and abouts:
@@ -53,6 +57,7 @@ def prove(
             run = engine(attempt.part, abouts, attrs.evolve(options, keep_rows=True, find_ends=True))
         except CannotWait as found:
             actions = _with(actions, found.fields)
+            tell(_lines(found.fields, str(found)))
             continue
         proofs = Proofs(attempt, run)
         runs.append(
@@ -64,14 +69,22 @@ def prove(
                 possible_marks=frozenset(marks_named_by(action.function for action in actions)),
             )
         )
+        tell(proofs.obstacles())
         options = options.after(run.seconds)
         noticed = frozenset().union(*proofs.noticed.values())
         abouts, actions = [*proofs.noticed], {each: at_once for each, at_once in actions.items() if each not in noticed}
     return runs
 
 
-def _waiting(compiled: Compiled) -> Fields:
-    """The actions that may wait, each with the fields whose changes others notice in any case."""
+def _lines(at_once: Fields, why: str) -> Iterator[str]:
+    """For each action a sentence about the fields that it cannot write last."""
+    for action, names in at_once.items():
+        if names:
+            yield f"{action} writes {', '.join(sorted(names))} at once: {why}"
+
+
+def _written_at_once(compiled: Compiled) -> Fields:
+    """The actions that recompute fields, each with those whose changes others notice in any case."""
     at_once: dict[Action[Any], frozenset[str]] = {}
     for each in compiled.instances:
         if each.action is not None and each.action.recomputes:
@@ -79,7 +92,7 @@ def _waiting(compiled: Compiled) -> Fields:
                 name for name, slots in fields_of(compiled, each) if not _may_wait(each) or _is_noticed(compiled, slots)
             )
             at_once[each.action] = at_once.get(each.action, frozenset()).union(names)
-    return _with(at_once, {})
+    return at_once
 
 
 def _may_wait(instance: Instance) -> bool:

@@ -22,10 +22,13 @@ Fields = Mapping[Action[Any], frozenset[str]]
 
 
 class CannotWait(Exception):
-    """Other actions depend on fields that postponed ones write, so these have to be written at once."""
+    """Others depend on fields that postponed actions write, so these have to be written at once.
 
-    def __init__(self, fields: Fields) -> None:
-        super().__init__(", ".join(map(str, fields)))
+    why: the reason, for `--stats`; "it" is the field.
+    """
+
+    def __init__(self, fields: Fields, why: str) -> None:
+        super().__init__(why)
         self.fields = fields
 
 
@@ -68,7 +71,7 @@ class Waiting:
         self.written = frozenset().union(*self.writes.values())
         both = self.written & frozenset().union(*self.early.values())
         if both:
-            raise CannotWait(self._owners(both))
+            raise CannotWait(self._owners(both), "another action writes it at once")
         self._itself = {}
         acting = [part for each in compiled.instances for part in self._parts(each)]
         self.part = compiled.sliced(range(len(compiled.schema.slots)), acting)
@@ -124,7 +127,7 @@ class Waiting:
         if not judges_steps and (who not in self.writes or who in self.early):
             seen = self.issuing.keys() & found.reads
             if seen:  # it sees whether there is a number, and on the way there may be none
-                raise CannotWait(_everything(self.issuing[min(seen)]))
+                raise CannotWait(_everything(self.issuing[min(seen)]), f"{_name(who)} reads its serial number")
         if isinstance(who, Instance) and isinstance(found, Evaluation):
             self._note_action(row, who, found, self.written.intersection(found.reads))
         elif isinstance(who, PropertyInstance) and isinstance(found, Judgement):
@@ -190,10 +193,10 @@ class Waiting:
         if who in self.writes:
             self.sources.setdefault(who, set()).update(read)
             if who.action and self.takes_back(found):
-                raise CannotWait(_everything(who.action))  # which a property of steps may see
+                raise CannotWait(_everything(who.action), "it takes a serial number back")  # a step property may see it
             reports = read - self.recomputed[who] if who in self.early else ()
             if reports:  # of others, or its own notes: what it writes at once may follow from them
-                raise CannotWait(self._owners(reports))
+                raise CannotWait(self._owners(reports), f"what {_name(who)} writes at once may depend on it")
             return
         noticed = set(read - found.soft_reads)
         for outcome in found.outcomes:
@@ -202,7 +205,7 @@ class Waiting:
             if surely <= self.written:  # whether this is a step depends on what postponed actions wrote
                 noticed.update(slot for slot, _ in outcome.writes if slot in self.written)
         if noticed:
-            raise CannotWait(self._owners(noticed))
+            raise CannotWait(self._owners(noticed), f"{_name(who)} depends on it")
         self.named |= read
 
 
@@ -210,6 +213,11 @@ def fields_of(compiled: Compiled, instance: Instance) -> Iterable[tuple[str, fro
     """The fields that an instance declares to write, each with its slots."""
     slots = compiled.evaluator.declared_writes.fields(instance.action, instance.arguments)
     return zip(instance.action.writes or (), slots or (), strict=True) if instance.action else ()
+
+
+def _name(who: Instance | PropertyInstance) -> str:
+    """The name of an action or a property, without arguments."""
+    return str(who.action) if isinstance(who, Instance) else who.judged.name
 
 
 def _everything(action: Action[Any]) -> Fields:

@@ -121,6 +121,7 @@ class LearnedSearch:
                     self.level_counts.append(LevelCounts(self.states, self.transitions, self.stuttering))
                     self._judge_level()
                     self._stop_at_a_bound()
+                    self.options.between_levels(self)
                     self._expand_level()
                     if self._checkpointer is not None and len(self.level):
                         self._checkpointer.level_done()

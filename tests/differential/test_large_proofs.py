@@ -1,0 +1,171 @@
+"""Proofs of large systems, during which counterexamples are looked for, compared with a search in all orders."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+import attrs
+import postponed_traps
+import pytest
+import reporting_systems
+import summary_systems
+from order_traps import Plant, at_the_hour, dials, no_alarm, plant
+from recomputing_traps import copying
+
+from clusterproof import Claims, Component, always, claim, require, weak
+from clusterproof.checker.check import check_system
+from clusterproof.checker.engines import choice, single_orders
+from clusterproof.checker.engines.postponed import refutations
+from clusterproof.checker.engines.postponed.refutations import Refutations
+from clusterproof.checker.engines.postponed.restoring import Restoring
+from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION, more_seconds_over
+from clusterproof.checker.results.verdict import Verdict
+
+TURNS = 12
+
+
+@pytest.fixture(autouse=True)
+def _every_proof_is_large(monkeypatch):
+    monkeypatch.setattr(choice, "SMALL_STATES", 1)
+    monkeypatch.setattr(Refutations, "_seems_large", lambda *_: True)
+
+
+@pytest.fixture
+def without_single_orders(monkeypatch):
+    """Let only the proof find counterexamples."""
+    monkeypatch.setattr(single_orders, "ORDERS", 0)
+
+
+@always
+def stays_on_the_dial(p: Plant) -> Claims:
+    """The dial does not go beyond its end."""
+    yield claim(p.x <= TURNS, "the dial is not beyond its end")
+
+
+def turning(*properties):
+    """Return a plant whose dial turns to its end while a copy follows. After three turns, the alarm may go off."""
+    c = Component("c", fair=weak)
+    copying(c)
+    dials(c, "ring", {"x": 3}, {"alarm": True})
+
+    @c.action
+    def turn(p: Plant) -> None:
+        require(p.x < TURNS)
+        p.x += 1
+
+    return attrs.evolve(plant(c), properties=properties, sliced=True)
+
+
+def verdicts(result):
+    """Return the verdict for each property."""
+    return {one.name: one.verdict for one in result.properties}
+
+
+def proofs_of(result):
+    """Return the searches in which reports were written last, or in single orders."""
+    return [one for one in result.explorations if one.merged]
+
+
+@pytest.mark.parametrize("systems", [reporting_systems, summary_systems])
+@pytest.mark.parametrize("orders", [0, 2])
+def test_random_systems(systems, orders, monkeypatch):
+    """The verdicts are those of all orders, whether the proof or a single order finds the counterexamples."""
+    monkeypatch.setattr(single_orders, "ORDERS", orders)
+    shortest = Counter()
+    for seed in range(15):
+        system = systems.system_of_seed(seed)
+        result = check_system(system, sliced=True)
+        every = check_system(system, engine="reference", sliced=False, orders="all")
+
+        assert verdicts(result) == verdicts(every), seed
+        shortest.update(trace.shortest for trace in result.traces)
+
+    assert shortest[False] >= 10
+
+
+def test_the_proof_continues_after_the_single_orders():
+    """The search of a proof does not begin again after counterexamples were looked for."""
+    result = check_system(turning(no_alarm, stays_on_the_dial))
+    *singles, proof = proofs_of(result)
+
+    assert verdicts(result) == {"no-alarm": Verdict.REFUTED, "stays-on-the-dial": Verdict.PROVED}
+    assert (len(singles), proof.exhaustive) == (single_orders.ORDERS, True)
+
+
+def test_a_proof_refutes(without_single_orders):
+    """What a proof sees broken is told at once, with the steps that it needs, and ends a proof of nothing else."""
+    told = []
+    result = check_system(turning(no_alarm), on_refuted=told.append)
+    [trace], [proof] = result.traces, proofs_of(result)
+
+    assert (len(trace.steps), trace.shortest, proof.cut) == (4, False, ALL_DECIDED)
+    assert [[one.name for one in each] for each in told] == [["no-alarm"], ["no-alarm"]]
+    assert result.explorations[-1] is proof
+
+
+def test_what_only_a_proof_sees_broken_is_no_counterexample(without_single_orders, monkeypatch):
+    """Fields that are written together differ for a moment if only one is written at once, which refutes nothing."""
+    c = Component("c", fair=weak)
+    dials(c, "turn", {"x": 0}, {"x": 1})
+    dials(c, "look", {"y": 1}, {"ready": True})
+
+    @c.action(writes=("y", "z"), recomputes=True)
+    def follow(p: Plant) -> None:
+        p.y = p.z = p.x
+
+    @always
+    def copies_agree(p: Plant) -> Claims:
+        yield claim(p.y == p.z, "the copies agree")
+
+    tried = []
+    monkeypatch.setattr(refutations, "of_whole", lambda *given: tried.append(single_orders.of_whole(*given)))
+
+    assert check_system(plant(c, prop=copies_agree), sliced=True).verdict is Verdict.PROVED
+    assert tried == [None]
+
+
+def test_a_counterexample_outweighs_a_proof(monkeypatch):
+    """If a broken promise of `recomputes` goes unnoticed, what a single order has refuted is not PROVED."""
+    c = Component("c", fair=weak)
+    postponed_traps.copying_only_one(c)
+    postponed_traps.passing_one(c)
+    at_the_hour(c, lambda _: False)
+
+    @always
+    def never_copied(p: Plant) -> Claims:
+        yield claim(p.copy == 0, "nothing is copied")
+
+    system = attrs.evolve(plant(c), properties=[never_copied, no_alarm], sliced=True)
+    monkeypatch.setattr("clusterproof.checker.engines.postponed.waiting.Waiting.seen", lambda *_: set())
+    monkeypatch.setattr(Restoring, "restores", lambda *_, **__: True)
+
+    assert verdicts(check_system(system)) == {"never-copied": Verdict.REFUTED, "no-alarm": Verdict.PROVED}
+
+
+@pytest.mark.parametrize(
+    ("options", "reason"),
+    [
+        ({"stop_at_first": True}, FIRST_REFUTATION),
+        ({"more_seconds": 0}, more_seconds_over(0)),
+    ],
+)
+def test_a_refutation_ends_the_proof(options, reason, without_single_orders):
+    """After a refutation a proof continues only as long as the options say, and nothing is searched after it."""
+    result = check_system(turning(no_alarm, stays_on_the_dial), **options)
+    refuted, left = result.properties
+
+    assert (refuted.verdict, left.verdict, left.reason) == (Verdict.REFUTED, Verdict.UNDETERMINED, reason)
+    assert (result.explorations[-1].merged, result.explorations[-1].cut) == (True, reason)
+
+
+@pytest.mark.parametrize(
+    ("system", "line"),
+    [
+        (postponed_traps.read_by_another, "c.copy writes copy at once: c.look depends on it"),
+        (postponed_traps.only_in_between, "may notice when c.copy acts"),
+        (postponed_traps.starts_a_clock, "at once: the clock, a budget or a held serial number depends on it"),
+    ],
+)
+def test_the_result_says_what_prevented_merging(system, line, without_single_orders):
+    """For `--stats`, the result names the action that cannot act last, and why."""
+    assert [each for each in check_system(system(), sliced=True).unmerged if line in each]
