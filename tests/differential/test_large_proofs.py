@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 
 import attrs
+import postponed_comparisons
 import postponed_traps
 import pytest
 import reporting_systems
@@ -162,7 +163,7 @@ def test_a_refutation_ends_the_proof(options, reason, without_single_orders):
     ("system", "line"),
     [
         (postponed_traps.read_by_another, "c.copy writes copy at once: c.look depends on it"),
-        (postponed_traps.only_in_between, "may notice when c.copy acts"),
+        (postponed_comparisons.cleared_by_another, "report-stays may notice when c.write_report acts"),
         (postponed_traps.starts_a_clock, "at once: the clock, a budget or a held serial number depends on it"),
     ],
 )

@@ -37,7 +37,7 @@ def run(compiled: Compiled, begun: EngineRun, options: Options, engine: Engine) 
     left = found.still_open(_undecided(runs))
     if stopped_by(runs[-1].cut) is StoppedBy.USER:
         runs[0] = begun.stopped_by(INTERRUPTED)
-    elif left and stopped_by(runs[-1].cut) is not StoppedBy.REFUTATION:
+    elif left and not found.is_enough:
         runs.append(engine(compiled, left, options.after(time.monotonic() - started)))
     *earlier, last = runs
     known = {answer.about: answer for each in runs for answer in each.answers}

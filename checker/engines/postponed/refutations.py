@@ -88,6 +88,11 @@ class Refutations:
         """All that is refuted here."""
         return [*self.answers, *(answer for run in self.runs for answer in run.answers)]
 
+    @property
+    def is_enough(self) -> bool:
+        """Whether something is refuted, and the check may not continue after that, or not any longer."""
+        return self._time.refuted_at is not None and (self.options.stop_at_first or self._time.left() == 0)
+
     def still_open(self, abouts: Iterable[PropertyInstance]) -> list[PropertyInstance]:
         """Those that the first search left open, unless another claim about the same object is refuted here."""
         undecided = {each.about for each in self.begun.answers if each.verdict is Verdict.UNDETERMINED}

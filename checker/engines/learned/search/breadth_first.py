@@ -120,8 +120,8 @@ class LearnedSearch:
                 while len(self.level):
                     self.level_counts.append(LevelCounts(self.states, self.transitions, self.stuttering))
                     self._judge_level()
-                    self._stop_at_a_bound()
                     self.options.between_levels(self)
+                    self._stop_at_a_bound()
                     self._expand_level()
                     if self._checkpointer is not None and len(self.level):
                         self._checkpointer.level_done()
