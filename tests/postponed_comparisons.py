@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import random
 from collections.abc import Callable
 from math import nan
 from typing import NewType
 
-from clusterproof import Claims, Component, Property, SetOf, System, Timer, claim, require, state, step, weak
+from clusterproof import Claims, Component, Property, SetOf, StepInfo, System, Timer, claim, require, state, step, weak
 
 Lamp = NewType("Lamp", str)
 RED = Lamp("red")
@@ -84,6 +85,13 @@ def no_lamp_stays_lit(before: Pump, after: Pump) -> Claims:
         yield claim(before.lit == after.lit and len(after.lit) == 0, "no lamp is lit")
 
 
+@step
+def report_stays_while_off(before: Pump, after: Pump) -> Claims:
+    """Nothing is written while the pump is off."""
+    if not before.on:
+        yield claim(before.report == after.report, "the report stays")
+
+
 def stays() -> System[Pump]:
     """The property holds whatever the report says."""
     return pump(report_stays)
@@ -92,6 +100,11 @@ def stays() -> System[Pump]:
 def cleared_by_another() -> System[Pump]:
     """Stopping clears a report that says 1 only if it was written early."""
     return pump(report_stays, finish=clears_report)
+
+
+def cleared_before() -> System[Pump]:
+    """Stopping clears the report, which is compared only in later steps."""
+    return pump(report_stays_while_off, finish=clears_report)
 
 
 def compared_and_read() -> System[Pump]:
@@ -107,3 +120,33 @@ def compared_and_counted() -> System[Pump]:
 def unequal_to_itself() -> System[Pump]:
     """The report may contain a value that Python finds different from itself."""
     return pump(report_stays, odd=nan)
+
+
+def system_of_seed(seed: int) -> System[Pump]:
+    """A pump whose report another action overwrites after some strokes, and that is compared in some steps."""
+    draw = random.Random(seed)
+    cleared_at, value, stops = draw.randint(0, 3), draw.randint(0, 1), draw.random() < 0.5
+    compared_at, ignored = draw.sample(range(4), 2), draw.choice(["move", "reset", "nobody"])
+    c = Component("c", fair=weak)
+
+    @c.action(writes=("report.strokes",), recomputes=True)
+    def write_report(p: Pump) -> None:
+        require(p.on)
+        p.report.strokes = p.strokes % 2
+
+    @c.action
+    def move(p: Pump) -> None:
+        require(p.strokes < 3)
+        p.strokes += 1
+
+    @c.action
+    def reset(p: Pump) -> None:
+        require(p.strokes == cleared_at and RED not in p.lit)
+        p.lit, p.on, p.report.strokes = {RED}, not stops, value
+
+    @step
+    def others_leave_it(before: Pump, after: Pump, by: StepInfo) -> Claims:
+        if by.action not in ("write_report", ignored) and before.strokes in compared_at:
+            yield claim(before.report == after.report, "the report stays")
+
+    return System(Pump(), components=[c], properties=[others_leave_it])

@@ -9,6 +9,7 @@ import attrs
 
 from clusterproof import weak
 from clusterproof.checker.engines.postponed import proving
+from clusterproof.checker.engines.postponed.comparing import Comparing
 from clusterproof.checker.engines.postponed.equal_ids import EqualIds
 from clusterproof.checker.engines.postponed.proofs import Proofs
 from clusterproof.checker.engines.postponed.restoring import Restoring
@@ -115,6 +116,7 @@ READS: Condition = (Waiting, "_note_action", without_reads(Waiting._note_action)
 WRITES: Condition = (Waiting, "_note_action", without_writes(Waiting._note_action))
 OWN_NOTES: Condition = (Waiting, "_note_action", without_own_notes(Waiting._note_action))
 REWRITTEN: Condition = (Waiting, "seen", lambda waiting, judged: waiting.exact.get(judged, set()))
+COMPARED: Condition = (Comparing, "compares_while_written", lambda *_: False)
 COUNTED: Condition = (Recorder, "note_fold", lambda recorder, fold: recorder.folds.append(fold))
 ROLES: Condition = (proving, "NOTICED_ROLES", set())
 BUDGETS: Condition = (proving, "_may_wait", with_instances(proving._may_wait, budget_slot=-1))

@@ -60,6 +60,11 @@ class KnownReads:
         return reads
 
 
+def read_by_any(functions: Iterable[KnownReads], row: str) -> set[int]:
+    """The slots that some functions read in a row."""
+    return set[int]().union(*[each.of(row) for each in functions])
+
+
 @define(eq=False)
 class Group:
     """Instances about the same object, and which of them are enabled for which values."""

@@ -27,6 +27,7 @@ from postponed_conditions import (
     ALL_OBJECTS,
     BUDGETS,
     CIRCLES,
+    COMPARED,
     CONSTRAINTS,
     CORRECTED,
     CORRECTED_NONE,
@@ -117,7 +118,7 @@ TRAPS: dict[Callable[[], System[Any]], list[Condition]] = {
     postponed_traps.only_in_between: [STEPS],
     postponed_traps.who_acts_early: [STEPS],
     postponed_traps.speaks_in_between: [STEPS],
-    postponed_comparisons.cleared_by_another: [REWRITTEN],
+    postponed_comparisons.cleared_by_another: [REWRITTEN, COMPARED],
     postponed_comparisons.compared_and_counted: [COUNTED],
     postponed_note_traps.copied_after_a_note: [NOTES],
     postponed_note_traps.copied_after_a_note_for_good: [NOTES],
@@ -232,6 +233,23 @@ def test_properties_that_see_no_difference(harmless):
 
     proved = [answer.verdict for run in prove(compiled, abouts, Options(), run_learned) for answer in run.answers]
     assert proved == [Verdict.PROVED] * len(abouts)
+
+
+def test_reports_that_are_written_in_other_steps():
+    """A property may compare a report that others write, too, if it does not do so in their steps."""
+    compiled = Compiled(postponed_comparisons.cleared_before())
+    [run] = prove(compiled, instances_of(compiled), Options(), run_learned)
+
+    assert [answer.verdict for answer in run.answers] == [Verdict.PROVED]
+
+
+def test_random_comparisons(monkeypatch):
+    """What is kept about reports that others write, too, is true in all orders, and may be wrong without COMPARED."""
+    systems = [*map(postponed_comparisons.system_of_seed, range(100))]
+
+    assert [found for system in systems for found in mistakes(system)] == []
+    monkeypatch.setattr(*COMPARED)
+    assert any(map(mistakes, systems))
 
 
 def test_time_for_counterexamples():

@@ -11,13 +11,14 @@ from typing import Any
 from attrs import field
 
 from clusterproof.checker.engines.learned.orbits.all_names import TooManyNamesError
+from clusterproof.checker.engines.postponed.comparing import Comparing
 from clusterproof.checker.engines.postponed.equal_ids import EqualIds
 from clusterproof.checker.engines.postponed.restoring import Restoring
 from clusterproof.checker.engines.postponed.waiting import Waiting
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.answers import Answer, EngineRun, alternatives, plain
 from clusterproof.checker.searching.judging import LIVENESS, NO_DEADLOCK
-from clusterproof.checker.searching.memo import KnownReads, Memo
+from clusterproof.checker.searching.memo import KnownReads, Memo, read_by_any
 from clusterproof.checker.searching.rows import JoinedRows, Rows, told_apart
 from clusterproof.checker.slicing.names import referred_to
 from clusterproof.claims import RESPONSES, Property
@@ -138,14 +139,21 @@ class Proofs:
         seen, abouts = self.waiting.seen(judged), [answer.about for answer in answers]
         silent = {answer.about for answer in answers if answer.verdict is None}
         with suppress(*NOT_EXPECTED):
+            if judged.kind == "step":
+                return (not seen or self._only_compares(abouts)) and self._says_the_same(abouts, silent)
             if judged.kind not in LIVENESS:
-                return not seen and (judged.kind != "step" or self._says_the_same(abouts, silent))
+                return not seen
             if not self._everything_is_promised or not self._rests or self.run.ends is None:
                 return False
             if judged.kind in RESPONSES:  # proved in merged states, so all objects got their responses at the same time
                 return not seen
             return not seen or (not silent and self._restores(abouts, silent, self.run.ends))
         return False
+
+    def _only_compares(self, abouts: Sequence[PropertyInstance]) -> bool:
+        """Whether a step property only compares reports, and never in a step in which another action writes them."""
+        comparing = Comparing(self.waiting, self.run.rows, self._equal)
+        return not self.waiting.exact[abouts[0].judged] and not comparing.compares_while_written(abouts)
 
     def _says_the_same(self, abouts: Sequence[PropertyInstance], silent: Collection[PropertyInstance]) -> bool:
         """Whether a step property says the same about the steps of postponed actions, and while time passes.
@@ -207,9 +215,6 @@ class Proofs:
         """
         memo, said = Memo(self.compiled), False
 
-        def look(steps: Sequence[KnownReads], row: str) -> set[int]:
-            return set[int]().union(*[step.of(row) for step in steps])
-
         def look_at_step(row: str, about: PropertyInstance, by: Instance) -> Collection[int]:
             nonlocal said
             assert by.action is not None
@@ -236,7 +241,7 @@ class Proofs:
 
         for about in abouts:
             steps = [KnownReads(partial(look_at_step, about=about, by=by)) for by in self.waiting.writes]
-            looks = self._equal.under_other_names((about.judged, *self.waiting.actions), partial(look, steps))
+            looks = self._equal.under_other_names((about.judged, *self.waiting.actions), partial(read_by_any, steps))
             told_apart(self.run.rows, set(), looks)
         return not said
 

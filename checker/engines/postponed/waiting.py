@@ -41,7 +41,7 @@ class Waiting:
     early: for some instances the slots that they write at once. sources: what it reads of them. exact: what each
     property reads of them; at_rest: what it reads only while time passes; compared: what it only compares before and
     after a step; counting: the properties that read their serial numbers. named: what others read only to find a free
-    id. rewritten: what others write, too.
+    id. rewritten: for other actions what they write of them, too.
     """
 
     compiled: Compiled
@@ -55,7 +55,7 @@ class Waiting:
     compared: dict[Property[Any], set[int]] = field(init=False, factory=dict)
     counting: set[Property[Any]] = field(init=False, factory=set)
     named: set[int] = field(init=False, factory=set)
-    rewritten: set[int] = field(init=False, factory=set)
+    rewritten: dict[Action[Any] | None, set[int]] = field(init=False, factory=dict)
     written: frozenset[int] = field(init=False)
     _itself: dict[Instance, Instance] = field(init=False)
     _clock: StepInfo | None = field(init=False)
@@ -175,12 +175,13 @@ class Waiting:
         return frozenset(action for action in noting if action is not None)
 
     def seen(self, judged: Property[Any]) -> set[int]:
-        """What a property notices of postponed actions.
+        """What a property may notice of postponed actions.
 
         Steps of others do not change what these wrote, except where others write, too. So there it makes no difference
         what is compared before and after a step.
         """
-        return self.exact.get(judged, set()) | (self.compared.get(judged, set()) & self.rewritten)
+        rewritten = set[int]().union(*self.rewritten.values())
+        return self.exact.get(judged, set()) | (self.compared.get(judged, set()) & rewritten)
 
     def takes_back(self, found: Evaluation) -> bool:
         """Whether an action writes None in place of a serial number."""
@@ -200,7 +201,8 @@ class Waiting:
             return
         noticed = set(read - found.soft_reads)
         for outcome in found.outcomes:
-            self.rewritten.update(self.written.intersection(slot for slot, _ in outcome.writes))
+            if reports := self.written.intersection(slot for slot, _ in outcome.writes):
+                self.rewritten.setdefault(who.action, set()).update(reports)
             surely = {slot for slot, value in outcome.writes if slot in found.reads and row[slot] != value}
             if surely <= self.written:  # whether this is a step depends on what postponed actions wrote
                 noticed.update(slot for slot, _ in outcome.writes if slot in self.written)

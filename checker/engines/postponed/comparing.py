@@ -1,0 +1,59 @@
+"""Whether a property of steps compares a report during a step in which another action writes it: see docs/adr/0064."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from functools import partial
+
+from attrs import field
+
+from clusterproof.checker.engines.postponed.equal_ids import EqualIds
+from clusterproof.checker.engines.postponed.waiting import Waiting
+from clusterproof.checker.searching.memo import KnownReads, Memo, read_by_any
+from clusterproof.checker.searching.rows import Rows, told_apart
+from clusterproof.data_classes import define
+from clusterproof.instances import Instance, PropertyInstance
+
+
+@define(eq=False)
+class Comparing:
+    """Looks at the steps of actions that write what postponed actions write, too.
+
+    Whether such a step changes a report depends on what was there before. Any other step leaves it as it is.
+    states: all that the search has found. equal: the ids by which it has merged them.
+    """
+
+    waiting: Waiting
+    states: Rows
+    equal: EqualIds
+    _memo: Memo = field(init=False)
+    _is_compared: bool = field(init=False, default=False)
+
+    def __attrs_post_init__(self) -> None:
+        self._memo = Memo(self.waiting.compiled)
+
+    def compares_while_written(self, abouts: Sequence[PropertyInstance]) -> bool:
+        """Whether a property looks at a report in one of these steps. Raises the exceptions of the property."""
+        compared = self.waiting.compared[abouts[0].judged]
+        actions = [action for action, slots in self.waiting.rewritten.items() if not slots.isdisjoint(compared)]
+        writers = [each for each in self.waiting.compiled.instances if each.action in actions]
+        for about in abouts:
+            steps = [KnownReads(partial(self._look_at_steps, about=about, by=by)) for by in writers]
+            look = self.equal.under_other_names((about.judged, *actions), partial(read_by_any, steps))
+            told_apart(self.states, set(), look)
+        return self._is_compared
+
+    def _look_at_steps(self, row: str, about: PropertyInstance, by: Instance) -> Collection[int]:
+        """Judge the steps of an instance from a row. Returns the slots that were read."""
+        evaluation, written = self._memo.evaluate(row, by), self.waiting.written
+        reads = set(evaluation.reads)
+        for outcome in evaluation.outcomes:
+            reports = written.intersection(slot for slot, _ in outcome.writes)
+            if reports:
+                after = self.waiting.compiled.apply(row, by, outcome) or row
+                judgement = self._memo.judge(about, row, after, by.info if about.judged.wants_step else None)
+                looked_at = {slot % len(row) for slot in judgement.reads}
+                takes_a_free_id = not written.isdisjoint(evaluation.reads)  # it may be another one in other orders
+                self._is_compared |= takes_a_free_id or not reports.isdisjoint(looked_at)
+                reads |= looked_at
+        return reads
