@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections import Counter
+from unittest import mock
 
 import attrs
 import postponed_comparisons
+import postponed_promise_traps
 import postponed_traps
 import pytest
 import reporting_systems
@@ -16,7 +18,7 @@ from recomputing_traps import copying
 from clusterproof import Claims, Component, always, claim, require, weak
 from clusterproof.checker.check import check_system
 from clusterproof.checker.engines import choice, single_orders
-from clusterproof.checker.engines.postponed import refutations
+from clusterproof.checker.engines.postponed import proving, refutations
 from clusterproof.checker.engines.postponed.refutations import Refutations
 from clusterproof.checker.engines.postponed.restoring import Restoring
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION, more_seconds_over
@@ -159,12 +161,31 @@ def test_a_refutation_ends_the_proof(options, reason, without_single_orders):
     assert (result.explorations[-1].merged, result.explorations[-1].cut) == (True, reason)
 
 
+@pytest.mark.parametrize("error", [KeyboardInterrupt, MemoryError])
+def test_a_refutation_is_not_lost(error, without_single_orders, monkeypatch):
+    """What was refuted during a proof stays refuted if Ctrl-C is pressed or memory runs out after its search."""
+    monkeypatch.setattr(proving, "Proofs", mock.Mock(side_effect=error))
+    refuted, _ = check_system(turning(no_alarm, stays_on_the_dial)).properties
+
+    assert (refuted.verdict, [trace.shortest for trace in refuted.traces]) == (Verdict.REFUTED, [False])
+
+
+def test_the_last_level_of_a_proof_counts(without_single_orders, monkeypatch):
+    """A proof that stops at its bound on states may have seen a counterexample in the level that it did not finish."""
+    monkeypatch.setattr("clusterproof.checker.checking.run.POSTPONED_IF_NEAR", 0)
+    result = check_system(turning(no_alarm, stays_on_the_dial), whole_first=5)
+
+    assert [(one.states, one.depth) for one in proofs_of(result)] == [(5, 4)]
+    assert [trace.shortest for trace in result.traces] == [False]
+
+
 @pytest.mark.parametrize(
     ("system", "line"),
     [
         (postponed_traps.read_by_another, "c.copy writes copy at once: c.look depends on it"),
         (postponed_comparisons.cleared_by_another, "report-stays may notice when c.write_report acts"),
-        (postponed_traps.starts_a_clock, "at once: the clock, a budget or a held serial number depends on it"),
+        (postponed_traps.starts_a_clock, "at once: it is a timer or a held serial number"),
+        (postponed_promise_traps.limited_copies, "at once: the action is not urgent, not fair, or has a budget"),
     ],
 )
 def test_the_result_says_what_prevented_merging(system, line, without_single_orders):

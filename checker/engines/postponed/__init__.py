@@ -14,6 +14,7 @@ from clusterproof.checker.results.statistics import joined_statistics
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, states_bound, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.answers import EngineRun
+from clusterproof.checker.searching.memory import no_memory
 from clusterproof.checker.searching.options import Options
 from clusterproof.compiled import Compiled
 from clusterproof.instances import PropertyInstance
@@ -25,20 +26,12 @@ def run(compiled: Compiled, begun: EngineRun, options: Options, engine: Engine) 
     begun: that search; what it decided stays. engine: it searches while some actions act last, and in all orders.
     """
     begun = begun.stopped_by(states_bound(options.bounds.states or 0))
-    started, found = time.monotonic(), Refutations(compiled, begun, options, engine)
-    proving = attrs.evolve(options, states_if_near=options.postponed_if_near, between_levels=found.between_levels)
-    unmerged: list[str] = []
-    proofs = prove(compiled, _undecided([begun]), proving.for_proofs(), engine, [*begun.rows], unmerged.extend)
-    runs = [begun, *found.runs, *proofs]
-    if proofs:
-        last = proofs[-1]
-        later = found.look(_undecided(runs), last.states) if stopped_by(last.cut) is StoppedBy.STATES else []
-        runs[-1:] = attrs.evolve(last, answers=(*last.answers, *found.answers)), *later
-    left = found.still_open(_undecided(runs))
-    if stopped_by(runs[-1].cut) is StoppedBy.USER:
-        runs[0] = begun.stopped_by(INTERRUPTED)
-    elif left and not found.is_enough:
-        runs.append(engine(compiled, left, options.after(time.monotonic() - started)))
+    found, unmerged = Refutations(compiled, begun, options, engine), list[str]()
+    try:
+        runs = _searches(found, unmerged)
+    except (KeyboardInterrupt, MemoryError) as stopped:  # between searches; what is refuted stays so
+        why = INTERRUPTED if isinstance(stopped, KeyboardInterrupt) else no_memory()
+        runs = [*found.runs, begun.stopped_by(why)]
     *earlier, last = runs
     known = {answer.about: answer for each in runs for answer in each.answers}
     known |= {answer.about: answer for answer in found.refuted}  # a counterexample needs no promise to be kept
@@ -52,6 +45,23 @@ def run(compiled: Compiled, begun: EngineRun, options: Options, engine: Engine) 
         unmerged=tuple(unmerged),
         earlier=(*earlier, *last.earlier),
     )
+
+
+def _searches(found: Refutations, unmerged: list[str]) -> list[EngineRun]:
+    """The first search and all that follow it. unmerged: gets what prevents orders from being merged."""
+    compiled, begun, options, started = found.compiled, found.begun, found.options, time.monotonic()
+    proofs = prove(compiled, _undecided([begun]), options.for_proofs(), found.search, [*begun.rows], unmerged.extend)
+    runs = [begun, *found.runs, *proofs]
+    if proofs:
+        last = proofs[-1]
+        later = found.look(_undecided(runs), last.states) if stopped_by(last.cut) is StoppedBy.STATES else []
+        runs[-1:] = attrs.evolve(last, answers=(*last.answers, *found.answers)), *later
+    left = found.still_open(_undecided(runs))
+    if stopped_by(runs[-1].cut) is StoppedBy.USER:
+        runs[0] = begun.stopped_by(INTERRUPTED)
+    elif left and not found.is_enough:
+        runs.append(found.engine(compiled, left, options.after(time.monotonic() - started)))
+    return runs
 
 
 def _undecided(runs: Sequence[EngineRun]) -> list[PropertyInstance]:

@@ -68,7 +68,9 @@ class Proofs:
 
     def obstacles(self) -> Iterator[str]:
         """Why properties need more orders of steps, in sentences."""
-        if self.run.exhaustive and self._may_miss_states():
+        if self.run.engine == "reference":
+            yield "reports cannot be written last: only the learned engine can do this"
+        elif self.run.exhaustive and self._may_miss_states():
             yield "reports cannot be written last: states recur, or actions recompute fields from each other"
         names = {(about.judged.name, action) for about, actions in self.noticed.items() for action in actions}
         yield from sorted(f"{name} may notice when {action} acts" for name, action in names)

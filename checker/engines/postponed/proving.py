@@ -25,6 +25,8 @@ from clusterproof.instances import Instance, PropertyInstance
 NOTICED_ROLES = {"timer", "deadline", "budget", "held serial"}
 """The roles of slots whose changes others notice in any case."""
 
+NOTICED, NOT_PROMISED = "it is a timer or a held serial number", "the action is not urgent, not fair, or has a budget"
+"""Why a field is written at once, whoever reads it."""
 
 LOOKS = 50
 """In so many known states it is tried who reads what, because a search that has to begin again takes longer."""
@@ -47,7 +49,10 @@ def prove(
         return []
     at_once = _written_at_once(compiled)
     actions = _with(at_once, {})
-    tell(_lines(at_once, "the clock, a budget or a held serial number depends on it"))
+    unable = {each.action for each in compiled.instances if not _may_wait(each)}
+    for action, names in at_once.items():
+        why = NOT_PROMISED if action in unable else NOTICED
+        tell(_lines({action: names}, why))
     runs: list[EngineRun] = []
     options = attrs.evolve(options, bounds=attrs.evolve(options.bounds, states=options.postponed_states or None))
     while actions and abouts:

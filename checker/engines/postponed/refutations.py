@@ -46,7 +46,16 @@ class Refutations:
         self._time = TimeLeft(None, self.options.more_seconds)
         self._time.note(refuted=any(each.verdict is Verdict.REFUTED for each in self.begun.answers), resumed=False)
 
-    def between_levels(self, search: Underway) -> None:
+    def search(self, part: Compiled, abouts: Sequence[PropertyInstance], options: Options) -> EngineRun:
+        """The engine for proofs: it looks for counterexamples on the way, and notes those of its last level."""
+        options = attrs.evolve(options, states_if_near=options.postponed_if_near, between_levels=self._between_levels)
+        run = self.engine(part, abouts, options)
+        for each in run.answers:
+            if each.verdict is Verdict.REFUTED and each.about.judged.kind in SAFETY:
+                self._suspected.setdefault(each.about, each.counterexamples)
+        return run
+
+    def _between_levels(self, search: Underway) -> None:
         """Look for counterexamples if a proof is large. Raises Cut if it need not or must not continue."""
         for finding in search.findings:
             if finding.places and finding.kind in SAFETY and finding.about not in self._suspected:

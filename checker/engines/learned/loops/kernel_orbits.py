@@ -45,9 +45,6 @@ class Orbits(NamedTuple):
     order: NDArray[np.int64]
 
 
-WORKING_MEMORY = "cells", "begun", "sums", "keys", "order"
-
-
 @part
 def orbits_of_part(orbits: Orbits, number: int) -> Orbits:
     """The same, with the working memory of one part of several: see kernel.py."""
@@ -72,7 +69,8 @@ def for_parts(orbits: Orbits, parts: int) -> Orbits:
         *outer, inner = array.shape
         return np.empty((parts, *outer, inner + GAP_BYTES // array.itemsize), array.dtype)
 
-    return orbits._replace(**{name: apart(getattr(orbits, name)) for name in WORKING_MEMORY})
+    cells, begun, sums = apart(orbits.cells), apart(orbits.begun), apart(orbits.sums)
+    return orbits._replace(cells=cells, begun=begun, sums=sums, keys=apart(orbits.keys), order=apart(orbits.order))
 
 
 @part
@@ -142,7 +140,8 @@ def taken_back(
     begun: NDArray[np.uint64],
 ) -> np.uint64:
     """The first cell, plus what a way has changed in the sum of the others. The cells become what they were before."""
-    total, cells[0] = cells[0], begun[0]
+    total: np.uint64 = cells[0]
+    cells[0] = begun[0]
     for write in range(ways.ways[way, FIRST], ways.ways[way, END]):
         column = ways.writes[write, 0]
         for value in (np.int64(rows[r, column]), np.int64(ways.writes[write, 1])):
