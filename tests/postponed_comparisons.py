@@ -7,9 +7,24 @@ from collections.abc import Callable
 from math import nan
 from typing import NewType
 
-from clusterproof import Claims, Component, Property, SetOf, StepInfo, System, Timer, claim, require, state, step, weak
+from clusterproof import (
+    Claims,
+    Component,
+    Property,
+    SetOf,
+    StepInfo,
+    System,
+    Table,
+    Timer,
+    claim,
+    require,
+    state,
+    step,
+    weak,
+)
 
 Lamp = NewType("Lamp", str)
+TankId = NewType("TankId", str)
 RED = Lamp("red")
 
 
@@ -120,6 +135,56 @@ def compared_and_counted() -> System[Pump]:
 def unequal_to_itself() -> System[Pump]:
     """The report may contain a value that Python finds different from itself."""
     return pump(report_stays, odd=nan)
+
+
+@state
+class Tank:
+    """A tank, and a report about it."""
+
+    filled: bool = False
+    report: Report = Report()
+
+
+@state
+class Yard:
+    """Two tanks, of which one is filled and then emptied."""
+
+    tanks: Table[TankId, Tank]
+    phase: int = 0
+
+
+def cleared_by_name() -> System[Yard]:
+    """An action always clears the report of the second tank. Where both reports are 0, the tanks seem to be equal."""
+    c = Component("c", fair=weak)
+
+    @c.action(writes=("tanks[t].report",), recomputes=True)
+    def write_report(y: Yard, t: TankId) -> None:
+        require(y.phase < 2)
+        y.tanks[t].report.strokes = int(y.phase == 1 and y.tanks[t].filled)
+
+    @c.action
+    def fill(y: Yard, t: TankId) -> None:
+        require(y.phase == 0)
+        y.phase, y.tanks[t].filled = 1, True
+
+    @c.action
+    def close(y: Yard) -> None:
+        require(y.phase == 1)
+        y.phase = 2
+
+    @c.action
+    def empty(y: Yard, t: TankId) -> None:
+        require(y.phase == 2 and y.tanks[t].filled)
+        y.phase, y.tanks[max(y.tanks.ids)].report.strokes = 3, 0
+
+    @step
+    def own_report_stays(before: Yard, after: Yard, by: StepInfo) -> Claims:
+        if by.action == "empty":
+            [t] = by.arguments
+            yield claim(before.tanks[t].report == after.tanks[t].report, "the report stays")
+
+    tanks = [TankId("a"), TankId("b")]
+    return System(Yard(tanks=Table(tanks, dict.fromkeys(tanks, Tank()))), components=[c], properties=[own_report_stays])
 
 
 def system_of_seed(seed: int) -> System[Pump]:

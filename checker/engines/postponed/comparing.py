@@ -34,10 +34,11 @@ class Comparing:
 
     def compares_while_written(self, abouts: Sequence[PropertyInstance]) -> bool:
         """Whether a property looks at a report in one of these steps. Raises the exceptions of the property."""
-        compared = self.waiting.compared[abouts[0].judged]
+        # Under other names, an action may write what the property was only seen to compare for another id.
+        compared = self.equal.with_equals(self.waiting.compared[abouts[0].judged])
         actions = [action for action, slots in self.waiting.rewritten.items() if not slots.isdisjoint(compared)]
         writers = [each for each in self.waiting.compiled.instances if each.action in actions]
-        for about in abouts:
+        for about in abouts if writers else ():
             steps = [KnownReads(partial(self._look_at_steps, about=about, by=by)) for by in writers]
             look = self.equal.under_other_names((about.judged, *actions), partial(read_by_any, steps))
             told_apart(self.states, set(), look)

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable
+from functools import cached_property
 from typing import Any
 
 from attrs import field
 
 from clusterproof.checker.engines.learned.orbits.all_names import AllNames
 from clusterproof.checker.engines.learned.orbits.classes import IdClass
+from clusterproof.checker.engines.learned.orbits.merging import slots_of_equals
 from clusterproof.checker.symmetry.renaming import Renamer
 from clusterproof.claims import Property
 from clusterproof.compiled import Compiled
@@ -37,6 +39,14 @@ class EqualIds:
 
     def __attrs_post_init__(self) -> None:
         self._names = AllNames(self.compiled, _joined(self.classes))
+
+    def with_equals(self, slots: Collection[int]) -> set[int]:
+        """The slots, and the same fields of all ids that are interchangeable with theirs."""
+        return {equal for slot in slots for equal in self._equal_slots.get(slot, (slot,))}
+
+    @cached_property
+    def _equal_slots(self) -> dict[int, list[int]]:
+        return slots_of_equals(self.compiled, self._names.classes)
 
     def without_repeated(self, row: str, slots: Collection[int], tried: Iterable[Function | None]) -> list[int]:
         """The slots without those that only repeat another one: exchanging two ids takes it there, and changes nothing.

@@ -142,7 +142,7 @@ class Proofs:
         silent = {answer.about for answer in answers if answer.verdict is None}
         with suppress(*NOT_EXPECTED):
             if judged.kind == "step":
-                return (not seen or self._only_compares(abouts)) and self._says_the_same(abouts, silent)
+                return self._only_compares(abouts) and self._says_the_same(abouts, silent)
             if judged.kind not in LIVENESS:
                 return not seen
             if not self._everything_is_promised or not self._rests or self.run.ends is None:
@@ -153,7 +153,7 @@ class Proofs:
         return False
 
     def _only_compares(self, abouts: Sequence[PropertyInstance]) -> bool:
-        """Whether a step property only compares reports, and never in a step in which another action writes them."""
+        """Whether a step property at most compares reports, and never in a step in which another action writes them."""
         comparing = Comparing(self.waiting, self.run.rows, self._equal)
         return not self.waiting.exact[abouts[0].judged] and not comparing.compares_while_written(abouts)
 
