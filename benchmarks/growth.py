@@ -20,17 +20,17 @@ CURVES = {
     "replicas (a worker is lost, too)": (f"{REPLICAS} --fault crash-node=1", (1, 2, 3, 5, 10, 20)),
     "replicas (only a worker is lost)": (f"{REPLICAS} {ONLY_A_LOST_WORKER}", (1, 2, 3, 5, 10, 20)),
     "workers": ("--workers {}", (1, 2, 3, 5, 10)),
-    "container crashes": ("--fault crash-container={}", (0, 1, 2)),
+    "container crashes": ("--fault crash-container={}", (0, 1, 2, 3)),
 }
 """The options in which a number grows, and its values. All other options have their default values."""
 
 COMMANDS = ("check", "check --orders all")
 
 
-def checked(curve: str, value: int, command: str, arguments: list[str]) -> GrowthRow:
-    """Check a cluster once, for at most 60 seconds."""
-    words = [*command.split(), *arguments, "--bound", "seconds=60", "--json", "-"]
-    run = measured([*CLUSTERPROOF, *words], seconds=300)
+def checked(curve: str, value: int, command: str, arguments: list[str], seconds: int = 60) -> GrowthRow:
+    """Check a cluster once, for at most so many seconds."""
+    words = [*command.split(), *arguments, "--bound", f"seconds={seconds}", "--json", "-"]
+    run = measured([*CLUSTERPROOF, *words], seconds=5 * seconds)
     if not run.output:
         raise SystemExit(run.errors)
     return GrowthRow(

@@ -30,6 +30,8 @@ def with_tables(text: str) -> str:
     text = with_table(text, "growth", tables.as_markdown(tables.growth(_growth_rows())))
     questions = keeping.read_rows(keeping.RESULTS / "questions.csv", GrowthRow)
     text = with_table(text, "questions", tables.as_markdown(tables.growth(questions, tables.QUESTIONS)))
+    commands = keeping.read_rows(keeping.RESULTS / "commands.csv", CoresRow)
+    text = with_table(text, "commands", tables.as_markdown(tables.cores(commands)))
     return with_table(text, "cores", tables.as_markdown(tables.cores(_cores_rows())))
 
 

@@ -9,7 +9,7 @@ from typing import Any
 from rows import CoresRow, GrowthRow, Row
 
 COLOURS = ["#0b6e4f", "#c44536", "#e8998d", "#2f6690", "#81a4cd", "#8a8a8a"]
-MARKERS = ["o", "s"]
+MARKERS = ["o", "s", "^"]
 
 
 def draw_side_by_side(rows: Sequence[Row], titles: Mapping[str, str], path: Path) -> None:
@@ -64,7 +64,7 @@ def draw_cores(rows: Sequence[CoresRow], path: Path) -> None:
             axes.plot([row.cores for row in own], [row.times_faster for row in own], marker + "-", label=peer, c=colour)
         axes.set(title=model, xlabel="cores", xticks=sorted({row.cores for row in rows}))
     all_axes[0].set_ylabel("times as fast as one core")
-    figure.legend(*all_axes[0].get_legend_handles_labels(), loc="outside lower center", ncols=2, frameon=False)
+    figure.legend(*all_axes[0].get_legend_handles_labels(), loc="outside lower center", ncols=3, frameon=False)
     _save(figure, path)
 
 

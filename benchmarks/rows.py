@@ -49,6 +49,11 @@ class CoresRow:
     times_faster: Number = None
     note: str = ""
 
+    @property
+    def busy_percent(self) -> Number:
+        """Return for how much of the time its cores worked."""
+        return self.cpu_seconds and self.wall_seconds and 100 * self.cpu_seconds / (self.cores * self.wall_seconds)
+
 
 @frozen(kw_only=True)
 class GrowthRow:

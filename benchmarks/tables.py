@@ -12,7 +12,7 @@ RIGHT_OF = 2
 
 RATIOS = {"spin-bfs": "x Spin BFS", "minicheck": "x minicheck", "reference": "x reference"}
 SIDE_BY_SIDE = ["model", "peer", "CPU s", "wall s", "peak MiB", "B/state", "states/s", "generated/s", *RATIOS.values()]
-CORES = ["model", "peer", "cores", "CPU s", "wall s", "x one core"]
+CORES = ["model", "peer", "cores", "CPU s", "wall s", "% busy", "x one core"]
 QUESTIONS = ("what happens", "replicas")
 
 
@@ -53,7 +53,8 @@ def cores(rows: Sequence[CoresRow]) -> list[Cells]:
     """Return the headings and a line for each row."""
     lines = [CORES]
     for row in rows:
-        measures = [number(row.cpu_seconds, 2), number(row.wall_seconds, 2), number(row.times_faster, 2)]
+        seconds = [number(row.cpu_seconds, 2), number(row.wall_seconds, 2)]
+        measures = [*seconds, number(row.busy_percent, 0), number(row.times_faster, 2)]
         lines.append([row.model, row.peer, str(row.cores), *_or_note(row.note, measures)])
     return lines
 
