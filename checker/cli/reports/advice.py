@@ -102,11 +102,11 @@ def _steps(subject: Subject, asked: Request, result: CheckResult, evidence: Evid
     yield from _with_traces(subject, asked, result, evidence, "check")
     decisive = [one for one in result.explorations if not one.first_look]
     undecided = any(one.verdict is Verdict.UNDETERMINED for one in result.properties)
-    if subject.is_cluster and undecided:
-        yield from _with_a_drill(subject, asked)
     stops, at_the_start = {stopped_by(one.cut) for one in decisive}, stopped_by(subject.incomplete)
     if any(GROWS in one.reason for one in result.properties):
         stops = set()
+    if subject.is_cluster and undecided and stops != {StoppedBy.REFUTATION}:  # else an outage is known already
+        yield from _with_a_drill(subject, asked)
     if StoppedBy.SECONDS in stops:
         longer = attrs.evolve(asked, bounds={**asked.bounds, "seconds": 3600.0})
         yield command_of(longer), "search for up to an hour"

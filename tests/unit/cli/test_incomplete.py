@@ -57,6 +57,14 @@ def test_no_initial_state_is_no_empty_cluster(command: Any) -> None:
     assert "drain-is-not-blocked" in {one["name"] for one in data["not_checked"]}
 
 
+def test_a_check_that_a_refutation_ended_proposes_more_time(command: Any) -> None:
+    """If only a refutation has ended the check of a cluster, the first screen says how to get the other answers."""
+    ran = command("check", "--fault", "crash-node=1", "--stop-at-first")
+
+    assert "search ten minutes for the other answers" in ran.out
+    assert "clusterproof drill" not in ran.out
+
+
 def test_a_check_without_an_answer_proposes_a_drill(command: Any) -> None:
     """Where a complete search takes too long, the report names the drill of the same cluster, with its size."""
     ran = command("check", "--workers", "3", "--slicing", "off", "--bound", "states=50")
