@@ -253,11 +253,7 @@ def _add_search_options(parser: argparse.ArgumentParser) -> None:
     add_cores_option(how)
     add_part_option(how)
     add_ray_option(how)
-    how.add_argument(
-        "--stats",
-        action="store_true",
-        help="show what took time: calls, and unmerged orders",
-    )
+    how.add_argument("--stats", action="store_true", help="show what took time: calls, and unmerged orders")
     how.add_argument("--checkpoint", metavar="DIR", help="save the progress in this folder, for --resume")
     how.add_argument("--resume", metavar="DIR", help="continue the check that was saved in this folder")
     how.add_argument("--checkpoint-seconds", metavar="N", default="60", help="how often to save; default: 60")

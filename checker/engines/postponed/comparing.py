@@ -37,8 +37,10 @@ class Comparing:
         # Under other names, an action may write what the property was only seen to compare for another id.
         compared = self.equal.with_equals(self.waiting.compared[abouts[0].judged])
         actions = [action for action, slots in self.waiting.rewritten.items() if not slots.isdisjoint(compared)]
+        if not actions:
+            return False
         writers = [each for each in self.waiting.compiled.instances if each.action in actions]
-        for about in abouts if writers else ():
+        for about in abouts:
             steps = [KnownReads(partial(self._look_at_steps, about=about, by=by)) for by in writers]
             look = self.equal.under_other_names((about.judged, *actions), partial(read_by_any, steps))
             told_apart(self.states, set(), look)

@@ -10,6 +10,7 @@ import numpy as np
 from attrs import evolve, field
 from numpy.typing import NDArray
 
+from clusterproof.checker.engines.learned.loops.kernel_table import nonzero
 from clusterproof.checker.engines.learned.machine_code.machine_code import compiled
 from clusterproof.checker.engines.learned.search.threads import Threads
 from clusterproof.checker.engines.learned.trees.columns import Columns
@@ -80,8 +81,8 @@ class KeptRows:
                 numbers = self.columns.offset[columns], self.columns.numbers[0]
                 fingerprints, parts = np.empty(len(rows), np.uint64), threads.parts(len(rows), FEWEST_ROWS)
                 threads.run(parts, fingerprints_in, rows, columns, *numbers, fingerprints, parts)
-                firsts = seen.add(fingerprints)
-                found += [rows[firsts]] if len(firsts) else []
+                if len(firsts := seen.add(fingerprints)):
+                    found.append(rows[firsts])
         return found
 
 
@@ -118,12 +119,11 @@ def fingerprints_in(
 
     numbers: a random one per column and value; those of a column begin at its offset.
     """
-    one = np.uint64(1)
     for r in range(rows.shape[0] * number // parts, rows.shape[0] * (number + 1) // parts):
-        fingerprint = one
+        fingerprint = np.uint64(1)
         for index in range(columns.shape[0]):
             fingerprint ^= numbers[offsets[index] + rows[r, columns[index]]]
-        fingerprints[r] = fingerprint if fingerprint != 0 else one
+        fingerprints[r] = nonzero(fingerprint)
 
 
 @compiled

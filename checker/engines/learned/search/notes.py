@@ -94,7 +94,7 @@ class Notes:
             output.threads.run(len(counts), judge_states, rows, todo, first, trees, *rest)
             told.merge(seen, places)
             holes, todo = output.missed(len(todo), counts)
-            for index in np.unique(holes[:, 2], return_index=True)[1] if len(holes) else ():
+            for index in np.unique(holes[:, 2], return_index=True)[1]:
                 row, root = int(holes[index, 0]), int(holes[index, 1])
                 self._learn_state(root, learner.columns.row(rows[row]), first + row)
 
