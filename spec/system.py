@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Any, Generic, Literal, TypeVar
 
 from attrs import Factory, field
@@ -80,6 +80,18 @@ class Narration:
     diagnose: Callable[[Any, BrokenClaim], Diagnosis] = _no_diagnosis
 
 
+LastInProofs = Callable[["System[Any]", Collection[Action[Any]], Collection[Property[Any]]], Mapping[Action[Any], str]]
+"""Gets a system, the actions that it has, and the properties to prove.
+
+Returns urgent actions, each with the reason why it has to act in all orders. An empty reason is a promise that nothing
+tests: if the properties hold while this action has `last=True`, they hold without it, too. See docs/adr/0067.
+"""
+
+
+def _no_actions(*_: object) -> Mapping[Action[Any], str]:
+    return {}
+
+
 @define(eq=False)
 class System(Generic[S]):
     """What to check.
@@ -94,7 +106,8 @@ class System(Generic[S]):
     that are printed with every verdict. sliced: search only the part that a property depends on. symmetry: merge states
     that differ only in interchangeable ids, if the engine can. fair: promises for several actions together, e.g.
     `[weak(send, receive)]`. constraint: an @always property; the search does not go on from states in which one of its
-    claims is false, so verdicts hold only within it. narration: how traces are described.
+    claims is false, so verdicts hold only within it. last_in_proofs: see LastInProofs. narration: how traces are
+    described.
     """
 
     initial: S | Sequence[S]
@@ -113,6 +126,7 @@ class System(Generic[S]):
     symmetry: bool = field(default=True, kw_only=True)
     fair: Sequence[Promise] = field(default=(), kw_only=True)
     constraint: Property[S] | None = field(default=None, kw_only=True)
+    last_in_proofs: LastInProofs = field(default=_no_actions, kw_only=True)
     narration: Narration = field(default=Factory(Narration), kw_only=True)
     name: str = field(default="", kw_only=True)
 

@@ -35,7 +35,7 @@ LAYERS = {
         manifests state
         components
         building
-        check_scope initial kubectl_view
+        check_scope initial kubectl_view late_termination
         report
         cluster
         custom drill

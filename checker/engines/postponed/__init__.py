@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 import attrs
 
-from clusterproof.checker.engines.postponed.proving import prove
+from clusterproof.checker.engines.postponed.proving import promised_last, prove
 from clusterproof.checker.engines.postponed.refutations import Refutations
 from clusterproof.checker.engines.single_orders import Engine
 from clusterproof.checker.results.statistics import joined_statistics
@@ -18,6 +18,9 @@ from clusterproof.checker.searching.memory import no_memory
 from clusterproof.checker.searching.options import Options
 from clusterproof.compiled import Compiled
 from clusterproof.instances import PropertyInstance
+
+LARGE_IF_LAST = 10_000
+"""If a proof has more states although actions act last as promised, all orders have millions: see docs/adr/0067."""
 
 
 def run(compiled: Compiled, begun: EngineRun, options: Options, engine: Engine) -> EngineRun:
@@ -50,17 +53,25 @@ def run(compiled: Compiled, begun: EngineRun, options: Options, engine: Engine) 
 def _searches(found: Refutations, unmerged: list[str]) -> list[EngineRun]:
     """The first search and all that follow it. unmerged: gets what prevents orders from being merged."""
     compiled, begun, options, started = found.compiled, found.begun, found.options, time.monotonic()
-    proofs = prove(compiled, _undecided([begun]), options.for_proofs(), found.search, [*begun.rows], unmerged.extend)
+    abouts = _undecided([begun])
+    last = promised_last(compiled, abouts, unmerged.extend)
+    proofs = prove(compiled, abouts, options.for_proofs(), found.search, [*begun.rows], unmerged.extend, last)
     runs = [begun, *found.runs, *proofs]
+    states = max((proof.states for proof in proofs), default=0)
     if proofs:
-        last = proofs[-1]
-        later = found.look(_undecided(runs), last.states) if stopped_by(last.cut) is StoppedBy.STATES else []
-        runs[-1:] = attrs.evolve(last, answers=(*last.answers, *found.answers)), *later
+        proof, later = proofs[-1], []
+        if stopped_by(proof.cut) is StoppedBy.STATES:
+            later = found.look(_undecided(runs), proof.states)
+        elif last and states > LARGE_IF_LAST:
+            found.try_suspected(states, abouts)
+        runs[-1:] = attrs.evolve(proof, answers=(*proof.answers, *found.answers)), *later
     left = found.still_open(_undecided(runs))
     if stopped_by(runs[-1].cut) is StoppedBy.USER:
         runs[0] = begun.stopped_by(INTERRUPTED)
     elif left and not found.is_enough:
         runs.append(found.engine(compiled, left, options.after(time.monotonic() - started)))
+        if last and stopped_by(runs[-1].cut) in (StoppedBy.STATES, StoppedBy.SECONDS, StoppedBy.MEMORY):
+            found.try_suspected(states, _undecided(runs))
     return runs
 
 

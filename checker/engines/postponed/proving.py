@@ -39,11 +39,12 @@ def prove(
     engine: Engine,
     known: Sequence[str] = (),
     tell: Callable[[Iterable[str]], object] = lambda _: None,
+    last: Collection[Action[Any]] = (),
 ) -> list[EngineRun]:
     """Searches with answers only for what is true in all orders; none if no action can wait.
 
     If a property notices when some actions act, it is searched again while only the others wait. known: some states.
-    tell: gets sentences about what prevents orders from being merged.
+    tell: gets sentences about what prevents orders from being merged. last: see `promised_last`.
     """
     if not compiled.evaluator.timed or compiled.constraint:  # then nothing is urgent, or some states have no steps
         return []
@@ -57,7 +58,7 @@ def prove(
     options = attrs.evolve(options, bounds=attrs.evolve(options.bounds, states=options.postponed_states or None))
     while actions and abouts:
         try:
-            attempt = Waiting(compiled, actions)
+            attempt = Waiting(compiled, actions, last)
             attempt.look_at(known[:: len(known) // LOOKS + 1])
             run = engine(attempt.part, abouts, attrs.evolve(options, keep_rows=True, find_ends=True))
         except CannotWait as found:
@@ -79,6 +80,16 @@ def prove(
         noticed = frozenset().union(*proofs.noticed.values())
         abouts, actions = [*proofs.noticed], {each: at_once for each, at_once in actions.items() if each not in noticed}
     return runs
+
+
+def promised_last(
+    compiled: Compiled, abouts: Sequence[PropertyInstance], tell: Callable[[Iterable[str]], object]
+) -> list[Action[Any]]:
+    """The actions that the system lets act last in a proof of these properties. tell: gets why others may not."""
+    actions = dict.fromkeys(each.action for each in compiled.instances if each.action is not None)
+    obstacles = compiled.system.last_in_proofs(compiled.system, actions, dict.fromkeys(a.judged for a in abouts))
+    tell(f"{action} acts in all orders: {why}" for action, why in obstacles.items() if why and action in actions)
+    return [action for action, why in obstacles.items() if not why]
 
 
 def _lines(at_once: Fields, why: str) -> Iterator[str]:

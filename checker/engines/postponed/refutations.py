@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 
 import attrs
 from attrs import field
@@ -77,12 +77,7 @@ class Refutations:
 
         Returns these searches.
         """
-        for about, suspected in self._suspected.items():
-            self._suspected[about] = ()
-            answer = of_whole(suspected, self.compiled) if suspected and self.still_open([about]) else None
-            if answer is not None:
-                self.answers.append(answer)
-                self._tell(attrs.evolve(self.begun, answers=(answer,), states=states))
+        self.try_suspected(states, self._suspected)
         if self._is_large:
             return []
         self._is_large = True
@@ -91,6 +86,16 @@ class Refutations:
             self.runs.append(run)
             self._tell(run)
         return self.runs
+
+    def try_suspected(self, states: int, abouts: Collection[PropertyInstance]) -> None:
+        """Try in the whole system what a proof with so many states has seen broken of these properties."""
+        for about, suspected in self._suspected.items():
+            self._suspected[about] = ()
+            is_open = about in abouts and self.still_open([about])
+            answer = of_whole(suspected, self.compiled) if suspected and is_open else None
+            if answer is not None:
+                self.answers.append(answer)
+                self._tell(attrs.evolve(self.begun, answers=(answer,), states=states))
 
     @property
     def refuted(self) -> list[Answer]:

@@ -36,16 +36,18 @@ class CannotWait(Exception):
 class Waiting:
     """A system in which some actions are postponed, and what its search shows of them.
 
-    at_once: these actions, each with the fields that it still writes at once. part: the system in which they write the
-    others last. writes: for each of their instances the slots that wait, except serial numbers; written: all of these.
-    early: for some instances the slots that they write at once. sources: what it reads of them. exact: what each
-    property reads of them; at_rest: what it reads only while time passes; compared: what it only compares before and
-    after a step; counting: the properties that read their serial numbers. named: what others read only to find a free
-    id. rewritten: for other actions what they write of them, too.
+    at_once: these actions, each with the fields that it still writes at once. last: other actions, which the system
+    promises to be as good with `last=True`. part: the system in which they all wait. writes: for each postponed instance
+    the slots that wait, except serial numbers; written: all of these. early: for some instances the slots that they
+    write at once. sources: what it reads of them. exact: what each property reads of them; at_rest: what it reads only
+    while time passes; compared: what it only compares before and after a step; counting: the properties that read their
+    serial numbers. named: what others read only to find a free id. rewritten: for other actions what they write of
+    them, too.
     """
 
     compiled: Compiled
     at_once: Fields
+    last: Collection[Action[Any]] = ()
     part: Compiled = field(init=False)
     writes: Mapping[Instance, frozenset[int]] = field(init=False)
     early: Mapping[Instance, frozenset[int]] = field(init=False)
@@ -81,9 +83,9 @@ class Waiting:
 
     def _parts(self, instance: Instance) -> list[Instance]:
         """What acts for an instance: itself, or one that acts last, and one for what is written at once."""
-        if instance not in self.writes:
+        if instance not in self.writes and instance.action not in self.last:
             return [instance]
-        parts = [attrs.evolve(instance, last=True, queued=True)]
+        parts = [attrs.evolve(instance, last=True, queued=instance in self.writes)]
         if instance in self.early:
             parts.append(attrs.evolve(instance, only=self.early[instance]))
         self._itself |= dict.fromkeys(parts, instance)

@@ -58,7 +58,7 @@ def delete_pod(c: Cluster, r: ReplicaSetId) -> None:
     """There are too many active pods: delete one that ranks first. Of equally ranked pods, any may be deleted.
 
     Ages are not modelled, so pods that are otherwise equal have the same rank. Upstream ranks pods once for all that it
-    deletes together, so those that it has just deleted may still count for the others on their node.
+    deletes together, so any that it has just deleted may still count for the others on their node.
     """
     rs = require(c.replica_sets.get(r))
     require(not ownership.is_deleting(c, r))
@@ -67,8 +67,9 @@ def delete_pod(c: Cluster, r: ReplicaSetId) -> None:
     active = [_view(p, c.pods[p]) for p in active_pods(c, r)]
     related, deleted = _related(c, r), _just_deleted(c, r)
     victims = decisions.pods_to_delete_candidates(active, related)
-    if deleted:
-        victims += decisions.pods_to_delete_candidates(active, [*related, *deleted])
+    for node in dict.fromkeys(each.node for each in deleted):  # a pod ranks highest if only those on its node count
+        counted = [each for each in deleted if each.node == node]
+        victims += decisions.pods_to_delete_candidates(active, [*related, *counted])
     victim = choose([PodId(name) for name in dict.fromkeys(v.name for v in victims)], label="victim")
     if not c.pods[victim].ready:
         cover("an unready pod is deleted before a ready one")

@@ -1,0 +1,178 @@
+"""In which clusters a proof may let kubelets stop pods last in each instant: see docs/adr/0067.
+
+Everything that may act or be checked is listed here. So whatever is added to the model turns this off, until somebody
+has made sure that the argument holds for it, too.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
+
+from clusterproof import Action, Property, System
+from clusterproof.models.kubernetes.components import (
+    application,
+    control_plane,
+    deployment_controller,
+    deployment_status_controller,
+    disruption_controller,
+    endpointslice_controller,
+    faults,
+    garbage_collector,
+    kube_proxy,
+    kubectl,
+    kubelet,
+    node_lifecycle,
+    replicaset_controller,
+    scheduler,
+    taint_eviction,
+)
+from clusterproof.models.kubernetes.decisions.taint_eviction import get_no_execute_taints
+from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, Machine, StaticPod
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.surroundings import is_built_in
+
+TERMINATION = (kubelet.hear_deletion, kubelet.stop_container, kubelet.report_status, kubelet.finish_deletion)
+"""The steps by which a deleted pod disappears."""
+
+COMMANDS = (
+    kubectl.cordon,
+    kubectl.drain,
+    kubectl.rollout,
+    kubectl.rollout_undo,
+    kubectl.rollout_undo_to_revision,
+    kubectl.scale,
+)
+"""What users may do at any time, whether terminating pods are gone or not."""
+
+INDIFFERENT = (
+    application.listen,
+    deployment_controller.create_new_replica_set,
+    deployment_controller.number_revision,
+    deployment_controller.scale_replica_set,
+    deployment_status_controller.update_status,
+    disruption_controller.sync,
+    endpointslice_controller.sync,
+    kube_proxy.program_rules,
+    kubectl.delete_evicted,
+    kubectl.evict,
+    kubectl.finish_drain,
+    kubectl.update_scale,
+    kubelet.become_available,
+    kubelet.become_ready,
+    kubelet.start_container,
+    replicaset_controller.create_pod,
+    replicaset_controller.delete_pod,
+    replicaset_controller.update_status,
+    scheduler.bind,
+    scheduler.report_unschedulable,
+)
+"""Actions that lead to the same end of an instant, however far deleted pods have got."""
+
+IDLE = (
+    control_plane.acquire_lease,
+    control_plane.exit_without_lease,
+    control_plane.renew_lease,
+    control_plane.start_static_pod,
+    faults.restart_process,
+    garbage_collector.delete_pod,
+    garbage_collector.delete_replica_set,
+    garbage_collector.finish_foreground_deletion,
+    kubectl.abort_drain,
+    kubectl.abort_scale,
+    kubelet.renew_lease,
+    kubelet.report_node_ready,
+    kubelet.restart_container,
+    kubelet.sync,
+    node_lifecycle.allow_next_taint,
+    node_lifecycle.mark_pod_not_ready,
+    node_lifecycle.mark_unreachable,
+    node_lifecycle.mirror_no_schedule,
+    node_lifecycle.taint_no_execute,
+    node_lifecycle.untaint_no_execute,
+    taint_eviction.cancel,
+    taint_eviction.delete,
+    taint_eviction.schedule,
+)
+"""Actions that have nothing to do in a healthy cluster."""
+
+PROPERTIES = (
+    "drain-is-not-blocked",
+    "drain-terminates",
+    "endpoints-eventually-right",
+    "evictions-respect-the-budget",
+    "failed-probes-restart",
+    "keeps-to-its-share",
+    "no-double-binding",
+    "no-mass-eviction-after-outage",
+    "no-new-pod-on-an-unschedulable-node",
+    "no-write-while-control-plane-down",
+    "node-capacity",
+    "replicas-converge",
+    "rollout-keeps-its-ceiling",
+    "rollout-keeps-its-floor",
+    "running-workloads-survive-control-plane-loss",
+    "service-available",
+)
+"""Built-in properties that hold in all orders if they hold while deleted pods stay as long as they can."""
+
+
+def last_in_proofs(
+    system: System[Any], actions: Collection[Action[Any]], properties: Collection[Property[Any]]
+) -> Mapping[Action[Any], str]:
+    """The first step of a termination, with the reason why it cannot act last; empty if it can.
+
+    actions: all that the system has. properties: what is to be proved.
+    """
+    return {kubelet.hear_deletion: next(_obstacles(system, actions, properties), "")}
+
+
+def _obstacles(
+    system: System[Any], actions: Collection[Action[Any]], properties: Collection[Property[Any]]
+) -> Iterator[str]:
+    """Who or what may notice when a pod stops. Faults come first, because users can turn them off."""
+    known = {*TERMINATION, *COMMANDS, *INDIFFERENT, *IDLE}
+    for action in sorted(actions, key=lambda each: not each.fault):
+        if action not in known or (action in system.budgets and action not in COMMANDS):
+            yield f"{action} may notice it"
+    yield from (f"{action} is left out" for action in TERMINATION if action not in actions)
+    for judged in properties:
+        if judged.name not in PROPERTIES or not is_built_in(judged.function):
+            yield f"{judged.name} may notice it"
+    states = system.initial_states
+    for scope in dict.fromkeys(c.scope for c in states):
+        yield from _obstacles_in(scope)
+    if not all(map(_is_healthy, states)):
+        yield "the cluster is not healthy at the beginning"
+
+
+def _obstacles_in(scope: ClusterScope) -> Iterator[str]:
+    """What makes the listed actions look at terminating pods."""
+    manifests = [each for versions in scope.deployments.values() for each in versions]
+    pools = [frozenset(pods) for pods in scope.pods_of_deployment.values()]
+    found = {
+        "a pod belongs to no Deployment": scope.bare_pods or not all(r.deployment for r in scope.replica_sets.values()),
+        "a Deployment waits until its old pods are gone": any(each.strategy != "RollingUpdate" for each in manifests),
+        "the place of a pod depends on other pods": scope.neighbours or scope.claims,
+        "a pod names its node": any(each.template.spec.node_name for each in scope.replica_sets.values()),
+        "a node has a NoExecute taint": any(get_no_execute_taints(node.taints) for node in scope.nodes.values()),
+        "a quota or a webhook may refuse requests": scope.quotas or scope.webhooks,
+        "a pod may keep a drain from beginning": scope.user.missing_flags,
+        "a budget selects pods of several Deployments": any(
+            sum(not pool.isdisjoint(pods) for pool in pools) > 1 for pods in scope.pods_of_budget.values()
+        ),
+    }
+    return (why for why, applies in found.items() if applies)
+
+
+def _is_healthy(c: Cluster) -> bool:
+    """Whether everything runs, and every Service with pods has answered: then only a fault wakes the idle actions."""
+    return (
+        all(machine == Machine() for machine in c.machines.values())
+        and all(process == StaticPod() for process in c.static_pods.values())
+        and all(node.ready is ConditionStatus.TRUE and not node.grace.armed for node in c.nodes.values())
+        and not any(node.unreachable_no_execute for node in c.nodes.values())
+        and not any(deployment.deleting for deployment in c.deployments.values())
+        and all(each.state is ContainerState.RUNNING and not each.silent for each in c.containers.values())
+        and all(service.has_answered or not c.scope.pods_of_service[s] for s, service in c.services.items())
+    )
