@@ -6,6 +6,7 @@ import enum
 import inspect
 import typing
 from collections.abc import Callable, Iterable
+from functools import lru_cache
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar, overload
 
 from attrs import Factory, field
@@ -29,6 +30,12 @@ unbounded = _Unbounded.UNBOUNDED
 """A budget without a limit. You have to write it, because then a fault may repeat forever."""
 
 Budget = int | _Unbounded
+
+
+@lru_cache(maxsize=4096)
+def _annotations(function: Callable[..., None]) -> tuple[tuple[str, ...], dict[str, Any]]:
+    """The names of a function's parameters, and its annotations, which take long to resolve."""
+    return tuple(inspect.signature(function).parameters), typing.get_type_hints(function)
 
 
 @define(eq=False, kw_only=True)
@@ -57,11 +64,10 @@ class Action(Generic[P]):
     def parameters(self) -> dict[str, Any]:
         """The parameters after the state, with their types. Raises SpecError for one without annotation."""
         try:
-            hints = typing.get_type_hints(self.function)
+            names, hints = _annotations(self.function)
         except NameError as error:
             message = f"{self}: the annotation {error.name!r} cannot be resolved.\n"
             raise SpecError(message + "  define actions and their types at the top level of a module") from None
-        names = list(inspect.signature(self.function).parameters)
         if not names:
             raise SpecError(f"{self}() takes no state.\n  write def {self.name}(state: YourState, ...) -> None")
         for name in names:

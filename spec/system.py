@@ -80,16 +80,20 @@ class Narration:
     diagnose: Callable[[Any, BrokenClaim], Diagnosis] = _no_diagnosis
 
 
-LastInProofs = Callable[["System[Any]", Collection[Action[Any]], Collection[Property[Any]]], Mapping[Action[Any], str]]
-"""Gets a system, the actions that it has, and the properties to prove.
-
-Returns urgent actions, each with the reason why it has to act in all orders. An empty reason is a promise that nothing
-tests: if the properties hold while this action has `last=True`, they hold without it, too. See docs/adr/0067.
-"""
+def _no_obstacle(*_: object) -> str:
+    return ""
 
 
-def _no_actions(*_: object) -> Mapping[Action[Any], str]:
-    return {}
+@frozen(kw_only=True)
+class LastInProofs:
+    """A promise that no check tests: what holds while some urgent actions have `last=True` holds without it, too.
+
+    obstacle: gets the system, the actions that it has, and the properties to prove; returns why the promise does not
+    apply to them, or nothing. See docs/adr/0067.
+    """
+
+    actions: tuple[Action[...], ...] = ()
+    obstacle: Callable[[System[Any], Collection[Action[Any]], Collection[Property[Any]]], str] = _no_obstacle
 
 
 @define(eq=False)
@@ -126,7 +130,7 @@ class System(Generic[S]):
     symmetry: bool = field(default=True, kw_only=True)
     fair: Sequence[Promise] = field(default=(), kw_only=True)
     constraint: Property[S] | None = field(default=None, kw_only=True)
-    last_in_proofs: LastInProofs = field(default=_no_actions, kw_only=True)
+    last_in_proofs: LastInProofs = field(default=Factory(LastInProofs), kw_only=True)
     narration: Narration = field(default=Factory(Narration), kw_only=True)
     name: str = field(default="", kw_only=True)
 

@@ -23,6 +23,9 @@ from clusterproof.instances import Instance, PropertyInstance, Step
 MOST_KNOWN = 1_000_000
 """How many answers of groups are remembered; each needs some hundred bytes."""
 
+MOST_NAMED = 5_000
+"""How many steps are remembered by name, because attempts to shorten a counterexample share most of their states."""
+
 
 @define(eq=False)
 class Terrain:
@@ -47,6 +50,7 @@ class Terrain:
     marks: set[str] = field(init=False, factory=set)
     exhausted: dict[str, None] = field(init=False, factory=dict)
     timed: bool = field(init=False)
+    _named: dict[tuple[str, Stepped], Step | None] = field(init=False, factory=dict)
 
     def __attrs_post_init__(self) -> None:
         compiled = self.compiled
@@ -133,6 +137,14 @@ class Terrain:
 
     def step_named(self, row: str, stepped: Stepped) -> Step | None:
         """The step with this name, if it is possible and changes something. For the clock, the duration is ignored."""
+        key = row, stepped
+        if key not in self._named:
+            if len(self._named) >= MOST_NAMED:
+                self._named.clear()
+            self._named[key] = self._step_named(row, stepped)
+        return self._named[key]
+
+    def _step_named(self, row: str, stepped: Stepped) -> Step | None:
         instance, label = stepped
         if instance is self.compiled.clock:
             found = self.clock_step(row, self.memo.enabled(row))

@@ -68,9 +68,9 @@ class EngineRun:
     searches that were needed, with their own counts. resumed: the result comes from a checkpoint. error: the exception
     of an action, and after which steps. beyond: how many states are beyond the constraint. disk_bytes: how much was in
     temporary files, because there was no memory for it. ends: the states where runs may end, if they were wanted and
-    all runs end; pauses: those in which time passes, or an action with last=True has its turn. postponed: some actions
-    acted last, see engines/postponed; possible_marks: the marks that these name. alike: each class of ids by which
-    states were merged, with its type. unmerged: what prevented orders of steps from being merged.
+    all runs end; pauses: those in which time passes; turns: those in which an action with last=True acts. postponed:
+    some actions acted last, see engines/postponed; possible_marks: the marks that these name. alike: each class of ids
+    by which states were merged, with its type. unmerged: what prevented orders of steps from being merged.
     """
 
     engine: str
@@ -99,6 +99,7 @@ class EngineRun:
     disk_bytes: int = 0
     ends: Rows | None = field(default=None, repr=False)
     pauses: Rows | None = field(default=None, repr=False)
+    turns: Rows | None = field(default=None, repr=False)
     postponed: bool = False
     possible_marks: frozenset[str] = frozenset()
     alike: Collection[tuple[Any, frozenset[Any]]] = ()

@@ -67,7 +67,7 @@ class Options:
     most_calls: int | None = None
     """An engine stops when functions were called so often."""
     most_in_level: int | None = None
-    """The reference engine stops when it has found more states at one depth."""
+    """The reference engine stops when it has found more states at one depth, or expects them at the next."""
 
     machine_code: bool = True
     """Whether the learned engine may be used, because it compiles its loops."""

@@ -187,6 +187,11 @@ class Search:
             self._numbers[row] = number
         return number
 
+    def _is_too_wide(self, level: range, most: int) -> bool:
+        """Whether a level has more states, or grows so fast that the next one will."""
+        before = level.start - self.levels[self.depth_of(level.start - 1)] if level.start else len(level)
+        return len(level) > most or (len(level) > most / 2 and len(level) > 2 * before)
+
     def _expand_level(self, level: range) -> None:
         if self.watcher.decided:
             raise Cut(ALL_DECIDED)
@@ -194,7 +199,7 @@ class Search:
             raise Cut(FIRST_REFUTATION)
         if self.options.bounds.depth is not None and self.depth >= self.options.bounds.depth:
             raise Cut(depth_bound(self.options.bounds.depth))
-        if self.options.most_in_level is not None and len(level) > self.options.most_in_level:
+        if self.options.most_in_level is not None and self._is_too_wide(level, self.options.most_in_level):
             raise Cut(states_bound(self.states))
         for state in level:
             self._pace.pause(

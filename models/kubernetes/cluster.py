@@ -55,7 +55,7 @@ from clusterproof.models.kubernetes.initial.deployed import (
 )
 from clusterproof.models.kubernetes.initial.empty_cluster import empty_cluster
 from clusterproof.models.kubernetes.initial.equal_pods import equal_pods
-from clusterproof.models.kubernetes.late_termination import last_in_proofs
+from clusterproof.models.kubernetes.late_termination import LATE_TERMINATION
 from clusterproof.models.kubernetes.report.assumptions import assumptions
 from clusterproof.models.kubernetes.report.narration import NARRATION
 from clusterproof.models.kubernetes.state import Cluster
@@ -144,7 +144,7 @@ def cluster_system(
         "timing": scope.timing,
         "assumptions": assumptions(constants, applied, scope.start, scope.deployed),
         "sliced": True,
-        "last_in_proofs": last_in_proofs,
+        "last_in_proofs": LATE_TERMINATION,
         "narration": NARRATION,
         "name": name,
     }

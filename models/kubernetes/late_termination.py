@@ -6,7 +6,7 @@ has made sure that the argument holds for it, too.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator
 from typing import Any
 
 from clusterproof import Action, Property, System
@@ -31,6 +31,7 @@ from clusterproof.models.kubernetes.decisions.taint_eviction import get_no_execu
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, Machine, StaticPod
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.surroundings import is_built_in
+from clusterproof.system import LastInProofs
 
 TERMINATION = (kubelet.hear_deletion, kubelet.stop_container, kubelet.report_status, kubelet.finish_deletion)
 """The steps by which a deleted pod disappears."""
@@ -96,35 +97,44 @@ IDLE = (
 )
 """Actions that have nothing to do in a healthy cluster."""
 
-PROPERTIES = (
-    "drain-is-not-blocked",
-    "drain-terminates",
-    "endpoints-eventually-right",
-    "evictions-respect-the-budget",
-    "failed-probes-restart",
-    "keeps-to-its-share",
-    "no-double-binding",
-    "no-mass-eviction-after-outage",
-    "no-new-pod-on-an-unschedulable-node",
-    "no-write-while-control-plane-down",
-    "node-capacity",
-    "replicas-converge",
-    "rollout-keeps-its-ceiling",
-    "rollout-keeps-its-floor",
-    "running-workloads-survive-control-plane-loss",
-    "service-available",
-)
-"""Built-in properties that hold in all orders if they hold while deleted pods stay as long as they can."""
+PROPERTIES = {
+    "always": ("keeps_to_its_share", "node_capacity", "service_answers_in_every_state"),
+    "step": (
+        "containers_keep_running",
+        "evictions_respect_the_budget",
+        "no_budget_is_written",
+        "no_config_map_is_written",
+        "no_deployment_is_written",
+        "no_double_binding",
+        "no_mass_eviction_after_outage",
+        "no_new_pod_on_an_unschedulable_node",
+        "no_node_is_written",
+        "no_pod_is_written",
+        "no_replica_set_is_written",
+        "no_service_is_written",
+        "proxies_keep_their_rules",
+        "rollout_keeps_its_ceiling",
+        "rollout_keeps_its_floor",
+        "service_answers_while_time_passes",
+    ),
+    "leads_to": ("drain_is_not_blocked", "drain_terminates", "exited_containers_come_back", "failed_probes_restart"),
+    "always_eventually": ("service_answers_again",),
+    "eventually_always": ("deployments_converge", "endpoints_eventually_right"),
+}
+"""By kind, the functions of built-in properties that hold in all orders if they hold while pods stop last."""
 
 
-def last_in_proofs(
-    system: System[Any], actions: Collection[Action[Any]], properties: Collection[Property[Any]]
-) -> Mapping[Action[Any], str]:
-    """The first step of a termination, with the reason why it cannot act last; empty if it can.
+def is_listed(judged: Property[Any]) -> bool:
+    """Whether a property is one of these. Its name says nothing, because anybody may use it for another one."""
+    return is_built_in(judged.function) and judged.function.__name__ in PROPERTIES.get(judged.kind, ())
 
-    actions: all that the system has. properties: what is to be proved.
-    """
-    return {kubelet.hear_deletion: next(_obstacles(system, actions, properties), "")}
+
+def _obstacle(system: System[Any], actions: Collection[Action[Any]], properties: Collection[Property[Any]]) -> str:
+    return next(_obstacles(system, actions, properties), "")
+
+
+LATE_TERMINATION = LastInProofs(actions=(kubelet.hear_deletion, kubelet.stop_container), obstacle=_obstacle)
+"""The promise of clusters. The other steps of a termination need one of these two."""
 
 
 def _obstacles(
@@ -136,9 +146,7 @@ def _obstacles(
         if action not in known or (action in system.budgets and action not in COMMANDS):
             yield f"{action} may notice it"
     yield from (f"{action} is left out" for action in TERMINATION if action not in actions)
-    for judged in properties:
-        if judged.name not in PROPERTIES or not is_built_in(judged.function):
-            yield f"{judged.name} may notice it"
+    yield from (f"{judged.name} may notice it" for judged in properties if not is_listed(judged))
     states = system.initial_states
     for scope in dict.fromkeys(c.scope for c in states):
         yield from _obstacles_in(scope)

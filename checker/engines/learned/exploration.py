@@ -115,4 +115,5 @@ def _run_of(search: LearnedSearch, graph: ExploredGraph, found: Sequence[Answer]
         alike=() if classes is None else tuple((each.hint, frozenset(each.ids)) for each in classes.of),
         ends=ends,
         pauses=None if ends is None else graph.pauses(rows),
+        turns=None if ends is None else graph.turns(rows),
     )

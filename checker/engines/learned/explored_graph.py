@@ -81,10 +81,13 @@ class ExploredGraph:
         return rows.chosen(~self._takes(fairness_of(self.search.compiled)))
 
     def pauses(self, rows: KeptRows) -> Rows:
-        """The states in which time passes, or in which an action with last=True has its turn. rows: all states."""
-        compiled = self.search.compiled
-        waiting = [each.number for each in compiled.instances if each.last and not each.queued]
-        return rows.chosen(self._takes([compiled.clock.number, *waiting]))
+        """The states in which time passes. rows: all states."""
+        return rows.chosen(self._takes([self.search.compiled.clock.number]))
+
+    def turns(self, rows: KeptRows) -> Rows:
+        """The states in which an action with last=True has its turn. rows: all states."""
+        instances = self.search.compiled.instances
+        return rows.chosen(self._takes(each.number for each in instances if each.last and not each.queued))
 
     def _takes(self, labels: Iterable[int]) -> NDArray[np.bool_]:
         """For each state whether a step with one of these labels begins there."""

@@ -11,7 +11,7 @@ from clusterproof.checker.engines.postponed.proving import promised_last, prove
 from clusterproof.checker.engines.postponed.refutations import Refutations
 from clusterproof.checker.engines.single_orders import Engine
 from clusterproof.checker.results.statistics import joined_statistics
-from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, states_bound, stopped_by
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StoppedBy, states_bound, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.answers import EngineRun
 from clusterproof.checker.searching.memory import no_memory
@@ -29,14 +29,15 @@ def run(compiled: Compiled, begun: EngineRun, options: Options, engine: Engine) 
     begun: that search; what it decided stays. engine: it searches while some actions act last, and in all orders.
     """
     begun = begun.stopped_by(states_bound(options.bounds.states or 0))
-    found, unmerged = Refutations(compiled, begun, options, engine), list[str]()
+    found, runs, unmerged = Refutations(compiled, begun, options, engine), [begun], list[str]()
     try:
-        runs = _searches(found, unmerged)
-    except (KeyboardInterrupt, MemoryError) as stopped:  # between searches; what is refuted stays so
+        _search(found, runs, unmerged)
+    except (KeyboardInterrupt, MemoryError) as stopped:  # between searches; what is decided stays so
         why = INTERRUPTED if isinstance(stopped, KeyboardInterrupt) else no_memory()
-        runs = [*found.runs, begun.stopped_by(why)]
+        runs = [*(runs[1:] or found.runs), begun.stopped_by(why)]
     *earlier, last = runs
     known = {answer.about: answer for each in runs for answer in each.answers}
+    known |= {a.about: a for each in runs for a in each.answers if a.verdict is not Verdict.UNDETERMINED}
     known |= {answer.about: answer for answer in found.refuted}  # a counterexample needs no promise to be kept
     return attrs.evolve(
         last,
@@ -50,19 +51,19 @@ def run(compiled: Compiled, begun: EngineRun, options: Options, engine: Engine) 
     )
 
 
-def _searches(found: Refutations, unmerged: list[str]) -> list[EngineRun]:
-    """The first search and all that follow it. unmerged: gets what prevents orders from being merged."""
+def _search(found: Refutations, runs: list[EngineRun], unmerged: list[str]) -> None:
+    """Add the searches that follow the first one to `runs`. unmerged: gets what prevents orders from being merged."""
     compiled, begun, options, started = found.compiled, found.begun, found.options, time.monotonic()
-    abouts = _undecided([begun])
+    abouts = _undecided(runs)
     last = promised_last(compiled, abouts, unmerged.extend)
     proofs = prove(compiled, abouts, options.for_proofs(), found.search, [*begun.rows], unmerged.extend, last)
-    runs = [begun, *found.runs, *proofs]
+    runs += *found.runs, *proofs
     states = max((proof.states for proof in proofs), default=0)
     if proofs:
         proof, later = proofs[-1], []
         if stopped_by(proof.cut) is StoppedBy.STATES:
             later = found.look(_undecided(runs), proof.states)
-        elif last and states > LARGE_IF_LAST:
+        elif last and states > LARGE_IF_LAST and _may_go_on(proof):
             found.try_suspected(states, abouts)
         runs[-1:] = attrs.evolve(proof, answers=(*proof.answers, *found.answers)), *later
     left = found.still_open(_undecided(runs))
@@ -70,9 +71,13 @@ def _searches(found: Refutations, unmerged: list[str]) -> list[EngineRun]:
         runs[0] = begun.stopped_by(INTERRUPTED)
     elif left and not found.is_enough:
         runs.append(found.engine(compiled, left, options.after(time.monotonic() - started)))
-        if last and stopped_by(runs[-1].cut) in (StoppedBy.STATES, StoppedBy.SECONDS, StoppedBy.MEMORY):
+        if last and _may_go_on(runs[-1]):
             found.try_suspected(states, _undecided(runs))
-    return runs
+
+
+def _may_go_on(run: EngineRun) -> bool:
+    """Whether the user wants more answers after a search."""
+    return stopped_by(run.cut) is not StoppedBy.USER and run.cut != FIRST_REFUTATION
 
 
 def _undecided(runs: Sequence[EngineRun]) -> list[PropertyInstance]:

@@ -54,7 +54,8 @@ class EqualIds:
         tried: the functions that read these slots. If they ignore names, they do the same if one of the two has another
         value. Others were compared only in states that occur, and may still distinguish the ids in any other.
         """
-        if not all(each is not None and is_declared_to_ignore_names(each) for each in tried):
+        ignore_names = all(each is not None and is_declared_to_ignore_names(each) for each in tried)
+        if not ignore_names or self._equal_slots.keys().isdisjoint(slots):
             return list(slots)
         if row != self._row:
             self._row, self._repeated = row, self._find_repeated(row)

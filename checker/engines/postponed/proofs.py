@@ -190,10 +190,10 @@ class Proofs:
     @cached_property
     def _rests(self) -> bool:
         """Whether postponed actions come to rest in the same way after they once acted early."""
-        ends, pauses = self.run.ends, self.run.pauses
-        if ends is None or pauses is None or self.waiting.noting:
+        ends, pauses, turns = self.run.ends, self.run.pauses, self.run.turns
+        if ends is None or pauses is None or turns is None or self.waiting.noting:
             return False
-        return self._restoring.rests(JoinedRows((ends, pauses)))
+        return self._restoring.rests(JoinedRows((ends, pauses, turns)))
 
     @cached_property
     def _restoring(self) -> Restoring:

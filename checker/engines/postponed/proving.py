@@ -84,12 +84,14 @@ def prove(
 
 def promised_last(
     compiled: Compiled, abouts: Sequence[PropertyInstance], tell: Callable[[Iterable[str]], object]
-) -> list[Action[Any]]:
-    """The actions that the system lets act last in a proof of these properties. tell: gets why others may not."""
+) -> Collection[Action[Any]]:
+    """The actions that the system lets act last in a proof of these properties. tell: gets why they may not."""
+    promise = compiled.system.last_in_proofs
     actions = dict.fromkeys(each.action for each in compiled.instances if each.action is not None)
-    obstacles = compiled.system.last_in_proofs(compiled.system, actions, dict.fromkeys(a.judged for a in abouts))
-    tell(f"{action} acts in all orders: {why}" for action, why in obstacles.items() if why and action in actions)
-    return [action for action, why in obstacles.items() if not why]
+    why = promise.obstacle(compiled.system, actions, dict.fromkeys(about.judged for about in abouts))
+    if why:
+        tell([f"{', '.join(map(str, promise.actions))} cannot act last: {why}"])
+    return () if why else promise.actions
 
 
 def _lines(at_once: Fields, why: str) -> Iterator[str]:

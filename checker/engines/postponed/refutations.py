@@ -13,6 +13,7 @@ from clusterproof.checker.engines.single_orders import SAFETY, Engine, of_whole,
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION, INTERRUPTED, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.answers import Answer, Counterexample, EngineRun, Underway, counterexamples_of
+from clusterproof.checker.searching.judging import LIVENESS
 from clusterproof.checker.searching.options import Options
 from clusterproof.checker.searching.stopping import Cut
 from clusterproof.checker.searching.time_left import TimeLeft
@@ -51,7 +52,7 @@ class Refutations:
         options = attrs.evolve(options, states_if_near=options.postponed_if_near, between_levels=self._between_levels)
         run = self.engine(part, abouts, options)
         for each in run.answers:
-            if each.verdict is Verdict.REFUTED and each.about.judged.kind in SAFETY:
+            if each.verdict is Verdict.REFUTED and each.about.judged.kind in (*SAFETY, *LIVENESS):
                 self._suspected.setdefault(each.about, each.counterexamples)
         return run
 

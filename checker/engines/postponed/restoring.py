@@ -10,7 +10,7 @@ from typing import Any
 from attrs import field
 
 from clusterproof.checker.engines.postponed.equal_ids import EqualIds
-from clusterproof.checker.searching.memo import Memo
+from clusterproof.checker.searching.memo import KnownReads, Memo
 from clusterproof.checker.searching.rows import Rows, told_apart
 from clusterproof.compiled import Compiled, patch
 from clusterproof.components import Action
@@ -122,7 +122,7 @@ class Restoring:
             return self._tried
 
         self._tried.clear()
-        told_apart(states, set(), self.equal.under_other_names([instance.action], look))
+        told_apart(states, set(), self.equal.under_other_names([instance.action], KnownReads(look).of))
         return alone
 
     def changes(self, instance: Instance, row: str, slots: Collection[int]) -> set[tuple[tuple[int, str], ...]]:

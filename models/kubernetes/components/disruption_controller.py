@@ -45,8 +45,7 @@ def covered_pods(c: Cluster, b: BudgetId) -> list[CoveredPod]:
         top = None
         if pod.owner is not None:
             top = _top_controller(c, pod.owner)
-        awaited = pod.disrupted.armed and not pod.disrupted.due()
-        ready = pod.ready and not awaited
+        ready = not pod.deleting and pod.ready and (not pod.disrupted.armed or pod.disrupted.due())
         found.append(CoveredPod(name=p, ready=ready, deleting=pod.deleting, controller=top))
     return found
 

@@ -288,6 +288,7 @@ def is_spared(c: Cluster, pod: Pod) -> bool:
 
 
 @kubectl.action(writes=("pods", "budgets.disruptions_allowed", "budgets.resource_version", *apiserver.COMMIT))
+@ignores_names
 def evict(c: Cluster, n: NodeId, p: PodId) -> None:
     """POST an eviction: the pod is deleted at once without a budget; otherwise the budget is charged first.
 
@@ -322,6 +323,7 @@ def _budget_view(c: Cluster, b: BudgetId) -> BudgetView:
 
 
 @kubectl.action(writes=("pods", *apiserver.COMMIT))
+@ignores_names
 def delete_evicted(c: Cluster, p: PodId) -> None:
     """The second half of a charged eviction: the API server deletes the pod."""
     pod = require(c.pods.get(p))

@@ -151,6 +151,17 @@ def test_pods_that_are_deleted_together_are_ranked_once() -> None:
     assert {pod.node for pod in c.pods.values() if not pod.deleting} == {"other"}
 
 
+def test_any_of_the_deleted_pods_may_count() -> None:
+    """A pod may be deleted if only some of those that were just deleted still count, as if the others had stopped."""
+    c = changed(calm(5), "replica_sets", OLD, replicas=2)
+    for p in (A, B):
+        c = changed(c, "pods", p, node=NodeId("other"))
+    for p in (B, C):
+        c = changed(c, "pods", p, deleting=True)
+
+    assert set(replicaset_controller.delete_pod.outcomes(c, OLD)) == {f"victim=web-{letter}" for letter in "ade"}
+
+
 def test_the_status_counts_what_is_available() -> None:
     """A pod that has been ready for less than minReadySeconds counts as ready, but not as available."""
     c = changed(calm(2), "pods", A, until_available=Timer(3))

@@ -111,7 +111,7 @@ def find_classes(compiled: Compiled, *, walked: int | None = None, without: Coll
     Pools that no walk used are not among the classes; `drew_elsewhere` says whether to search again.
     """
     walker = _remembering(compiled)
-    most = ASKED // max(len(compiled.instances), 1)
+    most = 0 if _knows_all_pools(compiled) else ASKED // max(len(compiled.instances), 1)
     walked = walked or max(FEWEST_WALKED, min(WALKED_STATES, most))
     rows = list(sampled_rows(walker, walked, random.Random(0)))  # noqa: S311  (a sample, not a secret)
     checked = rows[:: max(1, len(rows) // CHECKED_STATES)]
@@ -136,6 +136,14 @@ def find_classes(compiled: Compiled, *, walked: int | None = None, without: Coll
 def drew_elsewhere(compiled: Compiled, classes: Classes) -> bool:
     """Whether actions have used pools that were unknown when the classes were found."""
     return not classes.pools.issuperset(compiled.evaluator.recorder.pools)
+
+
+def _knows_all_pools(compiled: Compiled) -> bool:
+    """Whether earlier searches have used pools, and these have all ids of their types."""
+    drawn: dict[Any, set[Any]] = {}
+    for _, hint, ids in compiled.evaluator.recorder.pools:
+        drawn.setdefault(hint, set()).update(ids)
+    return bool(drawn) and all(ids.issuperset(compiled.schema.universes.get(hint, ())) for hint, ids in drawn.items())
 
 
 def _remembering(compiled: Compiled) -> Compiled:
