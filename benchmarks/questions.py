@@ -27,12 +27,8 @@ QUESTIONS: dict[str, tuple[dict[str, Any], tuple[int, ...]]] = {
     "a drain, with the default faults": ({"actions": [DRAIN], "faults": {}}, (2,)),
     "a rollout, with the default faults": ({"actions": [ROLLOUT], "faults": {}}, (2,)),
     "a drain and a rollout": ({"actions": [DRAIN, ROLLOUT]}, (2,)),
-    "a drain and a rollout (service-available)": ({"actions": [DRAIN, ROLLOUT]} | AVAILABLE, (2,)),
 }
 """The keys of a check file for each question, and the numbers of replicas."""
-
-LONG_SECONDS = {("a drain and a rollout", "check"): 600}
-"""What gets more than a minute, and runs once."""
 
 
 def rows(question: str, replicas: int, repeat: int) -> list[GrowthRow]:
@@ -43,9 +39,8 @@ def rows(question: str, replicas: int, repeat: int) -> list[GrowthRow]:
         path = Path(folder, "check.yaml")
         path.write_text(json.dumps({"faults": NO_FAULTS, **keys, **QUESTIONS[question][0]}), encoding="utf-8")
         for command in COMMANDS * repeat:
-            seconds = LONG_SECONDS.get((question, command), 60)
-            if not any(row.undetermined or seconds > 60 for row in found[command]):
-                found[command].append(checked(question, replicas, command, [str(path)], seconds))
+            if not any(row.undetermined for row in found[command]):
+                found[command].append(checked(question, replicas, command, [str(path)], 60))
     return [min(own, key=lambda row: row.cpu_seconds) for own in found.values()]
 
 

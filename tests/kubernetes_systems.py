@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.components import application
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.initial.deployed import canonical_steps
+from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.topology import default_topology
 from clusterproof.models.kubernetes.objects.storage import StorageKind
@@ -295,6 +296,7 @@ def small_system(
     ignore_daemonsets: bool = True,
     delete_emptydir_data: bool = True,
     force: bool = True,
+    pods_per_replica: int = REPLACED_ONCE,
     start: Any = "deployed",
     timing: Any = "timed",
     version: str = "1.35",
@@ -324,6 +326,7 @@ def small_system(
         ignore_daemonsets=ignore_daemonsets,
         delete_emptydir_data=delete_emptydir_data,
         force=force,
+        pods_per_replica=pods_per_replica,
     )
     scope = Scope(
         faults=budgets,

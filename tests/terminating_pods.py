@@ -68,7 +68,8 @@ def cluster_of_seed(seed: int) -> System[Any]:
     policy = chance.choice(["", ", unhealthyPodEvictionPolicy: AlwaysAllow"])
     traffic = chance.choice(["", "", "publishNotReadyAddresses: true", "externalTrafficPolicy: Local"])
     documents = web, service(traffic), disruption_budget(limit + policy)
-    return cluster(*documents, startup_seconds=chance.choice([0, 5]), **commands)
+    names = 4 if replicas == 1 else 2
+    return cluster(*documents, pods_per_replica=names, startup_seconds=chance.choice([0, 5]), **commands)
 
 
 def instances_of(compiled: Compiled) -> list[PropertyInstance]:

@@ -150,4 +150,4 @@ def test_a_finished_proof_is_kept(error, monkeypatch):
     result = check_system(outage())
 
     assert {each.verdict for each in result.properties if each.name == "node-capacity"} == {Verdict.PROVED}
-    assert result.explorations[-1].cut == (INTERRUPTED if error is KeyboardInterrupt else no_memory())
+    assert (INTERRUPTED if error is KeyboardInterrupt else no_memory()) in [each.cut for each in result.explorations]

@@ -37,12 +37,11 @@ class Waiting:
     """A system in which some actions are postponed, and what its search shows of them.
 
     at_once: these actions, each with the fields that it still writes at once. last: other actions, which the system
-    promises to be as good with `last=True`. part: the system in which they all wait. writes: for each postponed instance
-    the slots that wait, except serial numbers; written: all of these. early: for some instances the slots that they
-    write at once. sources: what it reads of them. exact: what each property reads of them; at_rest: what it reads only
-    while time passes; compared: what it only compares before and after a step; counting: the properties that read their
-    serial numbers. named: what others read only to find a free id. rewritten: for other actions what they write of
-    them, too.
+    lets act last. part: the system in which they all wait. writes: for each postponed instance the slots that wait,
+    except serial numbers; written: all of these. early: for some instances the slots that they write at once. sources:
+    what it reads of them. exact: what each property reads of them; at_rest: what it reads only while time passes;
+    compared: what it only compares before and after a step; counting: the properties that read their serial numbers.
+    named: what others read only to find a free id. rewritten: for other actions what they write of them, too.
     """
 
     compiled: Compiled
