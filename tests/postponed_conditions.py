@@ -11,6 +11,7 @@ from clusterproof import weak
 from clusterproof.checker.engines.postponed import proving
 from clusterproof.checker.engines.postponed.comparing import Comparing
 from clusterproof.checker.engines.postponed.equal_ids import EqualIds
+from clusterproof.checker.engines.postponed.names import Names
 from clusterproof.checker.engines.postponed.proofs import Proofs
 from clusterproof.checker.engines.postponed.restoring import Restoring
 from clusterproof.checker.engines.postponed.waiting import Waiting
@@ -76,15 +77,6 @@ def without_silence(is_unaffected: Callable[..., bool]) -> Callable[..., bool]:
     return some
 
 
-def asked_for_all(is_unaffected: Callable[..., bool]) -> Callable[..., bool]:
-    """Take an answer about one object for an answer about each of them."""
-
-    def some(proofs: Proofs, judged: Any, answers: Sequence[Answer]) -> bool:
-        return is_unaffected(proofs, judged, [*answers] * len(proofs.compiled.property_instances(judged)))
-
-    return some
-
-
 def without_needs(is_open: Callable[..., bool]) -> Callable[..., bool]:
     """Ignore which actions a property needs."""
     return lambda proofs, answer: is_open(proofs, attrs.evolve(answer, needs=""))
@@ -131,8 +123,8 @@ SERIALS: Condition = (Proofs, "_somebody_counts_writes", lambda *_: False)
 NUMBERS: Condition = (Waiting, "issuing", {})
 ISSUED: Condition = (Proofs, "_after", lambda _, __, row, ___: [row])
 OTHER_NAMES: Condition = (EqualIds, "under_other_names", lambda _, __, look: look)
-NAMES: Condition = (Proofs, "_names_are_alike", lambda *_: True)
-ALL_OBJECTS: Condition = (Proofs, "_is_unaffected", asked_for_all(Proofs._is_unaffected))
+NAMES: Condition = (Names, "_are_alike_for", lambda *_: True)
+ALL_OBJECTS: Condition = (Names, "_are_all", lambda *_: True)
 SILENCE: Condition = (Proofs, "_is_unaffected", without_silence(Proofs._is_unaffected))
 NEEDS: Condition = (Proofs, "_is_open", without_needs(Proofs._is_open))
 PROMISES: Condition = (Proofs, "_everything_is_promised", True)

@@ -87,7 +87,7 @@ def of_whole(found: Sequence[Counterexample], whole: Compiled) -> Answer | None:
     found: counterexamples to one property in a system with fewer orders of steps. Their steps are taken again in the
     whole system. Returns None if they break nothing there.
     """
-    from clusterproof.checker.explore.attempt import attempt  # noqa: PLC0415  (few checks need it)
+    from clusterproof.checker.explore.attempt import attempt, stem_of  # noqa: PLC0415  (few checks need it)
     from clusterproof.checker.explore.shrink import shrunk  # noqa: PLC0415
     from clusterproof.checker.explore.terrain import Terrain  # noqa: PLC0415
 
@@ -95,8 +95,9 @@ def of_whole(found: Sequence[Counterexample], whole: Compiled) -> Answer | None:
     shown: list[Counterexample] = []
     for each in found:
         steps = [(terrain.instances[instance.number], label) for instance, label in each.path.steps]
+        example = attrs.evolve(each, path=attrs.evolve(each.path, steps=tuple(steps)))
         with suppress(UserCodeError, ImpureError):  # the search in all orders meets it too, and says after which steps
-            if (real := attempt(terrain, each, steps)) is not None:
+            if (real := attempt(terrain, example, stem_of(example))) is not None:
                 short = shrunk(terrain, real, time.monotonic() + SHORTENING_SECONDS, most_states=SHORTENING_STATES)
                 shown.append(attrs.evolve(short, shortest=False))
     if not shown:

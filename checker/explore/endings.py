@@ -17,7 +17,7 @@ from clusterproof.checker.explore.walk import Walk
 from clusterproof.checker.graphs import liveness
 from clusterproof.checker.graphs.graph import Graph
 from clusterproof.checker.searching import judging
-from clusterproof.checker.searching.answers import Counterexample, fairness_of, promise_of, still_starved
+from clusterproof.checker.searching.answers import Counterexample, promise_of, still_starved
 from clusterproof.checker.searching.judging import LIVENESS
 from clusterproof.checker.searching.search import Path, Stepped
 from clusterproof.claims import RESPONSES
@@ -103,7 +103,7 @@ class Ending:
 
         `given` was true before, and `then` has not been true since.
         """
-        promises = fairness_of(self.terrain.compiled)
+        promises = self.terrain.promises
         judgements = [self.terrain.memo.judge(about, row) for row in self.rows]
         if about.judged.kind in RESPONSES:
             responses = [judgement.response for judgement in judgements]

@@ -12,7 +12,8 @@ from clusterproof.checker.explore.enabled import Enabled, Possible, Readers
 from clusterproof.checker.explore.judges import Judges, Opinion
 from clusterproof.checker.explore.schedule import Schedule
 from clusterproof.checker.explore.sightings import Sightings
-from clusterproof.checker.searching.answers import has_clock
+from clusterproof.checker.graphs.fairness import Fairness
+from clusterproof.checker.searching.answers import fairness_of, has_clock
 from clusterproof.checker.searching.memo import Memo, remember
 from clusterproof.checker.searching.search import Stepped
 from clusterproof.compiled import Compiled
@@ -50,6 +51,7 @@ class Terrain:
     marks: set[str] = field(init=False, factory=set)
     exhausted: dict[str, None] = field(init=False, factory=dict)
     timed: bool = field(init=False)
+    promises: dict[int, Fairness] = field(init=False)
     _named: dict[tuple[str, Stepped], Step | None] = field(init=False, factory=dict)
 
     def __attrs_post_init__(self) -> None:
@@ -63,7 +65,7 @@ class Terrain:
         self.instances = (*compiled.instances, compiled.clock)
         self.taken = [0] * len(self.instances)
         self.idle = [0] * len(self.instances)
-        self.timed = has_clock(compiled)
+        self.timed, self.promises = has_clock(compiled), fairness_of(compiled)
 
     def enabled_at(self, row: str) -> Enabled:
         """What is possible on a row, for the beginning of a run."""

@@ -65,12 +65,13 @@ class EngineRun:
     chance_missed: the probability that a state was mistaken for another one. symmetry: the ids by which states were
     merged, or "none". full_states: the largest number of states without merging, 0 if unknown; ADR 0021 says when it is
     exact. merged: the id types by which states were merged; every function was checked for them. earlier: other
-    searches that were needed, with their own counts. resumed: the result comes from a checkpoint. error: the exception
-    of an action, and after which steps. beyond: how many states are beyond the constraint. disk_bytes: how much was in
-    temporary files, because there was no memory for it. ends: the states where runs may end, if they were wanted and
-    all runs end; pauses: those in which time passes; turns: those in which an action with last=True acts. postponed:
-    some actions acted last, see engines/postponed; possible_marks: the marks that these name. alike: each class of ids
-    by which states were merged, with its type. unmerged: what prevented orders of steps from being merged.
+    searches that were needed, with their own counts; answered_first: the properties whose answers come from the first
+    of all. resumed: the result comes from a checkpoint. error: the exception of an action, and after which steps.
+    beyond: how many states are beyond the constraint. disk_bytes: how much was in temporary files, because there was no
+    memory for it. ends: the states where runs may end, if they were wanted and all runs end; pauses: those in which
+    time passes; turns: those in which an action with last=True acts. postponed: some actions acted last, see
+    engines/postponed; possible_marks: the marks that these name. alike: each class of ids by which states were merged,
+    with its type. unmerged: what prevented orders of steps from being merged.
     """
 
     engine: str
@@ -93,6 +94,7 @@ class EngineRun:
     full_states: int = 0
     merged: frozenset[Any] = frozenset()
     earlier: Sequence[EngineRun] = field(default=(), repr=False)
+    answered_first: frozenset[PropertyInstance] = field(default=frozenset(), repr=False)
     resumed: bool = False
     error: str = ""
     beyond: int = 0

@@ -6,9 +6,10 @@ from unittest import mock
 
 import attrs
 import pytest
-from kubernetes_systems import WORKER, WORKER2, deployment, service
+from kubernetes_systems import WORKER, WORKER2, deployment, disruption_budget, service
 from terminating_pods import (
     DRAIN,
+    DRAIN_AND_ROLLOUT,
     PRE_STOP,
     PROBE,
     ROLLOUT,
@@ -151,3 +152,21 @@ def test_a_finished_proof_is_kept(error, monkeypatch):
 
     assert {each.verdict for each in result.properties if each.name == "node-capacity"} == {Verdict.PROVED}
     assert (INTERRUPTED if error is KeyboardInterrupt else no_memory()) in [each.cut for each in result.explorations]
+
+
+@pytest.mark.usefixtures("_no_system_is_small")
+def test_other_answers_beside_a_blocked_drain(monkeypatch):
+    """A blocked drain of one node does not send other nodes or other properties to a search in all orders."""
+    monkeypatch.setattr(postponed, "LARGE_IF_LAST", 0)
+    system = cluster(deployment(container=PROBE), service(), disruption_budget("minAvailable: 2"), **DRAIN_AND_ROLLOUT)
+    with mock.patch.object(choice, "run_learned", wraps=choice.run_learned) as engine:
+        result = check_system(system)
+
+    assert all(call.args[2].find_ends for call in engine.call_args_list)
+    assert verdicts(result) == verdicts(check_system(system, orders="all"))
+    assert ("drain-is-not-blocked", Verdict.REFUTED) in verdicts(result)
+
+
+def verdicts(result):
+    """Return the verdicts of a check, whichever objects they are about."""
+    return {(each.name, each.verdict) for each in result.properties if each.verdict is not None}

@@ -56,7 +56,7 @@ def test_a_large_system_is_noticed_early(monkeypatch):
     monkeypatch.setattr(choice, "SMALL_LEVEL", choice.SMALL_STATES)
     late = check_system(two_phase_commit.system(5))
 
-    assert [each.states for each in seen] == [1_264, choice.SMALL_STATES]
+    assert [each.states for each in seen] == [612, choice.SMALL_STATES]
     assert early.engine == late.engine == "learned"
     assert early.properties == late.properties
     assert [one.states for one in early.explorations] == [one.states for one in late.explorations]

@@ -63,7 +63,8 @@ class _Rounds:
     """The searches of one run.
 
     without: id types that are not interchangeable after all. told_apart: those that single properties distinguish.
-    unmerged: properties to be judged without merging. runs: the searches so far; answers: their answers.
+    unmerged: properties to be judged without merging. runs: the searches so far; answers: their answers;
+    answered_first: the properties that the first one has answered.
     """
 
     compiled: Compiled
@@ -74,6 +75,7 @@ class _Rounds:
     unmerged: set[PropertyInstance] = field(init=False, factory=set)
     runs: list[EngineRun] = field(init=False, factory=list)
     answers: dict[PropertyInstance, Answer] = field(init=False, factory=dict)
+    answered_first: frozenset[PropertyInstance] = field(init=False, default=frozenset())
     time: TimeLeft = field(init=False)
 
     def __attrs_post_init__(self) -> None:
@@ -181,6 +183,8 @@ class _Rounds:
         self.runs.append(run)
         found = [answer for answer in run.answers if answer.about not in explored.unknown]
         self.answers |= {answer.about: answer for answer in found}
+        if len(self.runs) == 1:
+            self.answered_first = frozenset(self.answers)
         refuted = any(answer.verdict is Verdict.REFUTED for answer in self.answers.values())
         self.time.note(refuted=refuted, resumed=run.resumed)
         if run.resumed:  # the limit may be a share of a larger one, which does not count the reading of earlier results
@@ -220,6 +224,7 @@ class _Rounds:
             rows=JoinedRows(tuple(run.rows for run in self.runs)),
             merged=frozenset().union(*(run.merged for run in self.runs)) - self.without,
             earlier=tuple(earlier),
+            answered_first=self.answered_first,
             resumed=all(run.resumed for run in self.runs),
         )
 

@@ -20,7 +20,7 @@ from clusterproof.compiled import Compiled
 from clusterproof.instances import PropertyInstance
 
 LARGE_IF_LAST = 10_000
-"""If a proof has more states although actions act last as promised, all orders have millions: see docs/adr/0067."""
+"""If a proof has more states although actions act last as promised, all orders take long: see docs/adr/0067."""
 
 
 def run(compiled: Compiled, begun: EngineRun, options: Options, engine: Engine) -> EngineRun:
@@ -63,7 +63,7 @@ def _search(found: Refutations, runs: list[EngineRun], unmerged: list[str]) -> N
         proof, later = proofs[-1], []
         if stopped_by(proof.cut) is StoppedBy.STATES:
             later = found.look(_undecided(runs), proof.states)
-        elif last and states > LARGE_IF_LAST and _may_go_on(proof):
+        elif last and states > LARGE_IF_LAST and stopped_by(proof.cut) is not StoppedBy.USER:
             found.try_suspected(states, abouts)
         runs[-1:] = attrs.evolve(proof, answers=(*proof.answers, *found.answers)), *later
     left = found.still_open(_undecided(runs))
@@ -71,13 +71,8 @@ def _search(found: Refutations, runs: list[EngineRun], unmerged: list[str]) -> N
         runs[0] = begun.stopped_by(INTERRUPTED)
     elif left and not found.is_enough:
         runs.append(found.engine(compiled, left, options.after(time.monotonic() - started)))
-        if last and _may_go_on(runs[-1]):
+        if last and stopped_by(runs[-1].cut) is not StoppedBy.USER and runs[-1].cut != FIRST_REFUTATION:
             found.try_suspected(states, _undecided(runs))
-
-
-def _may_go_on(run: EngineRun) -> bool:
-    """Whether the user wants more answers after a search."""
-    return stopped_by(run.cut) is not StoppedBy.USER and run.cut != FIRST_REFUTATION
 
 
 def _undecided(runs: Sequence[EngineRun]) -> list[PropertyInstance]:

@@ -13,6 +13,7 @@ from attrs import field
 from clusterproof.checker.engines.learned.orbits.all_names import TooManyNamesError
 from clusterproof.checker.engines.postponed.comparing import Comparing
 from clusterproof.checker.engines.postponed.equal_ids import EqualIds
+from clusterproof.checker.engines.postponed.names import Names
 from clusterproof.checker.engines.postponed.restoring import Restoring
 from clusterproof.checker.engines.postponed.waiting import Waiting
 from clusterproof.checker.results.verdict import Verdict
@@ -20,7 +21,6 @@ from clusterproof.checker.searching.answers import Answer, EngineRun, alternativ
 from clusterproof.checker.searching.judging import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.searching.memo import KnownReads, Memo, read_by_any
 from clusterproof.checker.searching.rows import JoinedRows, Rows, told_apart
-from clusterproof.checker.slicing.names import referred_to
 from clusterproof.claims import RESPONSES, Property
 from clusterproof.compiled import Compiled, patch
 from clusterproof.components import Action
@@ -43,12 +43,10 @@ class Proofs:
 
     def __attrs_post_init__(self) -> None:
         self.compiled = self.waiting.compiled
-        if self._may_miss_states() or self._somebody_counts_writes() or not self._names_are_alike() or self._entangled:
+        if self._may_miss_states() or self._somebody_counts_writes() or self._entangled:
             return
-        by_property: dict[Property[Any], list[Answer]] = {}
-        for answer in self.run.answers:
-            by_property.setdefault(answer.about.judged, []).append(answer)
-        unaffected = (answers for judged, answers in by_property.items() if self._is_unaffected(judged, answers))
+        groups = Names(self.waiting, self.run).groups()
+        unaffected = (answers for answers in groups if self._is_unaffected(answers[0].about.judged, answers))
         self.answers = tuple(answer for answers in unaffected for answer in answers)
 
     @property
@@ -96,16 +94,6 @@ class Proofs:
         rows = self.run.rows.distinct({*slots, *(schema.entries[slot] for slot in slots)} - {-1})
         return any(is_noted(row, slot) for row in rows for slot in slots)
 
-    def _names_are_alike(self) -> bool:
-        """Whether it makes no difference which free ids are used, which may depend on what postponed actions wrote."""
-        types, pools = self._named_types, self.compiled.evaluator.recorder.pools
-        drawn = [(hint, set(ids)) for _, hint, ids in pools if hint in types]
-        return types <= {hint for hint, _ in drawn} and all(
-            any(hint is of and ids <= alike for of, alike in run.alike)
-            for run in (*self.run.earlier, self.run)
-            for hint, ids in drawn
-        )
-
     @cached_property
     def _entangled(self) -> set[Action[Any]]:
         """The actions of which the fields that they write at once may depend on those that wait."""
@@ -120,23 +108,12 @@ class Proofs:
                 entangled.add(each.action)
         return entangled
 
-    @cached_property
-    def _named_types(self) -> set[Any]:
-        """The types of ids that others may give to other objects, depending on what postponed actions wrote."""
-        referred = referred_to(self.compiled)
-        return {hint for slot in self.waiting.named for hint in referred.get(slot, {None})}
-
     # ---------------------------------------------------------------- for one property
     def _is_unaffected(self, judged: Property[Any], answers: Sequence[Answer]) -> bool:
-        """Whether a property has these answers, whenever postponed actions act.
-
-        All objects that it is about are looked at, because other orders may give them each other's names.
-        """
+        """Whether a property has these answers, whenever postponed actions act."""
         if judged is NO_DEADLOCK or judged not in self.waiting.exact or any(map(self._is_open, answers)):
             return False
         if judged.kind == "reachable":  # its witness has to be a run of the system itself
-            return False
-        if len(answers) < len(self.compiled.property_instances(judged)):
             return False
         seen, abouts = self.waiting.seen(judged), [answer.about for answer in answers]
         silent = {answer.about for answer in answers if answer.verdict is None}
