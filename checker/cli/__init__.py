@@ -7,7 +7,9 @@ import gc
 import os
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import partial
+from typing import Any
 
 
 def main(argv: Sequence[str] | None = None) -> int:
@@ -15,12 +17,26 @@ def main(argv: Sequence[str] | None = None) -> int:
 
     argv: the arguments after the program's name, default: those of the process.
     """
-    began = time.monotonic()
+    began, hook = time.monotonic(), sys.unraisablehook
+    sys.unraisablehook = partial(_keep_interrupts, hook)
     try:
         return _run(argv, began)
     except KeyboardInterrupt:  # while the program is still being loaded
         print("clusterproof: interrupted", file=sys.stderr)
         return 3
+    finally:
+        sys.unraisablehook = hook
+
+
+def _keep_interrupts(hook: Callable[[Any], object], ignored: Any) -> None:
+    """Repeat a Ctrl-C that Python ignores because it arrived in a callback, as during an import. hook: for the rest."""
+    if ignored.exc_type is not KeyboardInterrupt:
+        hook(ignored)
+        return
+    import _thread
+    import threading
+
+    threading.Timer(0.01, _thread.interrupt_main).start()  # at once it would be ignored again
 
 
 def _run(argv: Sequence[str] | None, began: float) -> int:

@@ -15,6 +15,7 @@ import postponed_merged_traps
 import postponed_name_traps
 import postponed_note_traps
 import postponed_number_traps
+import postponed_object_traps
 import postponed_odd_traps
 import postponed_order_traps
 import postponed_pause_traps
@@ -37,6 +38,7 @@ from postponed_conditions import (
     EQUAL_SLOTS,
     FAIRNESS,
     ISSUED,
+    KEPT_OBJECTS,
     LAST,
     NAMES,
     NEEDS,
@@ -185,6 +187,7 @@ TRAPS: dict[Callable[[], System[Any]], list[Condition]] = {
     postponed_name_traps.one_name_is_special: [NAMES],
     postponed_name_traps.answered_by_a_namesake: [NAMES],
     postponed_name_traps.asked_about_one: [NAMES, ALL_OBJECTS],
+    postponed_object_traps.only_one_is_ever_marked: [KEPT_OBJECTS],
 }
 """For each trap, the conditions that detect it."""
 
@@ -234,6 +237,15 @@ def test_properties_that_see_no_difference(harmless):
 
     proved = [answer.verdict for run in prove(compiled, abouts, Options(), run_learned) for answer in run.answers]
     assert proved == [Verdict.PROVED] * len(abouts)
+
+
+def test_names_after_a_promise():
+    """If an action acts last as promised, one object of a pool is not proved while another one is refuted."""
+    compiled = Compiled(postponed_object_traps.named_before_the_old_one_goes())
+    last = {each.action for each in compiled.instances if each.name == "drop"}
+    [run] = prove(compiled, instances_of(compiled), Options(symmetry=False), run_learned, last=last)
+
+    assert run.answers == ()
 
 
 def test_reports_that_are_written_in_other_steps():

@@ -44,7 +44,7 @@ class Names:
         searches = [*self.run.earlier, self.run]
         if all(answer.about in self.run.answered_first for answer in answers):
             del searches[1:]
-        return types <= {hint for hint, _ in drawn} and all(
+        return types <= self.run.merged.intersection(hint for hint, _ in drawn) and all(
             any(hint is of and ids <= alike for of, alike in run.alike) for run in searches for hint, ids in drawn
         )
 

@@ -119,7 +119,7 @@ class Restoring:
             others = [other for slot in slots for other in self._others(row, slot)[:SOME_VALUES]]
             others += [patch(row, tuple(each for each in one.writes if each[0] in waiting)) for one in found.outcomes]
             alone = alone and all(self.changes(instance, other, early) == changes for other in others)
-            return self._tried
+            return self._tried.union(early)  # whether these change depends on them, even if it does not read them
 
         self._tried.clear()
         told_apart(states, set(), self.equal.under_other_names([instance.action], KnownReads(look).of))

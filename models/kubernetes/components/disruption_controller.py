@@ -12,7 +12,7 @@ from clusterproof.models.kubernetes.components.control_plane import controllers_
 from clusterproof.models.kubernetes.decisions import disruption as decisions
 from clusterproof.models.kubernetes.decisions.disruption import BudgetStatus, CoveredPod
 from clusterproof.models.kubernetes.decisions.selectors import matches
-from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state import Cluster, PodDisruptionBudget
 from clusterproof.models.kubernetes.state.names import (
     BudgetId,
     ControllerRevisionId,
@@ -109,15 +109,25 @@ def sync(c: Cluster, b: BudgetId) -> None:
         budget.disruptions_allowed = 0
         apiserver.update(c, budget)
         return
-    new = (wanted.expected_pods, wanted.desired_healthy, wanted.current_healthy, wanted.disruptions_allowed)
-    old = (budget.expected_pods, budget.desired_healthy, budget.current_healthy, budget.disruptions_allowed)
     going = [p for p in c.scope.pods_of_budget[b] if p in c.pods and _is_settled(c, p)]
-    require(new != old or not budget.observed or bool(going))
-    budget.expected_pods, budget.desired_healthy, budget.current_healthy, budget.disruptions_allowed = new
+    require(bool(going) or _differs(budget, wanted))
+    budget.expected_pods, budget.desired_healthy = wanted.expected_pods, wanted.desired_healthy
+    budget.current_healthy, budget.disruptions_allowed = wanted.current_healthy, wanted.disruptions_allowed
     budget.observed = True
     for p in going:
         c.pods[p].disrupted = Timer()
     apiserver.update(c, budget)
+
+
+def _differs(budget: PodDisruptionBudget, wanted: BudgetStatus) -> bool:
+    """Whether the status is out of date. The first difference decides, so that checks ask about fewer states."""
+    return (
+        budget.current_healthy != wanted.current_healthy
+        or budget.disruptions_allowed != wanted.disruptions_allowed
+        or budget.desired_healthy != wanted.desired_healthy
+        or budget.expected_pods != wanted.expected_pods
+        or not budget.observed
+    )
 
 
 def _is_settled(c: Cluster, p: PodId) -> bool:

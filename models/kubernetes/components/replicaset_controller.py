@@ -118,7 +118,8 @@ def update_status(c: Cluster, r: ReplicaSetId) -> None:
     ready = c.pods.count(_is_ready, c, r, among=pods)
     available = c.pods.count(_is_available, c, r, among=pods)
     counts = (_active_count(c, r), ready, available)
-    require(not rs.observed or counts != (rs.status_replicas, rs.ready_replicas, rs.available_replicas))
+    differs = rs.available_replicas != available or not rs.observed  # then checks need not read the other counters
+    require(differs or counts != (rs.status_replicas, rs.ready_replicas, available))
     rs.observed = True
     rs.status_replicas, rs.ready_replicas, rs.available_replicas = counts
     apiserver.update(c, rs)

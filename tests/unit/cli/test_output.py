@@ -73,6 +73,32 @@ def test_a_file_is_written_whole_or_not_at_all(tmp_path: Path, monkeypatch: pyte
     assert file.read_text() == "old"
 
 
+IN_A_CALLBACK = """
+import signal, sys, time
+from clusterproof.checker.cli import command_line, main
+
+class Interrupted:
+    def __del__(self):
+        raise KeyboardInterrupt
+
+def run(*_):
+    Interrupted()
+    for _ in range(1000):
+        time.sleep(0.01)
+
+signal.signal(signal.SIGINT, signal.default_int_handler)
+command_line.run = run
+sys.exit(main([]))
+"""
+
+
+def test_an_interrupt_in_a_callback_is_not_lost() -> None:
+    """Ctrl-C ends a command even if it arrives where Python ignores exceptions."""
+    ran = subprocess.run([sys.executable, "-c", IN_A_CALLBACK], capture_output=True, text=True, check=False)
+
+    assert (ran.returncode, ran.stderr) == (3, "clusterproof: interrupted\n")
+
+
 @pytest.mark.parametrize("seconds", [0.15, 0.4])
 def test_an_interrupt_at_the_start_is_one_line(here: Path, seconds: float) -> None:
     """Ctrl-C while the program is loading prints no traceback."""
