@@ -27,10 +27,10 @@ CURVES = {
 COMMANDS = ("check", "check --orders all")
 
 
-def checked(curve: str, value: int, command: str, arguments: list[str], seconds: int = 60) -> GrowthRow:
-    """Check a cluster once, for at most so many seconds."""
-    words = [*command.split(), *arguments, "--bound", f"seconds={seconds}", "--json", "-"]
-    run = measured([*CLUSTERPROOF, *words], seconds=5 * seconds)
+def checked(curve: str, value: int, command: str, arguments: list[str]) -> GrowthRow:
+    """Check a cluster once, for at most a minute."""
+    words = [*command.split(), *arguments, "--bound", "seconds=60", "--json", "-"]
+    run = measured([*CLUSTERPROOF, *words], seconds=300)
     if not run.output:
         raise SystemExit(run.errors)
     return GrowthRow(

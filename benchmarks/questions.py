@@ -40,7 +40,7 @@ def rows(question: str, replicas: int, repeat: int) -> list[GrowthRow]:
         path.write_text(json.dumps({"faults": NO_FAULTS, **keys, **QUESTIONS[question][0]}), encoding="utf-8")
         for command in COMMANDS * repeat:
             if not any(row.undetermined for row in found[command]):
-                found[command].append(checked(question, replicas, command, [str(path)], 60))
+                found[command].append(checked(question, replicas, command, [str(path)]))
     return [min(own, key=lambda row: row.cpu_seconds) for own in found.values()]
 
 
