@@ -22,9 +22,7 @@ from clusterproof.checker.symmetry.declared import sampled_rows
 from clusterproof.checker.symmetry.renaming import Renamer, Renaming, id_types_in, id_types_of_values
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import frozen
-from clusterproof.equal_names import is_all_built_in, is_declared_to_ignore_names
 from clusterproof.errors import SpecError
-from clusterproof.instances import Instance
 
 Pool = tuple[str, Any, tuple[Any, ...]]
 """Where an action took an id from: the path of the Table, the id type, the ids."""
@@ -262,12 +260,6 @@ def _unsuited(compiled: Compiled, candidate: IdClass) -> str:
     return ""
 
 
-def _is_tested(instance: Instance) -> bool:
-    """Whether tests compare an action under other names in many systems."""
-    action = instance.action
-    return action is not None and is_all_built_in(action) and is_declared_to_ignore_names(action)
-
-
 def _tells_apart(walker: Compiled, candidate: IdClass, rows: Sequence[str]) -> str:
     """Which function distinguishes undeclared ids in some states; "" if none does."""
     chance = random.Random(0)  # noqa: S311  (a sample, not a secret)
@@ -275,7 +267,6 @@ def _tells_apart(walker: Compiled, candidate: IdClass, rows: Sequence[str]) -> s
     renamers = [Renamer(walker, candidate.to(ids)) for ids in sorted(shuffled, key=str) or [candidate.ids[::-1]]]
     for row, renamer in zip(rows, cycle(renamers), strict=False):
         for instance in walker.instances:
-            known = walker.evaluate_with(row, instance)
-            if (known.outcomes or not _is_tested(instance)) and not commutes(renamer, row, instance, known):
+            if not commutes(renamer, row, instance, walker.evaluate_with(row, instance)):
                 return f"{instance} tells them apart"
     return ""
