@@ -2,31 +2,10 @@
 
 from __future__ import annotations
 
-from typing import NewType
+from postponed_merged_traps import A, B, Item, Shop, Thing
 
-from clusterproof import Claims, Component, StepInfo, System, Table, Timer, always, claim, require, state, step, weak
+from clusterproof import Claims, Component, StepInfo, System, Table, always, claim, require, step, weak
 from clusterproof.equal_names import ignores_names
-
-Item = NewType("Item", str)
-A, B = map(Item, "ab")
-
-
-@state
-class Thing:
-    """A thing with a mark and a report."""
-
-    marked: bool = False
-    copy: int = 0
-
-
-@state
-class Shop:
-    """Things, a dial, a report and a clock."""
-
-    things: Table[Item, Thing]
-    x: int = 0
-    shown: int = 0
-    clock: Timer = Timer(5)
 
 
 def only_one_is_ever_marked() -> System[Shop]:
@@ -63,9 +42,9 @@ def named_before_the_old_one_goes() -> System[Shop]:
     """If `drop` acts last, the new thing never gets the old name."""
     c = Component("c", fair=weak)
 
-    @c.action(writes=("shown",), recomputes=True)
+    @c.action(writes=("alarm",), recomputes=True)
     def show(s: Shop) -> None:
-        s.shown = s.x
+        s.alarm = s.x == 1
 
     @c.action
     def drop(s: Shop, i: Item) -> None:

@@ -9,17 +9,17 @@ from typing import Any
 
 import attrs
 from kubernetes_systems import WORKER, WORKER2, deployment, disruption_budget, service, small_system
+from variety import PROBE
 
 from clusterproof import System
+from clusterproof.checker.checking.selection import instances_of
 from clusterproof.checker.engines.choice import run_learned
 from clusterproof.checker.engines.postponed.proving import promised_last, prove
 from clusterproof.checker.searching.options import Options
 from clusterproof.compiled import Compiled
-from clusterproof.instances import PropertyInstance
 from clusterproof.models.kubernetes.late_termination import LATE_TERMINATION, is_listed
 from clusterproof.properties.catalogue import CATALOGUE
 
-PROBE = "readinessProbe: {httpGet: {path: /, port: 80}, initialDelaySeconds: 5}"
 PRE_STOP = "lifecycle: {preStop: {sleep: {seconds: 5}}}"
 NO_GRACE = "terminationGracePeriodSeconds: 0"
 LISTED = [judged for parts in CATALOGUE.values() for judged in parts if is_listed(judged)]
@@ -72,15 +72,10 @@ def cluster_of_seed(seed: int) -> System[Any]:
     return cluster(*documents, pods_per_replica=names, startup_seconds=chance.choice([0, 5]), **commands)
 
 
-def instances_of(compiled: Compiled) -> list[PropertyInstance]:
-    """Return all properties of a system, each with every object."""
-    return [about for judged in compiled.system.properties for about in compiled.property_instances(judged)]
-
-
 def obstacles(system: System[Any]) -> list[str]:
     """Return why pods may not stop last in a proof of all properties of a system."""
     compiled, told = Compiled(system), list[str]()
-    last = promised_last(compiled, instances_of(compiled), told.extend)
+    last = promised_last(compiled, instances_of(compiled, system.properties), told.extend)
     assert last == (() if told else LATE_TERMINATION.actions)
     return [line.removeprefix("kubelet.hear_deletion, kubelet.stop_container cannot act last: ") for line in told]
 
@@ -103,7 +98,13 @@ def seen_in(system: System[Any], *, last: bool) -> Seen:
         runs.append(run_learned(*arguments))
         return runs[-1]
 
-    prove(compiled, instances_of(compiled), Options(), engine, last=LATE_TERMINATION.actions if last else ())
+    prove(
+        compiled,
+        instances_of(compiled, system.properties),
+        Options(),
+        engine,
+        last=LATE_TERMINATION.actions if last else (),
+    )
     run = runs[0]
     assert run.pauses is not None, run.exhausted
     assert run.ends is not None

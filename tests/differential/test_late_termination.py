@@ -11,7 +11,6 @@ from terminating_pods import (
     DRAIN,
     DRAIN_AND_ROLLOUT,
     PRE_STOP,
-    PROBE,
     ROLLOUT,
     cluster,
     cluster_of_seed,
@@ -19,6 +18,7 @@ from terminating_pods import (
     rolling,
     seen_in,
 )
+from variety import PROBE
 
 from clusterproof.checker.check import check_system
 from clusterproof.checker.engines import choice, postponed

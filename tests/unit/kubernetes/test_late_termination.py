@@ -19,7 +19,8 @@ from kubernetes_systems import (
     stateful_set,
     webhook,
 )
-from terminating_pods import DRAIN, DRAIN_AND_ROLLOUT, LISTED, PRE_STOP, PROBE, cluster, obstacles
+from terminating_pods import DRAIN, DRAIN_AND_ROLLOUT, LISTED, PRE_STOP, cluster, obstacles
+from variety import PROBE
 
 from clusterproof import Claims, Component, always, evolve
 from clusterproof import claim as claims
