@@ -6,7 +6,8 @@ import argparse
 from typing import Any
 
 from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.programs import CONTEXT, KUSTOMIZE, LIVE, LIVE_NODES, read_texts
+from clusterproof.checker.targets.live import CONTEXT, LIVE, LIVE_NODES
+from clusterproof.checker.targets.programs import KUSTOMIZE, read_texts
 
 
 def add_input_options(parser: argparse._ActionsContainer) -> None:
