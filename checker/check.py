@@ -50,6 +50,7 @@ def check_system(
     on_refuted: OnRefuted | None = None,
     fewer_faults: bool = False,
     remote: RemoteSystem | None = None,
+    reductions: bool = True,
 ) -> CheckResult:
     """Check a system and answer each property.
 
@@ -65,9 +66,12 @@ def check_system(
     system act last; what this does not prove is checked in all orders. workers: how many cores to use, which changes no
     result. on_refuted: is called with refuted properties as soon as they are known; the result may have more objects
     for them. fewer_faults: leave out faults that only make a counterexample shorter. remote: other machines for slices.
+    reductions: False searches every state in every order, whatever the other arguments say.
     Raises CheckpointError if a check cannot be resumed, and SpecError for a wrong specification or an unknown name.
     """
     _reject_contradictions(engine, orders, checkpoints)
+    if not reductions:
+        sliced, symmetry, orders = False, False, ALL_ORDERS
     options = Options(
         bounds=bounds or system.bounds,
         stop_at_first=stop_at_first,
@@ -79,6 +83,7 @@ def check_system(
         workers=workers,
         symmetry=system.symmetry if symmetry is None else symmetry,
         merge_at_once=symmetry is not None,
+        reductions=reductions,
     )
     started, slices = time.monotonic(), system.sliced if sliced is None else sliced
     run = Run(

@@ -44,16 +44,24 @@ def check(
     symmetry: bool | None = None,
     allow_undetermined: bool = False,
     orders: str = AUTO_ORDERS,
+    reductions: bool = True,
 ) -> CheckResult:
     """Check a system exhaustively, and require that everything is PROVED.
 
-    properties, bounds, engine, sliced, symmetry, orders: see `check_system`. allow_undetermined: accept properties that
-    could not be decided. Raises PropertyFailed with all counterexamples, also if nothing was checked, and SpecError if
-    the specification is wrong.
+    properties, bounds, engine, sliced, symmetry, orders, reductions: see `check_system`. allow_undetermined: accept
+    properties that could not be decided. Raises PropertyFailed with all counterexamples, also if nothing was checked,
+    and SpecError if the specification is wrong.
     """
     __tracebackhide__ = True
     result = check_system(
-        system, properties=properties, bounds=bounds, engine=engine, sliced=sliced, symmetry=symmetry, orders=orders
+        system,
+        properties=properties,
+        bounds=bounds,
+        engine=engine,
+        sliced=sliced,
+        symmetry=symmetry,
+        orders=orders,
+        reductions=reductions,
     )
     return _demanded(result, allow_undetermined=allow_undetermined)
 
@@ -145,6 +153,7 @@ def system_from(
     properties: Iterable[str] = (),
     seconds: float = 60.0,
     beside: str | PathLike[str] = "",
+    reductions: bool = True,
 ) -> System[Any]:
     """The system that the command line would build from the same options.
 
@@ -154,8 +163,8 @@ def system_from(
     1}`, or `{"crash-node": {"budget": 1, "heals": False}}`. actions: what the user may do, `{"action": "scale",
     "object_name": "deployment/web", "sizes": [2, 3]}`. settings: e.g. timing, start. properties: those to check; needed
     for those that are checked only when named. seconds: the time limit for finding the initial states. beside: the file
-    that paths are relative to, `__file__`; default: the current directory. Raises UsageError with one line, SpecError
-    or UserCodeError.
+    that paths are relative to, `__file__`; default: the current directory. reductions: False keeps every initial
+    state; give it to `check`, too. Raises UsageError with one line, SpecError or UserCodeError.
     """
     __tracebackhide__ = True
     from clusterproof.checker.cli.commands.building import built  # noqa: PLC0415  (reaches the models)
@@ -171,6 +180,7 @@ def system_from(
         "actions": [dict(action) for action in actions],
         "settings": {key: str(value) for key, value in (settings or {}).items()},
         "properties": list(properties),
+        "reductions": reductions,
     }
     return built(words, seconds, str(beside))
 

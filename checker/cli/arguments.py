@@ -236,6 +236,12 @@ def _add_search_options(parser: argparse.ArgumentParser) -> None:
     how.add_argument(
         "--engine", metavar="NAME", default="auto", help="auto (default), reference (simple) or learned (fast)"
     )
+    how.add_argument(
+        "--reductions",
+        choices=("on", "off"),
+        default="on",
+        help="off: search every state, order and placement; much slower, but a proof then rests on no reduction",
+    )
     how.add_argument("--slicing", choices=("on", "off"), help="check each property only on the objects that affect it")
     how.add_argument("--symmetry", choices=("on", "off"), help="merge states that differ only in interchangeable names")
     how.add_argument(
@@ -314,4 +320,5 @@ def request_of(options: argparse.Namespace) -> Request:
         engine=getattr(options, "engine", "auto"),
         sliced=None if slicing is None else slicing == "on",
         symmetry=None if symmetry is None else symmetry == "on",
+        reductions=getattr(options, "reductions", "on") == "on",
     )

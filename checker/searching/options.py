@@ -83,6 +83,8 @@ class Options:
     """How many states the automatic choice may search while some actions act last (see engines/postponed); 0: none."""
     postponed_if_near: int = 0
     """The same, while the end seems near."""
+    reductions: bool = True
+    """Whether an engine may use any reduction. If not, it also keeps sets whole, and merges no states."""
     symmetry: bool = True
     """Whether the learned engine may merge states that differ only in interchangeable ids."""
     merge_at_once: bool = True

@@ -19,7 +19,7 @@ from typing import Any
 
 from attrs import field
 
-from clusterproof.checker.targets.check_file_keys import BOUNDS, DRILL, FAULT, KEYS, UNDETERMINED
+from clusterproof.checker.targets.check_file_keys import BOUNDS, DRILL, FAULT, KEYS, SWITCH, UNDETERMINED
 from clusterproof.checker.targets.errors import UsageError, dashed
 from clusterproof.checker.targets.request import (
     ActionChoice,
@@ -75,6 +75,7 @@ class _Reader:
             properties=self._properties(),
             bounds=self._bounds(),
             settings=self._settings(),
+            reductions=self._is_on("reductions"),
             allow_undetermined=allowed == "allow",
             accept=self._accept(),
             drill=self._drill(),
@@ -87,6 +88,15 @@ class _Reader:
             is_empty = name in self.top.node.entries and not all(self._texts(name) or [""])
             if is_empty and not self.top.has("target"):
                 self.top.fail(name, "is empty; write what to check, or remove the line")
+
+    def _is_on(self, name: str) -> bool:
+        """`on` or `off`, which YAML reads as booleans unless they are quoted. Default: on."""
+        from clusterproof.models.kubernetes.manifests.yaml_tree import ScalarNode
+
+        entry = self.top.node.entries.get(name)
+        if entry is not None and isinstance(entry.node, ScalarNode) and isinstance(entry.node.value, bool):
+            return entry.node.value
+        return bool(self.top.choice(name, SWITCH, "on") == "on")
 
     def _accept(self) -> tuple[str, ...]:
         self._note("accept", self.top, "accept")

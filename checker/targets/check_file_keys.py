@@ -24,6 +24,7 @@ TIMES: Schema = {
 SCALAR: Schema = {"type": ["string", "number"]}
 
 UNDETERMINED = ("allow", "forbid")
+SWITCH = ("on", "off")
 
 
 @frozen
@@ -137,6 +138,7 @@ KEYS: Mapping[str, Key] = {
     "properties": Key("the properties to check; default: all that ordinary clusters keep", _names_or_text(_properties)),
     "bounds": Key("when to stop", lambda: _mapping(BOUNDS)),
     "scope": Key("parameters, as for --set", _scope),
+    "reductions": Key("off: search every state, order and placement", lambda: {"enum": [*SWITCH, True, False, None]}),
     "undetermined": Key("allow: exit code 0 if a property is UNDETERMINED", lambda: {"enum": [*UNDETERMINED, None]}),
     "accept": Key("accepted findings, such as replicas-converge", lambda: {"anyOf": [TEXT, TEXTS, NOTHING]}),
     "drill": Key("events and accepted outages of a drill", _drill),

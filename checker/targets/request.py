@@ -77,6 +77,7 @@ class Request:
     namespace: the only one to use, empty for all. nodes, cluster: the file that describes the nodes, from kubectl or
     for kind. texts: manifests and nodes that are not in files, by name. bounds: those that were given. accept:
     accepted findings, such as "worker-lost<=60s". drill: the settings of a drill, None if there are none.
+    reductions: False turns every reduction off, also those of the initial states.
     older: it belongs to a trace of an earlier release, so the cluster is the one that was assumed then. places: where
     in a check file something is written, e.g. {"faults.crash-node": "check.yaml:4: faults.crash-node"}, for messages.
     """
@@ -97,6 +98,7 @@ class Request:
     engine: str = "auto"
     sliced: bool | None = None
     symmetry: bool | None = None
+    reductions: bool = True
     allow_undetermined: bool = False
     accept: tuple[str, ...] = ()
     drill: DrillChoice | None = None
@@ -157,6 +159,7 @@ class Request:
             engine=top.text("engine"),
             sliced=None if top.get("sliced") is None else top.flag("sliced"),
             symmetry=None if top.get("symmetry") is None else top.flag("symmetry"),
+            reductions=top.get("reductions") is None or top.flag("reductions"),
             allow_undetermined=top.flag("allow_undetermined"),
             older=top.get("older") is None or top.flag("older"),
         )
@@ -204,6 +207,7 @@ def merged(first: Request, over: Request) -> Request:
         engine=over.engine,
         sliced=first.sliced if over.sliced is None else over.sliced,
         symmetry=first.symmetry if over.symmetry is None else over.symmetry,
+        reductions=first.reductions and over.reductions,
         allow_undetermined=first.allow_undetermined or over.allow_undetermined,
         accept=(*first.accept, *over.accept),
         drill=_both(first.drill, over.drill),

@@ -84,7 +84,7 @@ def _states_to_verify(text: str | None) -> int:
 
 def prepared(asked: Request, request: Request, progress: ProgressLine) -> Subject:
     """The system. Ctrl-C and the bounds also apply to the search for its initial states."""
-    apart = request.sliced is not False
+    apart = request.reductions and request.sliced is not False
     bounds, started = request.all_bounds(), progress.started
     preparation = Preparation(
         bounds=bounds,

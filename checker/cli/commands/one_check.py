@@ -48,6 +48,7 @@ class OneCheck:
             engine=request.engine,
             sliced=request.sliced,
             symmetry=request.symmetry,
+            reductions=request.reductions,
             more_seconds=request.more_seconds,
             progress=progress,
             on_refuted=on_refuted,

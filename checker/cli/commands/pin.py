@@ -171,6 +171,8 @@ def _system_words(done: Reexecuted, directory: Path) -> Iterator[tuple[str, str]
     for key, value in words.items():
         if value:
             yield key, _source(value, " " * 8)
+    if not request.reductions:
+        yield "reductions", "False"
 
 
 def _action(choice: ActionChoice) -> dict[str, Any]:

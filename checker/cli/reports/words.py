@@ -45,7 +45,7 @@ def command_of(asked: Request, command: str = "check", *more: str) -> str:
     'clusterproof check philosophers --set n=5 --out traces'
     """
     drains = [choice.object_name for choice in asked.actions if choice.place == DRAIN and command in DRAINING]
-    words = [*_words(asked), *(word for node in drains for word in (DRAIN, node))]
+    words = [*_words(asked, command), *(word for node in drains for word in (DRAIN, node))]
     return " ".join(["clusterproof", command, *map(shlex.quote, words), *more])
 
 
@@ -59,7 +59,7 @@ def file_command(command: str, path: Path, target: str) -> str:
     return " ".join(["clusterproof", command, *map(shlex.quote, words)])
 
 
-def _words(asked: Request) -> Iterator[str]:
+def _words(asked: Request, command: str) -> Iterator[str]:
     if asked.check_file:
         yield asked.check_file
     if asked.target:
@@ -81,6 +81,8 @@ def _words(asked: Request) -> Iterator[str]:
         yield from ("--set", f"{key}={text}")
     for name, value in asked.bounds.items():
         yield from ("--bound", f"{name}={_bound(name, value)}")
+    if not asked.reductions and command == "check":
+        yield from ("--reductions", "off")
 
 
 def _is_managed(asked: Request) -> bool:

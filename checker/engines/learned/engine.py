@@ -48,7 +48,7 @@ Abouts = Sequence[PropertyInstance]
 
 def run(compiled: Compiled, properties: Abouts, options: Options) -> EngineRun:
     """Search a compiled system, and judge the properties."""
-    unmerged = needs_every_state(compiled, properties) or not options.symmetry
+    unmerged = needs_every_state(compiled, properties) or not (options.symmetry and options.reductions)
     if unmerged or merging_saves_little(compiled):
         run = run_split(compiled, properties, options)
         if run is not None:
