@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import subprocess
 import sys
 import time
 from collections.abc import Callable
@@ -11,7 +10,7 @@ from typing import Any
 import requests
 import yaml
 from attrs import define, field
-from observed.control_plane import SERVER, ControlPlane
+from observed.control_plane import ControlPlane
 from observed.kubelets import MERGE
 from observed.objects import is_ready
 from observed.recording import Recording
@@ -43,9 +42,11 @@ class Player:
         for number, zone in enumerate(zones, 1):
             labels = {"kubernetes.io/hostname": f"{name}.{number}", "topology.kubernetes.io/zone": f"{name}.{zone}"}
             node = {"metadata": {"name": f"{name}.{number}", "labels": {**labels, "scenario": name}}}
-            self.session.post(f"{SERVER}/api/v1/nodes", json=node, timeout=10).raise_for_status()
+            self.session.post(f"{self.control_plane.server}/api/v1/nodes", json=node, timeout=10).raise_for_status()
         namespace = {"metadata": {"name": name}}
-        self.session.post(f"{SERVER}/api/v1/namespaces", json=namespace, timeout=10).raise_for_status()
+        self.session.post(
+            f"{self.control_plane.server}/api/v1/namespaces", json=namespace, timeout=10
+        ).raise_for_status()
 
     def documents(self, manifests: str) -> list[dict[str, Any]]:
         """Return manifests for the namespace of this scenario, whose pods may only use its workers."""
@@ -88,7 +89,7 @@ class Player:
         self.boot(worker)
 
     def delete_node(self, _: str) -> None:
-        self.session.delete(f"{SERVER}{self.lost}", timeout=30).raise_for_status()
+        self.session.delete(f"{self.control_plane.server}{self.lost}", timeout=30).raise_for_status()
 
     def taint_out_of_service(self, _: str) -> None:
         taint = {"key": "node.kubernetes.io/out-of-service", "value": "nodeshutdown", "effect": "NoExecute"}
@@ -143,14 +144,15 @@ class Player:
 
     def get(self, path: str) -> dict[str, Any]:
         """Return what the API server has under a path."""
-        return self.session.get(f"{SERVER}{path}", timeout=30).json()
+        return self.session.get(f"{self.control_plane.server}{path}", timeout=30).json()
 
     def _change(self, path: str, patch: dict[str, Any]) -> None:
-        self.session.patch(f"{SERVER}{path}", json=patch, headers=MERGE, timeout=30).raise_for_status()
+        self.session.patch(
+            f"{self.control_plane.server}{path}", json=patch, headers=MERGE, timeout=30
+        ).raise_for_status()
 
-    def kubectl(self, *arguments: str, text: str | None = None) -> None:
+    def kubectl(self, *arguments: str, text: str = "") -> None:
         """Run kubectl, and print what it complains about."""
-        command = [self.control_plane.programs / "kubectl", f"--kubeconfig={self.control_plane.kubeconfig}"]
-        done = subprocess.run([*command, *arguments], input=text, capture_output=True, text=True, check=False)
+        done = self.control_plane.kubectl(*arguments, text=text, check=False)
         if done.returncode:
             print(self.recording.name, *arguments, done.stderr.strip()[:300], file=sys.stderr, flush=True)  # noqa: T201

@@ -26,7 +26,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from observed.control_plane import SERVER, ControlPlane
+from observed.control_plane import ControlPlane, missing_programs
 from observed.kubelets import Kubelets
 from observed.metrics import Metrics
 from observed.objects import is_ready, watch
@@ -61,7 +61,7 @@ def play(chosen: Sequence[Recording], control_plane: ControlPlane, demands: dict
 
         for path in ("/api/v1/pods", "/api/v1/nodes", "/apis/discovery.k8s.io/v1/endpointslices"):
             session = control_plane.new_session()
-            threading.Thread(target=watch, args=(session, SERVER, path, note), daemon=True).start()
+            threading.Thread(target=watch, args=(session, control_plane.server, path, note), daemon=True).start()
         players = [
             Player(each, control_plane, demands, lambda name: note("BEGIN", {"metadata": {"namespace": name}}))
             for each in chosen
@@ -90,15 +90,17 @@ def main() -> None:
     chosen = list(recordings(*options.names))
     if not chosen:
         parser.error("no scenario begins like this")
+    if missing := missing_programs():
+        parser.error(f"not on the PATH: {', '.join(missing)}")
     log = options.folder / "changes.jsonl"
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     control_plane = ControlPlane(options.folder)
     try:
         control_plane.start()
-        kubelets = Kubelets(control_plane.new_session, SERVER)
+        kubelets = Kubelets(control_plane.new_session, control_plane.server)
         threading.Thread(target=kubelets.run, daemon=True).start()
         metrics = Metrics(kubelets)
-        metrics.start(control_plane.session, SERVER, options.folder)
+        metrics.start(control_plane.session, control_plane.server, options.folder)
         play(chosen, control_plane, metrics.demands, log)
     finally:
         control_plane.stop()
