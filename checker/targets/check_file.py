@@ -39,7 +39,7 @@ def read_check_file(path: Path) -> Request | None:
     from clusterproof.models.kubernetes.manifests.files import read_text
     from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode, parse_documents
 
-    documents = parse_documents(read_text(path), str(path))
+    documents = parse_documents(read_text(path), str(path), unique_keys=True)
     if any(isinstance(node, MapNode) and {"apiVersion", "kind"} & set(node.entries) for node in documents):
         return None
     if len(documents) > 1:

@@ -13,6 +13,7 @@ import pytest
 
 from clusterproof.checker.cli import main
 from clusterproof.models.kubernetes.manifests import files
+from clusterproof.models.kubernetes.manifests.allowance import READ_LESS
 
 PATIENCE_SECONDS = 45.0
 """The time limit for each input. The slowest ones take ten seconds on an idle machine of 2020."""
@@ -86,8 +87,6 @@ def changed(old: str, new: str) -> str:
     ("text", "line"),
     [
         # errors of the YAML itself
-        (changed("  name: web", "  name: web\n  name: web"), "5: metadata.name: is given twice, first on line 4; remove one"),
-        ('{"kind": "Pod",\n "kind": "Pod"}', "2: kind: is given twice, first on line 1; remove one"),
         (BOMB, "6: a5[0]: aliases stand for more than 100000 nodes; write the values out"),
         (CHAIN, f"3: a2{'[0]' * 50}: with the alias *a1, nested deeper than 100 levels; write it flatter"),
         (changed("replicas: 1", "replicas: " + "[" * 9), "8: YAML: not valid YAML: expected ',' or ']', but got ':'"),
@@ -121,8 +120,6 @@ def changed(old: str, new: str) -> str:
         (changed("replicas: 1", "replicas: 1000000"), "6: spec.replicas: is 1000000, and at most 250 can be checked; write fewer"),
         ("---\n".join(changed("name: web", f"name: web-{n}") .replace("replicas: 1", "replicas: 100") for n in range(5)), "52: spec: with it there are 800 pods, counting those that replace others, and 600 at most can be checked; write fewer replicas, or check fewer objects"),
         ("---\n".join(f"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: c{n}}}\n" for n in range(5000)), "2001: document: there are 5,000 objects to check, and 500 at most can be; check fewer at a time"),
-        ("".join("a" * 60 + "\n" for _ in range(90_000)), "1: file: is larger than 5 MiB; split it"),
-        ("a: [" + "x," * 200_000 + "]", "1: a[199997]: is one value too many, for 200,000 are read at most; check less at a time"),
     ],
 )  # fmt: skip
 def test_manifests_are_refused(refused: Callable[..., str], text: str | bytes, line: str) -> None:
@@ -235,7 +232,7 @@ def test_paths_that_are_no_files_are_refused(refused: Callable[..., str], monkey
     assert refused("check", "deep") == "deep:1: file: has directories deeper than 50; name the ones you mean"
     assert refused("check", "-f", "loop.yaml").startswith("loop.yaml:1: file: cannot be read: ")
     assert refused("check", "-f", "pipe.yaml").startswith("pipe.yaml:1: file: gave nothing more for 0.1 seconds; ")
-    assert refused("check", "-f", "/dev/zero") == "/dev/zero:1: file: is larger than 5 MiB; split it"
+    assert refused("check", "-f", "/dev/zero") == "/dev/zero:1: file: is larger than 256 MiB; " + READ_LESS
     assert refused("check", "--cluster", "empty") == "empty:1: file: cannot be read: Is a directory; check the path"
     assert refused("replay", "pipe.json") == "pipe.json: is not a file"
     assert refused("replay", "/dev/zero") == "/dev/zero: is not a file"

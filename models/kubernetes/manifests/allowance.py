@@ -1,7 +1,6 @@
-"""Limits for the amount of text, so that no file takes long to read.
+"""Limits for the amount of text, so that no input fills the memory.
 
-The parser is written in Python, and needs some 30 microseconds for a node and one or two seconds for a MiB of text.
-These limits end it within seconds, and are far above what can be checked.
+A value that is kept takes about 200 bytes. A dump of 1,000 Deployments with their pods has a tenth of either limit.
 """
 
 from __future__ import annotations
@@ -9,9 +8,13 @@ from __future__ import annotations
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
-NODE_LIMIT = 200_000
-TEXT_LIMIT = 5 * 2**20
+NODE_LIMIT = 4_000_000
+"""Values that are kept: scalars, lists, mappings and aliases."""
+TEXT_LIMIT = 256 * 2**20
 """Characters, and bytes of one file."""
+
+READ_LESS = "give fewer files, or one namespace of a cluster: kubectl get -n NAME"
+TOO_MANY_VALUES = f"is one value too many, for {NODE_LIMIT:,} are read at most; {READ_LESS}"
 
 
 @define
@@ -23,12 +26,7 @@ class Allowance:
 
     def take_text(self, text: str, file: str) -> None:
         """Count a text. Raises ManifestError if there is too much."""
-        self.characters -= len(text)
-        if self.characters < 0:
-            message = f"with it there are more than {TEXT_LIMIT >> 20} MiB to read; check fewer files at a time"
+        if len(text) > self.characters:
+            message = f"with it there are more than {TEXT_LIMIT >> 20} MiB to read; {READ_LESS}"
             raise ManifestError(file, 1, "file", message)
-
-    def take_node(self) -> bool:
-        """Count a scalar, list, mapping or alias; False when there are too many."""
-        self.nodes -= 1
-        return self.nodes >= 0
+        self.characters -= len(text)

@@ -63,7 +63,7 @@ class Document:
 
     def warnings(self) -> Iterator[str]:
         """The warnings, in the order of the lines."""
-        return (text for _, text in sorted(self._warnings, key=lambda note: note[0]))
+        return (text for _, text in sorted(dict.fromkeys(self._warnings), key=lambda note: note[0]))
 
 
 @define
@@ -85,7 +85,10 @@ class Fields:
         if not isinstance(node, MapNode):
             message = f"must be a mapping, not {describe(node)}"
             raise ManifestError(document.file, node.line, path or "document", message)
-        return cls(document, path, node.line if line is None else line, node)
+        fields = cls(document, path, node.line if line is None else line, node)
+        if node.overridden is not None and node.overridden[0] in node.entries:
+            fields.warn(node.overridden[0], f"is given twice, so line {node.overridden[1]} has no effect")
+        return fields
 
     @property
     def source(self) -> Source:

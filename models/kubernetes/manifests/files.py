@@ -15,7 +15,7 @@ from pathlib import Path
 from attrs import Factory
 
 from clusterproof.data_classes import define, frozen
-from clusterproof.models.kubernetes.manifests.allowance import TEXT_LIMIT
+from clusterproof.models.kubernetes.manifests.allowance import READ_LESS, TEXT_LIMIT
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
 SUFFIXES = (".yaml", ".yml", ".json")
@@ -133,7 +133,7 @@ def read_text(path: Path) -> str:
     except ValueError:  # a NUL in the name
         raise _unusable(path, "is not a file name; check the path") from None
     if len(content) > SIZE_LIMIT_BYTES:
-        raise _unusable(path, f"is larger than {SIZE_LIMIT_BYTES >> 20} MiB; split it")
+        raise _too_large(path)
     encoding = "utf-16" if content.startswith((BOM_UTF16_LE, BOM_UTF16_BE)) else "utf-8-sig"
     try:
         return content.decode(encoding)
@@ -145,6 +145,10 @@ def read_text(path: Path) -> str:
         raise ManifestError(str(path), line, "file", message) from None
 
 
+def _too_large(path: Path) -> ManifestError:
+    return _unusable(path, f"is larger than {SIZE_LIMIT_BYTES >> 20} MiB; {READ_LESS}")
+
+
 @cache
 def _standard_input() -> bytes:
     """The text on standard input, read once, because a system may be built several times."""
@@ -153,11 +157,13 @@ def _standard_input() -> bytes:
     return sys.stdin.buffer.read(SIZE_LIMIT_BYTES + 1)
 
 
-def _content(path: Path) -> bytes:
+def _content(path: Path) -> bytes | bytearray:
     """The content of the file, up to one byte more than the limit."""
     if path == STANDARD_INPUT:
         return _standard_input()
     if stat.S_ISREG(path.stat().st_mode):
+        if path.stat().st_size > SIZE_LIMIT_BYTES:
+            raise _too_large(path)
         with path.open("rb") as stream:
             return stream.read(SIZE_LIMIT_BYTES + 1)
     # Opening a pipe without a writer would wait for one forever.
@@ -168,8 +174,8 @@ def _content(path: Path) -> bytes:
         os.close(descriptor)
 
 
-def _patiently_read(descriptor: int, path: Path) -> bytes:
-    content = b""
+def _patiently_read(descriptor: int, path: Path) -> bytearray:
+    content = bytearray()
     until = time.monotonic() + PIPE_LIMIT_SECONDS
     while len(content) <= SIZE_LIMIT_BYTES:
         ready, _, _ = select.select([descriptor], [], [], max(until - time.monotonic(), 0.0))

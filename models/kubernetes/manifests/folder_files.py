@@ -10,7 +10,7 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
-from clusterproof.models.kubernetes.manifests.definitions import without_schemas
+from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.environments import most_deployed
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line
 from clusterproof.models.kubernetes.manifests.files import read_text
@@ -60,11 +60,11 @@ class FolderFiles:
         if text is None:
             self._skipped.append(str(path))
             return ()
-        return self._documents(without_schemas(text), str(path))
+        return self._documents(text, str(path))
 
     def _documents(self, text: str, file: str) -> tuple[Node, ...]:
         try:
-            documents = parse_documents(text, file, self.allowance)
+            documents = parse_manifests(text, file, self.allowance)
         except ManifestError:
             if _TEMPLATE.search(text):
                 self._templates.append(file)

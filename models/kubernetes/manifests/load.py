@@ -10,8 +10,7 @@ from attrs import Factory, evolve
 
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
-from clusterproof.models.kubernetes.manifests.definitions import KIND as DEFINITION
-from clusterproof.models.kubernetes.manifests.definitions import without_schemas
+from clusterproof.models.kubernetes.manifests.dumps import DEFINITION, parse_manifests
 from clusterproof.models.kubernetes.manifests.environments import one_environment
 from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.fields import Document, Fields
@@ -25,7 +24,7 @@ from clusterproof.models.kubernetes.manifests.priorities import with_priorities
 from clusterproof.models.kubernetes.manifests.schemas import Schemas
 from clusterproof.models.kubernetes.manifests.stored import StoredObjects
 from clusterproof.models.kubernetes.manifests.written import WrittenObject, canonical, plain
-from clusterproof.models.kubernetes.manifests.yaml_tree import Node, parse_documents
+from clusterproof.models.kubernetes.manifests.yaml_tree import Node
 from clusterproof.models.kubernetes.objects import (
     ConfigMap,
     CustomResource,
@@ -78,7 +77,7 @@ def load_manifests(
             return folders.documents(path)
         refuse_kustomization(path)
         text = read_before[path] if path in read_before else read_text(path)
-        return parse_documents(without_schemas(text), str(path), allowance)
+        return parse_manifests(text, str(path), allowance)
 
     files, environments = one_environment([(path, documents(path)) for path in found.files], named)
     read = _load(((str(path), nodes) for path, nodes in files), schemas, custom, namespace)
@@ -96,7 +95,7 @@ def load_document_texts(
 ) -> Manifests:
     """All objects in the texts, each given with the name of its file."""
     allowance = Allowance()
-    parsed = ((file, parse_documents(text, file, allowance)) for file, text in texts)
+    parsed = ((file, parse_manifests(text, file, allowance)) for file, text in texts)
     return _load(parsed, schemas, custom, namespace)
 
 

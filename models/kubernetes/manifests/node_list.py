@@ -9,13 +9,13 @@ from __future__ import annotations
 from pathlib import Path
 
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
+from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.fields import Document, Fields
 from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.limits import MOST_NODES
 from clusterproof.models.kubernetes.manifests.lists import flatten
 from clusterproof.models.kubernetes.manifests.topology import CONTROL_PLANE, DEFAULT_ALLOCATABLE, WORKER
-from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 from clusterproof.models.kubernetes.objects import NodeSpec, Taint, Topology
 from clusterproof.models.kubernetes.objects.topology import HOSTNAME
 from clusterproof.models.kubernetes.objects.versions import DEFAULT_VERSION, known_version
@@ -47,7 +47,7 @@ def load_nodes(path: str | Path, version: str = "") -> Topology:
 
 def read_nodes(text: str, file: str, version: str = "") -> Topology:
     """The cluster with the nodes in a text; file: its name in errors."""
-    found = [node for document in parse_documents(text, file) for node in flatten(document, file)]
+    found = [node for document in parse_manifests(text, file) for node in flatten(document, file)]
     if not found:
         raise ManifestError(file, 1, "document", "lists no node; write the output of kubectl get nodes -o yaml")
     if len(found) > MOST_NODES:

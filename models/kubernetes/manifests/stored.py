@@ -58,8 +58,7 @@ class StoredObjects:
                 continue
             name = text_at(node, "kind") or "", text_at(node, "metadata", "name") or ""
             owner = _controller_of(node)
-            # an operator's StatefulSet is an ordinary workload, because it maintains its pods by itself
-            if owner is not None and (name[0] == "Pod" or owner[0] in WORKLOADS):
+            if owner is not None and is_made_by_owner(node):
                 self.owners[name] = _deployment_of(node, owner)
                 self.left_out[name] = f"{file}:{node.line}"
             elif name[0] in MADE_BY_CONTROLLERS or name in MADE_IN_EACH_NAMESPACE or _is_over(node):
@@ -78,6 +77,12 @@ class StoredObjects:
         return [one_line(f"{place}: {'/'.join(name)}{more} left out, for {missing} makes it and is not in the files.")]
 
 
+def is_made_by_owner(node: MapNode) -> bool:
+    """Whether an object's controller describes it. An operator's StatefulSet is an ordinary workload."""
+    owner = _controller_of(node)
+    return owner is not None and (owner[0] in WORKLOADS or text_at(node, "kind") == "Pod")
+
+
 def _is_stored(node: MapNode) -> bool:
     """Whether an object comes from a cluster: it has a status, or metadata that only the API server writes."""
     metadata, status = node.entries.get("metadata"), node.entries.get("status")
@@ -86,9 +91,9 @@ def _is_stored(node: MapNode) -> bool:
     return told or not {*SERVER_FIELDS, "ownerReferences"}.isdisjoint(given)
 
 
-def _controller_of(node: Node) -> KindAndName | None:
+def _controller_of(node: MapNode) -> KindAndName | None:
     """Kind and name of the controller of an object."""
-    metadata = node.entries["metadata"].node if isinstance(node, MapNode) else None
+    metadata = node.entries["metadata"].node if "metadata" in node.entries else None
     references = metadata.entries.get("ownerReferences") if isinstance(metadata, MapNode) else None
     for each in references.node.items if references is not None and isinstance(references.node, ListNode) else ():
         is_controller = each.entries.get("controller") if isinstance(each, MapNode) else None

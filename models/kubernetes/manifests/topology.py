@@ -81,7 +81,7 @@ def default_topology() -> Topology:
 
 def _read_file(path: Path) -> Topology:
     file = str(path)
-    documents = parse_documents(read_text(path), file)
+    documents = parse_documents(read_text(path), file, unique_keys=True)
     if len(documents) != 1:
         line = documents[1].line if documents else 1
         message = f"must hold one kind cluster configuration, not {len(documents)} documents; remove the others"

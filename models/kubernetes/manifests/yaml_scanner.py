@@ -6,11 +6,28 @@ staging/src/k8s.io/apimachinery/pkg/util/yaml/decoder.go (YAMLOrJSONDecoder)
 
 from __future__ import annotations
 
+import json
+import re
 from typing import Any
 
 import yaml
 
 _BREAKS = "\0\r\n\x85\u2028\u2029"
+_JSON = re.compile(r'\s*{\s*"')
+_NEXT_OBJECT = re.compile(r"\n(?={)")
+_ESCAPES = re.compile(r"\\(?:\\|u[dD][89abAB][0-9a-fA-F]{2}\\u[dD][c-fC-F][0-9a-fA-F]{2})")
+_CONTROLS = re.compile("[\x7f-\x9f\u2028\u2029\ufffe\uffff]")
+
+
+def for_libyaml(text: str) -> str:
+    """A text with the same lines and values, without the parts of JSON that libyaml refuses.
+
+    These are consecutive objects, control characters in strings, and characters that are written as two escapes.
+    """
+    if _JSON.match(text):
+        text = _ESCAPES.sub(lambda found: found[0] if found[0] == "\\\\" else json.loads(f'"{found[0]}"'), text)
+        text = _CONTROLS.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
+    return _NEXT_OBJECT.sub("\n--- ", text) if text.startswith("{") else text
 
 
 class KubectlLoader(yaml.SafeLoader):

@@ -1,22 +1,22 @@
 """YAML documents as small immutable trees with line numbers.
 
-They are built from PyYAML's parser events. So lines, duplicate keys, depth and alias expansion can be checked, and no
+They are built from the parser's events. So depth and alias expansion can be limited, parts can be left out, and no
 object is ever constructed. Keys become strings, as in the JSON that kubectl sends.
 """
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterator, Mapping
-from typing import NoReturn
+import sys
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
 
 import yaml
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.manifests.allowance import NODE_LIMIT, Allowance
+from clusterproof.models.kubernetes.manifests.allowance import TOO_MANY_VALUES, Allowance
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.yaml_scalars import Scalar, resolve
-from clusterproof.models.kubernetes.manifests.yaml_scanner import KubectlLoader
+from clusterproof.models.kubernetes.manifests.yaml_scanner import KubectlLoader, for_libyaml
 
 DEPTH_LIMIT = 100
 ALIAS_LIMIT = 100_000
@@ -25,10 +25,12 @@ ALIAS_LIMIT = 100_000
 LIBYAML: type | None = getattr(yaml, "CSafeLoader", None)
 """libyaml, the original of kubectl's library, is tried first, because it is some twenty times as fast as PyYAML."""
 
-_NEXT_OBJECT = re.compile(r"^(?={)", re.MULTILINE)
-"""Consecutive JSON objects that each begin a line; libyaml needs a mark between them."""
+MAX_SLOW_TEXT = 2**20
+"""The longest text that PyYAML reads again if libyaml refuses it. PyYAML accepts a little more, and explains better."""
 
 _COLLECTION_TAGS = (None, "!", "tag:yaml.org,2002:map", "tag:yaml.org,2002:seq")
+_COMPLEX_KEY = "a key must be a string, not a list or mapping"
+_TOO_DEEP = f"nested deeper than {DEPTH_LIMIT} levels; write it flatter"
 
 
 @frozen
@@ -67,67 +69,76 @@ class Entry:
 
 @frozen
 class MapNode:
-    """A mapping, its merge keys already applied."""
+    """A mapping, its merge keys already applied.
+
+    overridden: the first key that is given again with another value, and the line that does not count.
+    """
 
     entries: Mapping[str, Entry]
     line: int
     size: int
     height: int
+    overridden: tuple[str, int] | None = None
 
 
 Node = ScalarNode | ListNode | MapNode
 
 
-def parse_documents(text: str, file: str, allowance: Allowance | None = None) -> tuple[Node, ...]:
+Parts = bool | Mapping[str, "Parts"]
+"""The parts of a value to keep: all, none, or some for each key; OTHERS stands for the keys that are not named."""
+OTHERS = "*"
+Needed = Callable[[Mapping[str, Entry], str], Parts]
+"""The parts to keep of a field of a document, or of an item of a List, given the fields that stand before it."""
+
+
+def parse_documents(
+    text: str, file: str, allowance: Allowance | None = None, *, needed: Needed | None = None, unique_keys: bool = False
+) -> tuple[Node, ...]:
     """The documents of a YAML or JSON text, without the empty ones.
 
-    allowance: what may still be read, shared by several files. Raises ManifestError for syntax errors, duplicate keys,
-    foreign tags and exceeded limits.
+    allowance: what may still be read, shared by several files. needed: what to keep, if not everything. unique_keys:
+    whether to refuse a repeated key; otherwise the last one counts, as in kubectl. Raises ManifestError for syntax
+    errors, foreign tags and exceeded limits.
     """
     allowance = Allowance() if allowance is None else allowance
     allowance.take_text(text, file)
-    nodes = allowance.nodes
-    if LIBYAML is not None:
-        separated = _NEXT_OBJECT.sub("--- ", text) if text.startswith("{") else text
-        try:
-            return _composed(separated, file, allowance, LIBYAML)
-        except ManifestError:
-            raise
-        except (yaml.YAMLError, ValueError, OverflowError):
-            allowance.nodes = nodes
-    return _parsed_or_refused(text, file, allowance)
 
+    def composed(parser: Any) -> tuple[Node, ...]:
+        composer = _Composer(parser.get_event, allowance.nodes, needed, unique_keys=unique_keys)
+        documents = tuple(document for document in composer.documents() if not _is_null(document))
+        allowance.nodes = composer.nodes_left
+        return documents
 
-def _composed(text: str, file: str, allowance: Allowance, loader: type) -> tuple[Node, ...]:
-    documents = _Composer(text, file, allowance, loader).documents()
-    return tuple(document for document in documents if not _is_null(document))
-
-
-def _parsed_or_refused(text: str, file: str, allowance: Allowance) -> tuple[Node, ...]:
-    """The result of PyYAML's own parser, or the reason why the text is refused."""
     try:
-        return _composed(text, file, allowance, KubectlLoader)
-    except yaml.MarkedYAMLError as error:
+        if LIBYAML is not None:
+            try:
+                return composed(LIBYAML(for_libyaml(text)))
+            except (yaml.YAMLError, ValueError, OverflowError):
+                if len(text) > MAX_SLOW_TEXT:
+                    raise
+        return composed(KubectlLoader(text))
+    except _RefusedError as error:
+        field = "".join(reversed(error.path)).lstrip(".") or "YAML"
+        hint = _template_hint(text) if error.message == _COMPLEX_KEY else ""
+        raise ManifestError(file, error.line, field, error.message + hint) from None
+    except (yaml.YAMLError, ValueError, OverflowError) as error:  # the latter two: numbers in escapes and directives
+        raise _syntax_error(error, text, file) from None
+
+
+def _syntax_error(error: Exception, text: str, file: str) -> ManifestError:
+    problem, line = str(error), 1
+    if isinstance(error, yaml.reader.ReaderError) and (found := yaml.reader.Reader.NON_PRINTABLE.search(text)):
+        message = f"the character U+{ord(found[0]):04X} is not allowed; remove it"
+        return ManifestError(file, text.count("\n", 0, found.start()) + 1, "YAML", message)
+    if isinstance(error, yaml.MarkedYAMLError):
         mark = error.problem_mark or error.context_mark
-        problem = error.problem or error.context or "cannot be parsed"
-        line = mark.line + 1 if mark else 1
-        raise ManifestError(file, line, "YAML", _syntax_message(problem, text, line)) from None
-    except yaml.reader.ReaderError as error:
-        line = text.count("\n", 0, error.position) + 1
-        message = f"the character U+{ord(text[error.position]):04X} is not allowed; remove it"
-        raise ManifestError(file, line, "YAML", message) from None
-    except (ValueError, OverflowError) as error:  # errors of PyYAML for numbers in escapes and directives
-        if isinstance(error, ManifestError):
-            raise
-        raise ManifestError(file, 1, "YAML", _syntax_message(str(error), text, 1)) from None
+        problem, line = error.problem or error.context or "cannot be parsed", mark.line + 1 if mark else 1
+    hint = _template_hint(text) or _character_hint(text, line)
+    return ManifestError(file, line, "YAML", f"not valid YAML: {problem}{hint}")
 
 
 def _is_null(node: Node) -> bool:
     return isinstance(node, ScalarNode) and node.value is None
-
-
-def _syntax_message(problem: str, text: str, line: int) -> str:
-    return f"not valid YAML: {problem}" + (_template_hint(text) or _character_hint(text, line))
 
 
 def _character_hint(text: str, line: int) -> str:
@@ -144,147 +155,190 @@ def _template_hint(text: str) -> str:
     return "; this looks like a template, render it first (for example: helm template)" if "{{" in text else ""
 
 
-class _Composer:
-    """Builds the trees of one file from its events."""
+class _RefusedError(Exception):
+    """A value is refused. The mappings and lists around it add their keys to the path, from the inside out."""
 
-    def __init__(self, text: str, file: str, allowance: Allowance, loader: type) -> None:
-        self._text = text
-        self._allowance = allowance
-        self._file = file
-        self._events: Iterator[yaml.Event] = yaml.parse(text, Loader=loader)
+    def __init__(self, event: Any, message: str, *path: str) -> None:
+        super().__init__(message)
+        self.line: int = event.start_mark.line + 1
+        self.message = message
+        self.path = list(path)
+
+
+class _Composer:
+    """Builds the trees of one file from its events. A dump of a cluster has millions, so calls are few."""
+
+    def __init__(self, next_event: Callable[[], Any], nodes: int, needed: Needed | None, *, unique_keys: bool) -> None:
+        self.nodes_left = nodes
+        self._next = next_event
+        self._needed = needed
+        self._unique_keys = unique_keys
         self._anchors: dict[str, Node | None] = {}  # None while the anchored node is still being read
         self._expanded = 0
-        self._path: list[str] = []
-        self._depth = 0
+        self._plain: dict[str, tuple[Scalar, str]] = {}  # most words occur many times, and are stored once
 
     def documents(self) -> Iterator[Node]:
-        for event in self._events:
-            if isinstance(event, yaml.DocumentStartEvent):
+        while (event := self._next()) is not None:
+            if type(event) is yaml.DocumentStartEvent:
                 self._anchors = {}
-                yield self._node(next(self._events))
+                yield self._node(self._next(), 0, self._needed or True)
 
-    def _node(self, event: yaml.Event) -> Node:
-        if not self._allowance.take_node():
-            self._fail(event, f"is one value too many, for {NODE_LIMIT:,} are read at most; check less at a time")
-        if isinstance(event, yaml.AliasEvent):
-            return self._alias(event)
-        if self._depth >= DEPTH_LIMIT:
-            self._fail(event, f"nested deeper than {DEPTH_LIMIT} levels; write it flatter")
-        self._depth += 1
-        node = self._anchored(event)
-        self._depth -= 1
-        return node
-
-    def _anchored(self, event: yaml.Event) -> Node:
-        assert isinstance(event, yaml.NodeEvent)
-        anchor: str | None = event.anchor
+    def _node(self, event: Any, depth: int, parts: Parts | Needed) -> Node:
+        self.nodes_left -= 1
+        if self.nodes_left < 0:
+            raise _RefusedError(event, TOO_MANY_VALUES)
+        kind, anchor = type(event), event.anchor
+        if kind is yaml.AliasEvent:
+            return self._alias(event, depth)
+        if depth >= DEPTH_LIMIT:
+            raise _RefusedError(event, _TOO_DEEP)
         if anchor is not None:
-            self._anchors[anchor] = None
+            self._anchors[anchor], parts = None, True  # an alias may need other parts
         node: Node
-        if isinstance(event, yaml.ScalarEvent):
-            node = self._scalar(event)
-        elif isinstance(event, yaml.SequenceStartEvent):
-            node = self._list(event)
+        if kind is yaml.ScalarEvent:
+            node = ScalarNode(*self._scalar(event), event.start_mark.line + 1)
+        elif event.tag not in _COLLECTION_TAGS:
+            raise _RefusedError(event, f"the tag {event.tag} is not allowed; leave it out")
+        elif kind is yaml.SequenceStartEvent:
+            node = self._list(event, depth + 1, parts)
         else:
-            assert isinstance(event, yaml.MappingStartEvent)
-            node = self._map(event)
+            node = self._map(event, depth + 1, parts)
         if anchor is not None:
             self._anchors[anchor] = node
         return node
 
-    def _alias(self, event: yaml.AliasEvent) -> Node:
-        name = event.anchor or ""
+    def _skip(self, event: Any, depth: int) -> None:
+        """Pass over a value. Only what has an anchor is built."""
+        level = 0
+        while True:
+            kind = type(event)
+            if kind is yaml.MappingEndEvent or kind is yaml.SequenceEndEvent:
+                level -= 1
+            elif event.anchor is not None or depth + level >= DEPTH_LIMIT:
+                self._node(event, depth + level, parts=True)
+            elif kind is not yaml.ScalarEvent:
+                level += 1
+            if not level:
+                return
+            event = self._next()
+
+    def _alias(self, event: Any, depth: int) -> Node:
+        name = event.anchor
         if name not in self._anchors:
-            self._fail(event, f"the alias *{name} has no anchor; write &{name} before it")
+            raise _RefusedError(event, f"the alias *{name} has no anchor; write &{name} before it")
         node = self._anchors[name]
         if node is None:
-            self._fail(event, f"the alias *{name} stands inside its own anchor; write the value out")
+            raise _RefusedError(event, f"the alias *{name} stands inside its own anchor; write the value out")
         self._expanded += node.size
         if self._expanded > ALIAS_LIMIT:
-            self._fail(event, f"aliases stand for more than {ALIAS_LIMIT} nodes; write the values out")
-        if self._depth + node.height > DEPTH_LIMIT:
-            self._fail(event, f"with the alias *{name}, nested deeper than {DEPTH_LIMIT} levels; write it flatter")
+            raise _RefusedError(event, f"aliases stand for more than {ALIAS_LIMIT} nodes; write the values out")
+        if depth + node.height > DEPTH_LIMIT:
+            raise _RefusedError(event, f"with the alias *{name}, {_TOO_DEEP}")
         return node
 
-    def _scalar(self, event: yaml.ScalarEvent) -> ScalarNode:
+    def _scalar(self, event: Any) -> tuple[Scalar, str]:
+        text, is_plain = event.value, not event.style and event.tag is None
+        if is_plain and (known := self._plain.get(text)):
+            return known
         try:
-            # JSON writes characters beyond U+FFFF as two escapes
-            text = event.value.encode("utf-16", "surrogatepass").decode("utf-16")
+            if not text.isascii():  # JSON writes characters beyond U+FFFF as two escapes
+                text = text.encode("utf-16", "surrogatepass").decode("utf-16")
             value = resolve(text, plain=not event.style, tag=event.tag)
-            value = int(value) if isinstance(value, float) and value.is_integer() else value  # 3.0 is sent as 3
         except UnicodeDecodeError:
-            self._fail(event, "half a surrogate pair is no character; write both halves")
+            raise _RefusedError(event, "half a surrogate pair is no character; write both halves") from None
         except ValueError as error:
-            self._fail(event, str(error))
-        return ScalarNode(value, text, _line(event))
+            raise _RefusedError(event, str(error)) from None
+        found = int(value) if isinstance(value, float) and value.is_integer() else value, text  # 3.0 is sent as 3
+        if is_plain:
+            self._plain[text] = found
+        return found
 
-    def _list(self, event: yaml.SequenceStartEvent) -> ListNode:
-        self._check_tag(event)
+    def _list(self, start: Any, depth: int, parts: Parts | Needed) -> ListNode:
         items: list[Node] = []
-        while not isinstance(following := next(self._events), yaml.SequenceEndEvent):
-            self._path.append(f"[{len(items)}]")
-            items.append(self._node(following))
-            self._path.pop()
-        size, height = 1 + sum(item.size for item in items), 1 + max((item.height for item in items), default=0)
-        return ListNode(tuple(items), _line(event), size, height)
+        try:
+            while type(event := self._next()) is not yaml.SequenceEndEvent:
+                items.append(self._node(event, depth, parts))
+        except _RefusedError as error:
+            error.path.append(f"[{len(items)}]")
+            raise
+        return ListNode(tuple(items), start.start_mark.line + 1, *_extent(items))
 
-    def _map(self, event: yaml.MappingStartEvent) -> MapNode:
-        self._check_tag(event)
+    def _map(self, start: Any, depth: int, parts: Parts | Needed) -> MapNode:
         entries: dict[str, Entry] = {}
-        written: dict[str, int] = {}  # key -> its line, without those of merged mappings
-        while not isinstance(key_event := next(self._events), yaml.MappingEndEvent):
-            if isinstance(key_event, yaml.ScalarEvent) and key_event.value == "<<" and not key_event.style:
-                entries |= self._merge(key_event)
-                continue
-            key = self._key(key_event)
-            if key in written:
-                self._path.append(f".{key}")
-                self._fail(key_event, f"is given twice, first on line {written[key]}; remove one")
-            written[key] = _line(key_event)
-            self._path.append(f".{key}")
-            entries[key] = Entry(_line(key_event), self._node(next(self._events)))
-            self._path.pop()
-        nodes = [entry.node for entry in entries.values()]
-        size, height = 1 + sum(node.size for node in nodes), 1 + max((node.height for node in nodes), default=0)
-        return MapNode(entries, _line(event), size, height)
+        merged: dict[str, Entry] = {}
+        overridden: tuple[str, int] | None = None
+        while type(event := self._next()) is not yaml.MappingEndEvent:
+            key = self._key(event, depth)
+            try:
+                if key == "<<" and not getattr(event, "style", True):
+                    more = self._merge(event, depth)
+                    entries |= more
+                    merged |= more
+                    continue
+                inner = parts if parts is True else _parts_of(parts, entries, key)
+                if inner is False:
+                    self._skip(self._next(), depth)
+                    continue
+                entry = Entry(event.start_mark.line + 1, self._node(self._next(), depth, inner))
+            except _RefusedError as error:
+                error.path.append(f".{key}")
+                raise
+            if key in entries and (first := entries[key]) is not merged.get(key):
+                if self._unique_keys:
+                    raise _RefusedError(event, f"is given twice, first on line {first.line}; remove one", f".{key}")
+                if not overridden and not _is_same_scalar(first.node, entry.node):
+                    overridden = key, first.line
+            entries[key] = entry
+        extent = _extent([entry.node for entry in entries.values()])
+        return MapNode(entries, start.start_mark.line + 1, *extent, overridden)
 
-    def _merge(self, key_event: yaml.Event) -> dict[str, Entry]:
+    def _merge(self, key_event: Any, depth: int) -> dict[str, Entry]:
         """The content of a merge key; the first of several mappings wins.
 
         It replaces earlier keys and is replaced by later ones, which differs from https://yaml.org/type/merge.html.
         Source: go.yaml.in/yaml/v2/decode.go (mapping, merge)
         """
-        self._path.append(".<<")
-        event = next(self._events)
-        node = self._node(event)
-        if isinstance(event, yaml.AliasEvent) and isinstance(node, ListNode):
-            self._fail(event, f"merges a list by its name; write <<: [*one, *other] instead of *{event.anchor}")
+        event = self._next()
+        node = self._node(event, depth, parts=True)
+        if type(event) is yaml.AliasEvent and isinstance(node, ListNode):
+            message = f"merges a list by its name; write <<: [*one, *other] instead of *{event.anchor}"
+            raise _RefusedError(event, message)
         merged: dict[str, Entry] = {}
-        for part in node.items if isinstance(node, ListNode) else (node,):
+        for part in reversed(node.items) if isinstance(node, ListNode) else (node,):
             if not isinstance(part, MapNode):
-                self._fail(key_event, "merges something that is no mapping; write <<: *anchor of a mapping")
-            merged = {**part.entries, **merged}
-        self._path.pop()
+                raise _RefusedError(key_event, "merges something that is no mapping; write <<: *anchor of a mapping")
+            merged |= part.entries
         return merged
 
-    def _key(self, event: yaml.Event) -> str:
-        node = self._node(event)
+    def _key(self, event: Any, depth: int) -> str:
+        if type(event) is yaml.ScalarEvent and event.anchor is None and type(key := self._scalar(event)[0]) is str:
+            return sys.intern(key)
+        node = self._node(event, depth, parts=True)
         if not isinstance(node, ScalarNode):
-            self._fail(event, f"a key must be a string, not a list or mapping{_template_hint(self._text)}")
+            raise _RefusedError(event, _COMPLEX_KEY)
         if isinstance(node.value, bool):
             return "true" if node.value else "false"
         return repr(node.value) if isinstance(node.value, float) else node.number
 
-    def _check_tag(self, event: yaml.CollectionStartEvent) -> None:
-        if event.tag not in _COLLECTION_TAGS:
-            self._fail(event, f"the tag {event.tag} is not allowed; leave it out")
 
-    def _fail(self, event: yaml.Event, message: str) -> NoReturn:
-        raise ManifestError(self._file, _line(event), "".join(self._path).lstrip(".") or "YAML", message)
+def _parts_of(parts: Parts | Needed, before: Mapping[str, Entry], key: str) -> Parts | Needed:
+    if callable(parts):
+        return parts if key == "items" else parts(before, key)
+    return parts if isinstance(parts, bool) else parts.get(key, parts.get(OTHERS, False))
 
 
-def _line(event: yaml.Event) -> int:
-    return int(event.start_mark.line) + 1 if event.start_mark is not None else 1
+def _extent(nodes: list[Node]) -> tuple[int, int]:
+    """The size and the height of a list or mapping of these nodes."""
+    size, height = 1, 0
+    for node in nodes:
+        size += node.size
+        if node.height > height:  # noqa: PLR1730 - faster than max()
+            height = node.height
+    return size, height + 1
+
+
+def _is_same_scalar(one: Node, other: Node) -> bool:
+    return isinstance(one, ScalarNode) and isinstance(other, ScalarNode) and one.value == other.value
 
 
 def describe(node: Node) -> str:

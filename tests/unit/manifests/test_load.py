@@ -15,8 +15,10 @@ from hypothesis import strategies as st
 
 from clusterproof.models.kubernetes import builtin
 from clusterproof.models.kubernetes.manifests import ManifestError, files, load_manifests
+from clusterproof.models.kubernetes.manifests.allowance import READ_LESS, Allowance
 from clusterproof.models.kubernetes.manifests.files import SIZE_LIMIT_BYTES
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
+from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
 
 def config_map(name: str, namespace: str = "default") -> str:
@@ -128,20 +130,23 @@ def test_huge_files_are_refused(tmp_path):
     with path.open("wb") as stream:
         stream.truncate(SIZE_LIMIT_BYTES + 1)
 
-    assert refused(path) == f"{path}:1: file: is larger than 5 MiB; split it"
+    assert refused(path) == f"{path}:1: file: is larger than 256 MiB; {READ_LESS}"
 
 
-def test_files_are_limited_together(tmp_path):
+@pytest.mark.parametrize(
+    ("limit", "message"),
+    [
+        ({"characters": 15}, "b:1: file: with it there are more than"),
+        ({"nodes": 7}, r"b:1: \[1\]: is one value too many"),
+    ],
+)
+def test_files_are_limited_together(limit, message):
     """The limits for size and number of values apply to all files together."""
-    large, long = tmp_path / "large", tmp_path / "long"
-    for directory, text in ((large, f"# {'x' * 3 * 2**20}\n"), (long, f"[{'x,' * 100_000}]")):
-        directory.mkdir()
-        for name in ("a.yaml", "b.yaml"):
-            (directory / name).write_text(f"apiVersion: v1\nkind: List\nitems: []\nx: {text}")
+    allowance = Allowance(**limit)
+    parse_documents("[1,2,3,4]", "a", allowance)
 
-    assert "b.yaml:1: file: with it there are more than 5 MiB to read" in refused(large)
-    assert "b.yaml:4: x[" in refused(long)
-    assert "is one value too many, for 200,000 are read at most; check less at a time" in refused(long)
+    with pytest.raises(ManifestError, match=message):
+        parse_documents("[1,2,3,4]", "b", allowance)
 
 
 def test_pipes_may_be_slow_but_not_silent(tmp_path, monkeypatch):

@@ -189,9 +189,6 @@ def test_json_is_read_like_yaml():
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("a: 1\na: 2\n", "f.yaml:2: a: is given twice, first on line 1"),
-        ("5: 1\n'5': 2\n", "f.yaml:2: 5: is given twice"),
-        ("a:\n- b: {c: 1, c: 2}\n", "f.yaml:2: a[0].b.c: is given twice"),
         ("a: [1,\n", "f.yaml:2: YAML: not valid YAML"),
         ("a: b: c\n", "f.yaml:1: YAML: not valid YAML"),
         ("a:\n\t- b\n", "f.yaml:2: YAML: not valid YAML"),
@@ -205,7 +202,6 @@ def test_json_is_read_like_yaml():
         ("a: {{ .Values.a }}\n", "render it first"),
         ("a:\n  <<: 1\n", "f.yaml:2: a.<<: merges something that is no mapping"),
         ("a: &a [{x: 1}]\nb: {<<: *a}\n", "f.yaml:2: b.<<: merges a list by its name; write <<: [*one, *other]"),
-        ("a: &a {x: 1}\nb: {<<: *a, z: 1, z: 2}\n", "f.yaml:2: b.z: is given twice, first on line 2"),
         ("a: \x01\n", "f.yaml:1: YAML: the character U+0001 is not allowed"),
         ('a: "\\ud83d"\n', "f.yaml:1: a: half a surrogate pair"),
         ("%YAML 9.1\n---\na: 1\n", "f.yaml:1: YAML: not valid YAML"),
@@ -216,6 +212,46 @@ def test_json_is_read_like_yaml():
 def test_mistakes_are_named_with_their_place(text, message):
     """Invalid or unsafe YAML is refused with file, line and field."""
     assert message in refused(text)
+
+
+@pytest.mark.parametrize(
+    ("text", "value", "message"),
+    [
+        ("a: 1\na: 2\n", {"a": 2}, "f.yaml:2: a: is given twice, first on line 1"),
+        ("5: 1\n'5': 2\n", {"5": 2}, "f.yaml:2: 5: is given twice"),
+        ("a:\n- {c: {x: 1}, c: {z: 2}}\n", {"a": [{"c": {"z": 2}}]}, r"f.yaml:2: a\[0\].c: is given twice"),
+        ("{<<: {x: 1}, x: 2, z: 1, z: 2}\n", {"x": 2, "z": 2}, "f.yaml:1: z: is given twice"),
+    ],
+)
+def test_the_last_of_repeated_keys_counts(text, value, message):
+    """A repeated key replaces the earlier one, as in kubectl, unless keys have to be unique."""
+    assert values(text) == [value]
+    with pytest.raises(ManifestError, match=message):
+        parse_documents(text, "f.yaml", unique_keys=True)
+
+
+def test_only_the_needed_parts_are_kept():
+    """Parts that are not needed are left out of documents and items, but their anchors can still be used."""
+    text = "items:\n- a: [{x: 1, z: 2}]\n  b: {x: [&one {x: 1}], z: 2}\n  c: *one\nb: {x: 1}\n"
+    parts = {"a": {"x": True}, "b": {"x": False, yaml_tree.OTHERS: True}, "c": True}
+
+    (tree,) = parse_documents(text, "f.yaml", needed=lambda _, key: parts[key])
+
+    assert plain(tree) == {"items": [{"a": [{"x": 1}], "b": {"z": 2}, "c": {"x": 1}}], "b": {}}
+    with pytest.raises(ManifestError, match="nested deeper"):
+        parse_documents("a: " + "[" * 5000, "f.yaml", needed=lambda *_: False)
+
+
+def test_long_texts_are_not_read_again_slowly(monkeypatch):
+    """Without the second parser, all of JSON is still read, and mistakes still have their lines."""
+    monkeypatch.setattr(yaml_tree, "MAX_SLOW_TEXT", 0)
+
+    assert values(json.dumps({"a": "\U0001f600 \\ud83d\\ude00"}) + '\n{"b": 1}') == [
+        {"a": "\U0001f600 \\ud83d\\ude00"},
+        {"b": 1},
+    ]
+    assert refused("a: 1\nb: c: d\n").startswith("f.yaml:2: YAML: not valid YAML")
+    assert refused("a: \u00e4\u00e4\nb: \x01\n").startswith("f.yaml:2: YAML: the character U+0001")
 
 
 def test_tags_of_the_core_schema_are_allowed():

@@ -1,0 +1,39 @@
+"""Parses manifests without the parts that nothing reads, which are most of a dump of a cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from clusterproof.models.kubernetes.manifests.allowance import Allowance
+from clusterproof.models.kubernetes.manifests.lists import text_at
+from clusterproof.models.kubernetes.manifests.stored import MADE_BY_CONTROLLERS, is_made_by_owner
+from clusterproof.models.kubernetes.manifests.yaml_tree import OTHERS, Entry, MapNode, Node, Parts, parse_documents
+
+DEFINITION = "CustomResourceDefinition"
+
+_METADATA: Parts = {"managedFields": False, OTHERS: True}
+_NODE: Mapping[str, Parts] = {"spec": True, "status": {"images": False, OTHERS: True}}
+_OWNED: Mapping[str, Parts] = {"spec": {"nodeName": True}, "status": {"phase": True}}
+"""What is kept of an object that its owner describes, besides its metadata: where a pod runs."""
+
+
+def parse_manifests(text: str, file: str, allowance: Allowance | None = None) -> tuple[Node, ...]:
+    """The documents of a text, as `parse_documents` gives them, with only the parts of objects that are needed."""
+    return parse_documents(text, file, allowance, needed=_needed)
+
+
+def _needed(before: Mapping[str, Entry], field: str) -> Parts:
+    """kubectl sorts the fields, so kind and metadata are known before spec and status."""
+    if field == "metadata":
+        return _METADATA
+    if field in ("apiVersion", "kind"):
+        return True
+    known = MapNode(before, line=0, size=0, height=0)
+    kind = text_at(known, "kind")
+    if kind == DEFINITION:
+        return False
+    if kind == "Node":
+        return _NODE.get(field, True)
+    if is_made_by_owner(known) or (kind in MADE_BY_CONTROLLERS and text_at(known, "metadata", "uid")):
+        return _OWNED.get(field, False)
+    return True
