@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 import attrs
 from attrs import Factory
@@ -19,6 +19,9 @@ from clusterproof.checker.targets.errors import UsageError, dashed, unknown
 from clusterproof.components import unbounded
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
+
+if TYPE_CHECKING:
+    from clusterproof.models.kubernetes.objects.omissions import Omission
 
 Budget = int | Literal["unbounded"]
 
@@ -89,6 +92,8 @@ class Request:
     namespace: str = ""
     nodes: str = ""
     texts: Mapping[str, str] = Factory(dict)
+    omitted: tuple[Omission, ...] = ()
+    """What programs could not read or render for the texts."""
     cluster: str = ""
     faults: Mapping[str, FaultChoice] = Factory(dict)
     actions: tuple[ActionChoice, ...] = ()
@@ -130,7 +135,7 @@ class Request:
     def to_json(self) -> dict[str, Any]:
         """The request as JSON, without the places and the drill. Its check file must have been read before."""
         data = attrs.asdict(self)
-        del data["places"], data["check_file"], data["accept"], data["drill"]
+        del data["omitted"], data["places"], data["check_file"], data["accept"], data["drill"]
         return data
 
     @classmethod
@@ -197,6 +202,7 @@ def merged(first: Request, over: Request) -> Request:
         manifests=(*first.manifests, *over.manifests),
         namespace=over.namespace or first.namespace,
         texts={**first.texts, **over.texts},
+        omitted=(*first.omitted, *over.omitted),
         nodes=over.nodes or ("" if over.cluster else first.nodes),
         cluster=over.cluster or ("" if over.nodes else first.cluster),
         faults={**first.faults, **over.faults},

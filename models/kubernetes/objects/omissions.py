@@ -1,0 +1,47 @@
+"""What belongs to the user's cluster, and is missing from the manifests that were read."""
+
+from __future__ import annotations
+
+from enum import Enum
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.objects.metadata import Source
+
+
+class Reason(Enum):
+    """Why something is missing. The values are those of `--json`."""
+
+    REMOTE = "remote"
+    """It is in another repository, and the user did not allow fetching."""
+    NO_PROGRAM = "program missing"
+    NOT_ALLOWED = "no programs"
+    """It needs a program, and a check file starts none."""
+    FAILED = "rendering failed"
+    PLUGIN = "plugin"
+    """A plugin or a post-renderer makes or changes it."""
+    GENERATOR = "generator"
+    """An ApplicationSet has a generator that needs more than the repository."""
+    VARIABLE = "variable"
+    """It has a variable whose value is not in the repository."""
+    REFUSED = "refused"
+    """Kubernetes would refuse it."""
+    OPERATOR = "operator"
+    """A controller that is not simulated makes its pods."""
+    FORBIDDEN = "forbidden"
+    """The user may not read objects of this kind from the cluster."""
+    INTERRUPTED = "interrupted"
+
+
+@frozen(kw_only=True)
+class Omission:
+    """One object, chart or file that is missing.
+
+    kind: such as HelmRelease, Keycloak, chart or file. name: empty for all objects of the kind. detail: what is needed,
+    or what went wrong, in one line. source: where the user's files name it.
+    """
+
+    kind: str
+    name: str
+    reason: Reason
+    detail: str = ""
+    source: Source | None = None
