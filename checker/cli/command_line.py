@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from clusterproof.checker.cli.arguments import parse
-from clusterproof.checker.cli.reports.output import standard_output
+from clusterproof.checker.cli.reports.output import NOT_WRITTEN, standard_output
 from clusterproof.checker.results.verdict import exit_code_of_error
 from clusterproof.checker.searching.memory import address_limit, no_memory
 from clusterproof.checker.targets.errors import UsageError, one_line, shown
@@ -54,7 +54,7 @@ def run(argv: Sequence[str] | None, began: float) -> int:
             return BROKEN_PIPE
         if output.problem:
             complain(output.problem, code)
-    return code
+    return code or (NOT_WRITTEN if output.has_failed else 0)
 
 
 def _run(argv: Sequence[str] | None, began: float) -> int:

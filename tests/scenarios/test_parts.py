@@ -113,16 +113,6 @@ def test_findings_of_earlier_parts(run: Run) -> None:
     assert (code, text.splitlines()[0]) == (0, "Nothing changed since 1.json, 2.json: 1 finding.")
 
 
-def test_code_scanning_keeps_the_findings_of_all_parts(run: Run) -> None:
-    """Each part has its own category in SARIF, because GitHub replaces findings of the same category."""
-    write(workload("web"), workload("db"))
-    for number in (1, 2):
-        run("k8s.yaml", "--property=replicas-converge", f"--part={number}/2", f"--sarif={number}.sarif")
-    written = [json.loads(Path(f"{number}.sarif").read_text())["runs"][0] for number in (1, 2)]
-
-    assert [each["automationDetails"]["id"] for each in written] == [f"clusterproof-check/{n}/2/" for n in (1, 2)]
-
-
 @pytest.mark.parametrize(
     ("text", "says"),
     [

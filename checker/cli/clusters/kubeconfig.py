@@ -8,8 +8,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-import yaml
-
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.targets.errors import UsageError
 
@@ -19,6 +17,8 @@ USERS_OWN = Path(".kube", "config")
 
 def kubeconfig(addresses: Sequence[str], steps: Sequence[str], current: int) -> str:
     """The text of the file. addresses, steps: of each state, the address of its cluster and the step that led to it."""
+    from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
+
     names = [printable(f"{number} {step}") for number, step in enumerate(steps)]
     contexts = [_named(f"step-{number}", context={"cluster": name, "user": ""}) for number, name in enumerate(names)]
     clusters = [_named(name, cluster={"server": address}) for name, address in zip(names, addresses, strict=True)]
@@ -29,7 +29,7 @@ def kubeconfig(addresses: Sequence[str], steps: Sequence[str], current: int) -> 
         "contexts": contexts,
         "clusters": clusters,
     }
-    return yaml.safe_dump(config, sort_keys=False, allow_unicode=True)
+    return yaml_text(config)
 
 
 def _named(name: str, **what: Mapping[str, str]) -> dict[str, object]:

@@ -13,7 +13,9 @@ from clusterproof.checker.cli.commands.parts import joined, with_whole_bound
 from clusterproof.checker.cli.cores_option import workers_of
 from clusterproof.checker.cli.part_option import part_of
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
+from clusterproof.checker.cli.reports.check_report import check_report
 from clusterproof.checker.cli.reports.delivery import deliver
+from clusterproof.checker.cli.reports.destinations import check_destinations
 from clusterproof.checker.cli.reports.expected import expected_findings
 from clusterproof.checker.cli.reports.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult
@@ -34,6 +36,7 @@ def run(options: argparse.Namespace) -> int:
     verify, workers, part = _states_to_verify(options.verify), workers_of(options), part_of(options)
     checkpoints = _checkpoints(options, asked)
     request = expanded(asked)
+    check_destinations(options, request)
     address = ray_address_of(options, is_cluster=is_cluster(request))
     progress = ProgressLine(started=options.began)
     try:
@@ -55,7 +58,7 @@ def run(options: argparse.Namespace) -> int:
         progress.close()
     fail_on: FailOn = "refuted" if subject.request.allow_undetermined else "undetermined"
     more = [] if part is None else ["--part", str(part)]
-    return deliver(result, subject, options, fail_on, expected, more=more)
+    return deliver(check_report(result, subject, options, fail_on, expected, more=more), options)
 
 
 def _checkpoints(options: argparse.Namespace, asked: Request) -> Checkpoints | None:

@@ -14,13 +14,13 @@ import attrs
 from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.cli.commands.incomplete import unexplored
 from clusterproof.checker.cli.commands.parts import joined, with_whole_bound
+from clusterproof.checker.cli.reports.check_report import check_report
 from clusterproof.checker.cli.reports.delivery import deliver
+from clusterproof.checker.cli.reports.destinations import check_destinations
 from clusterproof.checker.cli.reports.expected import expected_findings
 from clusterproof.checker.cli.reports.progress import ProgressLine
 from clusterproof.checker.cli.reports.shared_traces import with_origin
 from clusterproof.checker.explore import PROFILES, ScopeChoice, explore_scopes
-from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
-from clusterproof.checker.results.verdict import FailOn
 from clusterproof.checker.searching.stopping import noted_interrupts
 from clusterproof.checker.targets.errors import UsageError
 from clusterproof.checker.targets.finding import expanded, is_cluster, resolve
@@ -41,13 +41,15 @@ def run(options: argparse.Namespace) -> int:
     asked = request_of(options)
     numbers = {name: _number(options, name) for name in ("examples", "steps", "seed", "show")}
     request = expanded(asked)
+    check_destinations(options, request)
     scopes = scopes_of(request)
     progress = ProgressLine(started=options.began)
     try:
         first = _told_of_scopes(prepared_quickly(scopes[0], progress, asked), request, len(scopes))
         expected = expected_findings(first, options)
         if first.unstarted:
-            return deliver(joined(unexplored(first)), first, options, "undetermined", expected, command="explore")
+            result = joined(unexplored(first))
+            return deliver(check_report(result, first, options, "undetermined", expected, command="explore"), options)
         started = first.request.settings.get("start", "")
         makers = [partial(_system, attrs.evolve(scope, settings=_with_start(scope, started))) for scope in scopes]
         makers[0] = partial(_same, first.system)
@@ -69,9 +71,8 @@ def run(options: argparse.Namespace) -> int:
     result = with_whole_bound(result, _bounds(request, options, 0.0).seconds)
     result = joined(with_origin(result, attrs.evolve(request, settings=_with_start(request, started)), first))
     more = [] if options.profile == "dev" else ["--profile", options.profile]
-    interrupted = any(stopped_by(one.cut) is StoppedBy.USER for one in result.explorations)
-    fail_on: FailOn = "undetermined" if interrupted else options.fail_on
-    return deliver(result, first, options, fail_on, expected, command="explore", more=more)
+    report = check_report(result, first, options, options.fail_on, expected, command="explore", more=more)
+    return deliver(report, options)
 
 
 def _number(options: argparse.Namespace, name: str) -> int | None:

@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-import yaml
-
 from clusterproof.checker.cli.drill.places import places_of
 from clusterproof.checker.cli.drill.words import NEARLY, duration, length
 from clusterproof.checker.cli.reports.terminal import Terminal
@@ -76,14 +74,9 @@ def typical(effects: Sequence[Any], events: Sequence[Any]) -> Any:
 
 def to_paste(advice: Any) -> str:
     """The change as YAML."""
-    return yaml.safe_dump(_plain(advice.shown), sort_keys=False, default_flow_style=None, width=1000)
+    from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 
-
-def _plain(value: Any) -> Any:
-    """Plain lists and dicts, as YAML writes them."""
-    if isinstance(value, dict):
-        return {key: _plain(each) for key, each in value.items()}
-    return [_plain(each) for each in value] if isinstance(value, list | tuple) else value
+    return yaml_text(advice.shown, "compact")
 
 
 def tried(effects: Sequence[Any], events: Sequence[Any]) -> str:

@@ -3,33 +3,32 @@
 from __future__ import annotations
 
 import argparse
-import json
 import os
 import sys
-from collections.abc import Mapping
+from functools import partial
 from pathlib import Path
-from typing import Any
 
 import attrs
 
 from clusterproof.checker.cli.cores_option import workers_of
+from clusterproof.checker.cli.drill.gaps import gaps_of
 from clusterproof.checker.cli.drill.json_report import json_report
 from clusterproof.checker.cli.drill.kustomize import KUSTOMIZATION, Kustomization, write_fixes
 from clusterproof.checker.cli.drill.result import DrillResult, planned_drill
 from clusterproof.checker.cli.drill.screen import Screen
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.reports.baseline import changes, read_baseline, with_known
-from clusterproof.checker.cli.reports.github import tell_github
-from clusterproof.checker.cli.reports.output import said_if_not_written
+from clusterproof.checker.cli.reports.delivery import deliver
+from clusterproof.checker.cli.reports.destinations import check_destinations, inputs_of
+from clusterproof.checker.cli.reports.output import NOT_WRITTEN, is_written
 from clusterproof.checker.cli.reports.progress import ProgressLine
-from clusterproof.checker.cli.reports.report_files import Report, write_report_files
+from clusterproof.checker.cli.reports.report_files import Report
 from clusterproof.checker.cli.reports.repository import kustomization_in
 from clusterproof.checker.cli.reports.terminal import Terminal
 from clusterproof.checker.cli.reports.words import counted
 from clusterproof.checker.targets.errors import UsageError
 from clusterproof.checker.targets.finding import expanded
 from clusterproof.checker.targets.request import DrillChoice, Request, parse_settings
-from clusterproof.checker.whole_files import write_whole
 
 
 def run(options: argparse.Namespace) -> int:
@@ -38,7 +37,9 @@ def run(options: argparse.Namespace) -> int:
     _refuse_to_lose_fixes(options.write_fixes)
     workers, progress = workers_of(options), ProgressLine()
     try:
-        plan = planned_drill(_request(options))
+        request = _request(options)
+        check_destinations(options, request)
+        plan = planned_drill(request)
         result = plan.run(progress.applications, with_scenes=options.html is not None, workers=workers)
     finally:
         progress.close()
@@ -47,20 +48,20 @@ def run(options: argparse.Namespace) -> int:
     if earlier is not None:
         result = attrs.evolve(result, answers=[*with_known(result.answers, earlier)])
         since = changes(result.answers, earlier, options.baseline, terminal)
-    text = since + Screen(result=result, terminal=terminal, verbose=options.verbose).text()
-    if options.json != "-":
-        print(text, end="", flush=True)
-    with said_if_not_written():
-        if options.json:
-            _write_json(json_report(result), options.json)
-    report = Report(command="drill", result=result, answers=result.answers)
-    write_report_files(report, options)
-    if options.json != "-":
-        tell_github(report, text)
-    with said_if_not_written():
-        if options.write_fixes:
-            _write_fixes(result, options)
-    return result.exit_code
+    report = Report(
+        command="drill",
+        result=result,
+        answers=result.answers,
+        exit_code=result.exit_code,
+        text=since + Screen(result=result, terminal=terminal, verbose=options.verbose).text(),
+        data=partial(json_report, result),
+        gaps=gaps_of(result),
+        inputs=inputs_of(request),
+    )
+    code = deliver(report, options)
+    if options.write_fixes and not is_written(partial(_write_fixes, result, options)):
+        return code or NOT_WRITTEN
+    return code
 
 
 def _request(options: argparse.Namespace) -> Request:
@@ -73,14 +74,6 @@ def _request(options: argparse.Namespace) -> Request:
     return expanded(
         Request(target=options.target, settings=settings, accept=tuple(options.accept), drill=choice, **fields)
     )
-
-
-def _write_json(data: Mapping[str, Any], path: str) -> None:
-    text = json.dumps(data, indent=2, ensure_ascii=False) + "\n"
-    if path == "-":
-        sys.stdout.write(text)
-    else:
-        write_whole(Path(path), text)
 
 
 def _refuse_to_lose_fixes(directory: str) -> None:

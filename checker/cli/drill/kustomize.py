@@ -9,7 +9,7 @@ from typing import Any
 import yaml
 
 from clusterproof.checker.render.escape import file_stem
-from clusterproof.checker.whole_files import write_whole
+from clusterproof.checker.whole_files import write_together
 from clusterproof.data_classes import frozen
 
 KUSTOMIZATION = "kustomization.yaml"
@@ -42,13 +42,13 @@ def write_fixes(
 
     written_objects: all that the manifests contain, also objects that are not drilled.
     """
-    directory.mkdir(parents=True, exist_ok=True)
-    written: list[Path] = []
+    from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
+
+    written: dict[Path, str] = {}
 
     def write(advice: Any, document: Mapping[str, Any]) -> str:
         name = file_stem(f"{len(written) + 1:02d}-{advice.remedy}-{advice.workload}") + ".yaml"
-        written.append(directory / name)
-        write_whole(written[-1], _yaml(document))
+        written[directory / name] = yaml_text(document)
         return name
 
     patches: list[dict[str, Any]] = []
@@ -64,8 +64,9 @@ def write_fixes(
     component: dict[str, Any] = {"apiVersion": "kustomize.config.k8s.io/v1alpha1", "kind": "Component"}
     component |= {"resources": resources} if resources else {}
     component |= {"patches": patches} if patches else {}
-    write_whole(directory / KUSTOMIZATION, _yaml(component))
-    return [*written, directory / KUSTOMIZATION]
+    written[directory / KUSTOMIZATION] = yaml_text(component)
+    write_together(written)
+    return [*written]
 
 
 def _has_namesake(change: Mapping[str, Any], written_objects: Sequence[Any]) -> bool:
@@ -81,13 +82,3 @@ def _target(patch: Any, with_namespace: bool) -> dict[str, str]:
     if patch["kind"].endswith("WebhookConfiguration"):  # it is in no namespace
         return target
     return {**target, "namespace": patch["metadata"].get("namespace", "default")} if with_namespace else target
-
-
-def _yaml(document: Any) -> str:
-    return yaml.safe_dump(_plain(document), sort_keys=False, allow_unicode=True)
-
-
-def _plain(value: Any) -> Any:
-    if isinstance(value, dict):
-        return {key: _plain(each) for key, each in value.items()}
-    return [_plain(each) for each in value] if isinstance(value, list | tuple) else value

@@ -18,11 +18,15 @@ from clusterproof.data_classes import frozen
 
 @frozen(kw_only=True)
 class Evidence:
-    """The written files. traces: the JSON file of each trace, by identity. files: all. message: what is missing."""
+    """The written files. traces: the JSON file of each trace, by identity. files: all. message: what is missing.
+
+    has_failed: whether a file could not be written.
+    """
 
     traces: Mapping[int, Path] = Factory(dict)
     files: tuple[Path, ...] = ()
     message: str = ""
+    has_failed: bool = False
 
 
 def write_evidence(result: CheckResult, directory: Path) -> Evidence:
@@ -42,7 +46,7 @@ def write_evidence(result: CheckResult, directory: Path) -> Evidence:
             files += drawn
             message = message or problem
     except OSError as error:  # the verdict is printed anyway
-        message = not_written(error)
+        return Evidence(traces=traces, files=tuple(files), message=not_written(error), has_failed=True)
     return Evidence(traces=traces, files=tuple(files), message=message)
 
 

@@ -23,5 +23,4 @@ def add_finding_options(parser: argparse._ActionsContainer) -> None:
         default=[],
         help="fail only on what is new since --json wrote this file; may be repeated for the parts of a check",
     )
-    parser.add_argument("--json", metavar="FILE|-", help="write the result as JSON; - prints it instead of the report")
     add_report_options(parser)

@@ -10,7 +10,6 @@ from pathlib import Path
 from urllib.parse import quote
 
 from clusterproof.checker.cli.reports.answers import Alert, Answer, alerts
-from clusterproof.checker.cli.reports.output import said_if_not_written
 from clusterproof.checker.cli.reports.report_files import Report
 from clusterproof.checker.cli.reports.repository import in_repository
 from clusterproof.checker.cli.reports.words import counted
@@ -28,10 +27,10 @@ def is_github() -> bool:
     return os.environ.get("GITHUB_ACTIONS") == "true"
 
 
-def tell_github(report: Report, text: str) -> None:
+def tell_github(report: Report) -> None:
     """In a run of GitHub Actions, write annotations and the summary.
 
-    text: the report for people. Annotations go to standard error, which GitHub reads, too.
+    Annotations go to standard error, which GitHub reads, too. Raises OSError.
     """
     if not is_github():
         return
@@ -41,8 +40,8 @@ def tell_github(report: Report, text: str) -> None:
         print(line, file=sys.stderr)
     path = os.environ.get("GITHUB_STEP_SUMMARY")
     if path:
-        with said_if_not_written(), Path(path).open("a", encoding="utf-8") as file:
-            file.write(summary(report.command, found, text))
+        with Path(path).open("a", encoding="utf-8") as file:
+            file.write(summary(report.command, found, report.text))
 
 
 def annotation_lines(found: list[Alert], unanswered: list[Answer]) -> Iterator[str]:

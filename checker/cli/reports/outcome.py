@@ -109,6 +109,8 @@ class Outcome:
             reason = "every finding is accepted or known"
         elif self.exit_code == 2 and self.result.coverage and not self.result.coverage.walks:
             reason = "the time was over before the first random run"
+        elif self.exit_code == 2 and self.evidence.has_failed:
+            reason = "a file could not be written"
         if self.exit_code == 3 and gravest is Verdict.PROVED:
             reason = "there are warnings, and --strict was given"
         elif self.exit_code == 0 and gravest is Verdict.UNDETERMINED and not self.result.coverage:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Any, TextIO, cast
 
@@ -13,16 +13,20 @@ from attrs import field
 from clusterproof.checker.targets.errors import shown
 from clusterproof.data_classes import define
 
+NOT_WRITTEN = 2
+"""The exit code instead of 0 if a result could not be written."""
+
 
 @define(eq=False)
 class Output:
     """A stream that continues on standard error, with everything so far, once it can no longer be written.
 
-    problem: why; empty if there is none.
+    problem: why; empty if there is none. has_failed: whether writing failed, as on a full disk.
     """
 
     stream: Any
     problem: str = ""
+    has_failed: bool = False
     _given: list[str] = field(init=False, factory=list)
 
     def write(self, text: str) -> int:
@@ -52,6 +56,7 @@ class Output:
             if self.problem:  # standard error fails, too
                 return
             self.problem = f"standard output cannot be written: {error.strerror}"
+            self.has_failed = True
             self.forget()
             self.stream = sys.stderr
             self._attempt("write", "".join(self._given))
@@ -76,17 +81,18 @@ def standard_output() -> Iterator[Output]:
         sys.stdout = before
 
 
-@contextmanager
-def said_if_not_written() -> Iterator[None]:
-    """Print on standard error which file could not be written, and continue, because the verdict matters more."""
+def is_written(write: Callable[[], object]) -> bool:
+    """Call a function that writes files. If it fails, name the file on standard error, and go on."""
     try:
-        yield
+        write()
     except BrokenPipeError:
         raise
     except OSError as error:
         sys.stdout.flush()
         with suppress(OSError):
             print(f"clusterproof: {not_written(error)}", file=sys.stderr)
+        return False
+    return True
 
 
 def not_written(error: OSError) -> str:

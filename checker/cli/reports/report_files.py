@@ -4,14 +4,27 @@ from __future__ import annotations
 
 import argparse
 import importlib
+import json
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
-from clusterproof.checker.cli.reports.answers import Answer
-from clusterproof.checker.cli.reports.output import said_if_not_written
-from clusterproof.checker.whole_files import write_whole
+from clusterproof.checker.cli.reports.answers import Answer, all_findings
 from clusterproof.data_classes import frozen
+
+
+@frozen(kw_only=True)
+class Gap:
+    """A reason why a result does not cover everything that the user asked for.
+
+    kind: left out: it cannot be modelled or rendered. refused: it has a mistake. text: a sentence. file, line: as in
+    an Answer.
+    """
+
+    kind: Literal["interrupted", "left out", "refused"]
+    text: str
+    file: str = ""
+    line: int = 0
 
 
 @frozen(kw_only=True)
@@ -19,13 +32,23 @@ class Report:
     """The complete result of a command.
 
     command: its name. result: the DrillResult of a drill, or the Outcome of a check or a random search. answers: the
-    same for each property and object, or for each event and Service. part: such as 2/4, if others check the rest.
+    same for each property and object, or for each event and Service. text: the report for people. data: returns the
+    keys of the JSON that only this command has. inputs: the files and folders that the user named.
     """
 
     command: str
     result: Any
     answers: Sequence[Answer]
-    part: str = ""
+    exit_code: int = 0
+    text: str = ""
+    data: Callable[[], Mapping[str, Any]] = dict
+    gaps: Sequence[Gap] = ()
+    inputs: Sequence[Path] = ()
+
+    @property
+    def is_interrupted(self) -> bool:
+        """Whether the user ended the run early."""
+        return any(gap.kind == "interrupted" for gap in self.gaps)
 
 
 @frozen
@@ -35,27 +58,35 @@ class ReportFile:
     help: str
     writer: str
 
+    def text(self, report: Report) -> str:
+        """The whole file."""
+        module, _, function = self.writer.partition(":")
+        write: Callable[[Report], str] = getattr(importlib.import_module(f"{__package__}.{module}"), function)
+        return write(report)
+
 
 REPORT_FILES: Mapping[str, ReportFile] = {
     "html": ReportFile("write a page for browsers that shows every story step by step", "html_report:html_text"),
-    "sarif": ReportFile("write the findings as SARIF, for GitHub code scanning", "sarif:sarif_text"),
     "junit": ReportFile("write every answer as a test case in JUnit's XML, for GitLab and Jenkins", "junit:junit_text"),
+    "sarif": ReportFile("write the findings as SARIF, for GitHub code scanning", "sarif:sarif_text"),
+    "json": ReportFile("write the result as JSON; - prints it instead of the report", "report_files:json_text"),
 }
-"""By the name of the option. A writer is loaded when its option is used, and takes a Report."""
+"""By the name of the option. JSON is last, because its exit code depends on whether the others were written."""
 
 
 def add_report_options(parser: argparse._ActionsContainer) -> None:
     """Add an option for each kind of file."""
     for name, kind in REPORT_FILES.items():
-        parser.add_argument(f"--{name}", metavar="FILE", help=kind.help)
+        parser.add_argument(f"--{name}", metavar="FILE|-", help=kind.help)
 
 
-def write_report_files(report: Report, options: argparse.Namespace) -> None:
-    """Write the requested files. A file that cannot be written is reported, and changes nothing else."""
-    for name, kind in REPORT_FILES.items():
-        path = getattr(options, name)
-        if path:
-            module, _, function = kind.writer.partition(":")
-            text: Callable[[Report], str] = getattr(importlib.import_module(f"{__package__}.{module}"), function)
-            with said_if_not_written():
-                write_whole(Path(path), text(report))
+def json_text(report: Report) -> str:
+    """The result as JSON. It is ASCII, so that no shell can change its letters."""
+    data = {
+        **report.data(),
+        "exit_code": report.exit_code,
+        "interrupted": report.is_interrupted,
+        "incomplete": [gap.text for gap in report.gaps],
+        "findings": [finding.to_json() for finding in all_findings(report.answers)],
+    }
+    return json.dumps(data, indent=2) + "\n"

@@ -24,11 +24,8 @@ def sarif_text(report: Report) -> str:
     found = alerts(report.answers)
     rules = {alert.first.rule: alert.first for alert in found}
     driver = {"name": "clusterproof", **_version(), "rules": [*map(_rule, rules.values())]}
-    # GitHub replaces earlier findings with the same category, so each part of a check has its own.
-    category = f"clusterproof-{report.command}/" + (f"{report.part}/" if report.part else "")
     run = {
         "tool": {"driver": driver},
-        "automationDetails": {"id": category},
         "columnKind": "unicodeCodePoints",
         "results": [_result(alert, [*rules].index(alert.first.rule)) for alert in found],
     }

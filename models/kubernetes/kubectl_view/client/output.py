@@ -9,13 +9,9 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-import yaml
-
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Timestamp
 from clusterproof.models.kubernetes.kubectl_view.api_server.resources import Resource
 from clusterproof.models.kubernetes.kubectl_view.printers.table import ApiObject, Options, lay_out
-
-TEXT = "tag:yaml.org,2002:str"
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 
 
 def table(
@@ -53,22 +49,4 @@ def as_json(value: Any) -> str:
 
 def as_yaml(value: Any) -> str:
     """YAML in kubectl's order and style."""
-    return yaml.dump(value, Dumper=_Dumper, default_flow_style=False, allow_unicode=True, width=2**31)
-
-
-class _Dumper(yaml.SafeDumper):
-    """Quotes text that looks like another type or is not printable, and writes no anchors."""
-
-    def ignore_aliases(self, data: Any) -> bool:  # noqa: ARG002  (PyYAML's signature)
-        return True
-
-
-def _text(dumper: yaml.SafeDumper, text: str) -> yaml.ScalarNode:
-    plain = dumper.resolve(yaml.ScalarNode, text, (True, False)) == TEXT  # type: ignore[no-untyped-call]
-    quoted = not plain or not text.replace("\n", "").isprintable()
-    style = '"' if quoted else "|" if "\n" in text else None
-    return dumper.represent_scalar(TEXT, text, style=style)
-
-
-_Dumper.add_representer(str, _text)
-_Dumper.add_representer(Timestamp, _text)
+    return yaml_text(value, sort_keys=True)

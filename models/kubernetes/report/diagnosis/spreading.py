@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-import yaml
-
 from clusterproof.models.kubernetes.kubectl_view.api_objects.pod_specs import spread_constraint
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 from clusterproof.models.kubernetes.objects import LabelSelector, TopologySpreadConstraint
 from clusterproof.models.kubernetes.objects.topology import HOSTNAME
 
@@ -35,5 +34,4 @@ def written(constraint: TopologySpreadConstraint) -> dict[str, Any]:
 def spread_over_workers(selector: LabelSelector) -> str:
     """The field of a pod's spec that spreads pods over the workers, in one line of YAML."""
     fields = {"topologySpreadConstraints": [written(even_spread(HOSTNAME, selector))]}
-    text: str = yaml.safe_dump(fields, default_flow_style=True, sort_keys=False, width=10_000)
-    return text.strip()[1:-1]
+    return yaml_text(fields, "line").strip()[1:-1]

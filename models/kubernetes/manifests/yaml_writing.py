@@ -1,0 +1,61 @@
+"""Writes YAML that kubectl, kustomize, Helm and PyYAML all read back as the same values.
+
+They disagree about text without quotes: `8765e43` is a number in Go, and `12:30` is one in Python.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Any, Literal
+
+import yaml
+
+from clusterproof.models.kubernetes.manifests.yaml_scalars import resolve_plain
+
+Style = Literal["block", "compact", "line"]
+"""block: a line for each value. compact: a line for each innermost list or mapping. line: one line for everything."""
+
+_FLOW: dict[Style, bool | None] = {"block": False, "compact": None, "line": True}
+_TEXT = "tag:yaml.org,2002:str"
+_NO_TEXT_IN_GO = re.compile(
+    r"\d{4}-\d\d?-\d\d?([Tt ] *\d\d?:\d\d?:\d\d?([.,]\d+)?(Z|[-+]\d\d:\d\d)?)?"
+    r"|[-+]?0_*[bo][-+_0-7]+|\.[\d_]+([eE][-+]?[\d_]+)?|[-+]?\d[\d_]*(:[0-5]?\d)+(\.[\d_]*)?"
+)
+"""Dates, and rare spellings of numbers. Source: go.yaml.in/yaml/v3, resolve.go and encode.go"""
+
+
+def yaml_text(value: Any, style: Style = "block", *, sort_keys: bool = False) -> str:
+    """Plain values as a YAML document, without anchors and without wrapped lines.
+
+    >>> print(yaml_text({"labels": {"app": "web", "commit": "8765e43", "canary": "n"}}, "compact"), end="")
+    labels: {app: web, commit: "8765e43", canary: "n"}
+    """
+    flow = _FLOW[style]
+    return yaml.dump(
+        value, Dumper=_Dumper, default_flow_style=flow, sort_keys=sort_keys, allow_unicode=True, width=2**31
+    )
+
+
+class _Dumper(yaml.SafeDumper):
+    """Writes no anchors."""
+
+    def ignore_aliases(self, data: Any) -> bool:  # noqa: ARG002  (PyYAML's signature)
+        return True
+
+
+def _text(dumper: yaml.SafeDumper, text: str) -> yaml.ScalarNode:
+    """Text, in quotes if it is not printable or if any reader would take it for another type."""
+    is_text = (
+        dumper.resolve(yaml.ScalarNode, text, (True, False)) == _TEXT  # type: ignore[no-untyped-call]
+        and isinstance(resolve_plain(text), str)
+        and not _NO_TEXT_IN_GO.fullmatch(text)
+    )
+    is_quoted = not is_text or not text.replace("\n", "").isprintable()
+    return dumper.represent_scalar(_TEXT, text, style='"' if is_quoted else "|" if "\n" in text else None)
+
+
+_Dumper.add_representer(str, _text)
+_Dumper.add_multi_representer(str, _text)
+_Dumper.add_multi_representer(dict, yaml.SafeDumper.represent_dict)
+_Dumper.add_multi_representer(list, yaml.SafeDumper.represent_list)
+_Dumper.add_multi_representer(tuple, yaml.SafeDumper.represent_list)
