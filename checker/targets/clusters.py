@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -102,7 +102,7 @@ class _Cluster:
             remember=remember,
             name=self.title,
         )
-        system = attrs.evolve(system, assumptions=(*system.assumptions, *_assumptions(self.inputs)))
+        system = attrs.evolve(system, assumptions=(*system.assumptions, *self.inputs.assumed))
         if found is None:
             return self._described(system, start_text(self.scope.start, len(system.initial_states)))
         start = start_text(self.scope.start, len(found.states), complete=found.complete)
@@ -188,12 +188,3 @@ def _why_incomplete(found: Deployed, preparation: Preparation, *, sampled: bool)
     if not found.states:
         return "after kubectl apply the cluster never stops changing; add --start apply to see why"
     return f"start: sampled, {len(found.states)} placements, which are not all" if sampled else ""
-
-
-def _assumptions(inputs: Inputs) -> Iterator[str]:
-    """Those about nodes that nobody described, and about schemas, if there are none for the exact version."""
-    yield from inputs.assumed
-    version = inputs.topology.kubernetes_version
-    if inputs.schemas and not f"{version}.".startswith(f"{inputs.schemas}."):
-        nearest = f"{inputs.schemas}, the nearest known schemas"
-        yield f"manifests are valid for Kubernetes {version} if they are for {nearest}"

@@ -25,13 +25,11 @@ MOST_ASSUMED = 5
 class Inputs:
     """The result. applied: the Manifests that kubectl applies, one after the other. topology: the nodes of the cluster.
 
-    schemas: the release whose schemas the manifests were compared with, empty without the extra `k8s`. assumed: what
-    is assumed of the nodes.
+    assumed: what is assumed of the nodes.
     """
 
     applied: tuple[Any, ...]
     topology: Any
-    schemas: str
     assumed: tuple[str, ...] = ()
 
 
@@ -41,15 +39,13 @@ def read_inputs(request: Request, custom: Mapping[tuple[str, str], Any] = Mappin
     Raises UsageError and ManifestError, each with one line.
     """
     from clusterproof.models.kubernetes.manifests.load import load_manifests
-    from clusterproof.models.kubernetes.manifests.schemas import Schemas
 
     topology = read_topology(request)
-    schemas = Schemas.nearest(topology.kubernetes_version)
     later = [choice for choice in request.actions if choice.action == "apply"]
     if len(later) > 1:
         raise UsageError(f"{later[1].place}: one apply per check; put the manifests into one file or directory")
     applied = [
-        load_manifests(paths, schemas, custom, namespace=request.namespace, texts=request.texts)
+        load_manifests(paths, custom=custom, namespace=request.namespace, texts=request.texts)
         for paths in (request.manifests, *([c.object_name] for c in later))
     ]
     applied = [with_parameters(manifests, request) for manifests in applied]
@@ -58,7 +54,7 @@ def read_inputs(request: Request, custom: Mapping[tuple[str, str], Any] = Mappin
             f"{other.kind}/{other.metadata.name} ({other.api_version}) is not modelled" for other in applied[0].others
         ]
         raise _nothing_there(request, (*applied[0].warnings, *others))
-    return Inputs(applied=tuple(applied), topology=topology, schemas=schemas.version if schemas else "")
+    return Inputs(applied=tuple(applied), topology=topology)
 
 
 def with_enough_workers(inputs: Inputs, request: Request) -> tuple[Inputs, Request]:

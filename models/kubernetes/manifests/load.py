@@ -10,7 +10,7 @@ from attrs import Factory, evolve
 
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
-from clusterproof.models.kubernetes.manifests.dumps import DEFINITION, parse_manifests
+from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.environments import one_environment
 from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.fields import Document, Fields
@@ -21,7 +21,6 @@ from clusterproof.models.kubernetes.manifests.kinds import ModelledObject, Reade
 from clusterproof.models.kubernetes.manifests.kustomizations import refuse_kustomization
 from clusterproof.models.kubernetes.manifests.lists import flatten, in_namespace, text_at
 from clusterproof.models.kubernetes.manifests.priorities import with_priorities
-from clusterproof.models.kubernetes.manifests.schemas import Schemas
 from clusterproof.models.kubernetes.manifests.stored import StoredObjects
 from clusterproof.models.kubernetes.manifests.written import WrittenObject, canonical, plain
 from clusterproof.models.kubernetes.manifests.yaml_tree import Node
@@ -55,14 +54,14 @@ KIND_CONFIG_GROUP = "kind.x-k8s.io"
 
 def load_manifests(
     paths: Sequence[str | Path],
-    schemas: Schemas | None = None,
+    schemas: None = None,  # noqa: ARG001 (callers pass it by position)
     custom: Readers = MappingProxyType({}),
     namespace: str = "",
     texts: Mapping[str, str] = MappingProxyType({}),
 ) -> Manifests:
     """All objects in the files and folders, in order, with the API server's defaults.
 
-    schemas: to compare every object with. custom: the readers for custom kinds. namespace: the only one to use, which
+    schemas: has no effect. custom: the readers for custom kinds. namespace: the only one to use, which
     is also the default for objects without one; empty for all. texts: manifests that are not in files, by their name in
     paths. A kind cluster configuration is not a manifest and is only reported; `load_topology` reads it. Raises
     ManifestError for the first thing that the API server would refuse, or that cannot be understood or checked.
@@ -80,7 +79,7 @@ def load_manifests(
         return parse_manifests(text, str(path), allowance)
 
     files, environments = one_environment([(path, documents(path)) for path in found.files], named)
-    read = _load(((str(path), nodes) for path, nodes in files), schemas, custom, namespace)
+    read = _load(((str(path), nodes) for path, nodes in files), custom, namespace)
     installed = (
         [f"{', '.join(map(str, found.installed))}: not searched."] if found.installed and not read.written else []
     )
@@ -89,20 +88,18 @@ def load_manifests(
 
 def load_document_texts(
     texts: Iterable[tuple[str, str]],
-    schemas: Schemas | None = None,
+    schemas: None = None,  # noqa: ARG001 (callers pass it by position)
     custom: Readers = MappingProxyType({}),
     namespace: str = "",
 ) -> Manifests:
     """All objects in the texts, each given with the name of its file."""
     allowance = Allowance()
     parsed = ((file, parse_manifests(text, file, allowance)) for file, text in texts)
-    return _load(parsed, schemas, custom, namespace)
+    return _load(parsed, custom, namespace)
 
 
-def _load(
-    files: Iterable[tuple[str, tuple[Node, ...]]], schemas: Schemas | None, custom: Readers, namespace: str
-) -> Manifests:
-    loader, stored = _Loader(schemas, custom), StoredObjects()
+def _load(files: Iterable[tuple[str, tuple[Node, ...]]], custom: Readers, namespace: str) -> Manifests:
+    loader, stored = _Loader(custom), StoredObjects()
     for file, documents in files:
         for document in documents:
             for node in stored.written(in_namespace(flatten(document, file), namespace), file):
@@ -115,7 +112,6 @@ def _load(
 
 @define
 class _Loader:
-    schemas: Schemas | None
     custom: Readers
     objects: list[ModelledObject | OtherObject] = Factory(list)
     written: list[WrittenObject] = Factory(list)
@@ -132,8 +128,6 @@ class _Loader:
         document = Document(file, f"{kind}/{name}")
         top = Fields.of(node, "", document)
         read = read_object(top, self.custom)
-        if self.schemas is not None and kind != DEFINITION:
-            self.schemas.check(top.node, file, api_version or "", kind or "")
         if self._is_copy(top, read, kind or "", (api_version or "").rpartition("/")[0]):
             return
         if isinstance(read, Service):

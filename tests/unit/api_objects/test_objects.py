@@ -70,7 +70,6 @@ from clusterproof.models.kubernetes.kubectl_view.client.output import as_json, a
 from clusterproof.models.kubernetes.kubectl_view.client.request import request
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.quantity import resource_amount
-from clusterproof.models.kubernetes.manifests.schemas import Schemas
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import BudgetId, NodeId, Ordinal, PodId, ReplicaSetId
 from clusterproof.models.kubernetes.state.static_pods import SCHEDULER, static_pod
@@ -137,7 +136,7 @@ def test_what_is_printed_can_be_applied_again() -> None:
     words = ("deployments,replicasets,statefulsets,daemonsets,services,poddisruptionbudgets,configmaps,pods,hpa",)
     printed = get(Instant(cluster=start), request(words, output="yaml")).out
 
-    again = load_document_texts([("again.yaml", printed)], Schemas.nearest("1.35"))
+    again = load_document_texts([("again.yaml", printed)])
     first = manifests(*EVERYTHING)
 
     for kind in (
@@ -190,13 +189,32 @@ def busy() -> Compiled:
     return compiled
 
 
+@cache
+def _schema(name: str) -> Any:
+    """Return a file of the API's schemas."""
+    from kubernetes_validate.utils import all_versions, schema_contents
+
+    version = max(all_versions(), key=lambda each: int(each.split(".")[1]))
+    return schema_contents(f"kubernetes-json-schema/v{version}-local-strict/{name}.json", version)
+
+
+@cache
+def _validator(api_version: str, kind: str) -> Any:
+    """Return what compares objects of a kind with its schema."""
+    from jsonschema import Draft202012Validator
+    from referencing import Registry, Resource
+
+    group, _, version = api_version.rpartition("/")
+    schema = _schema("-".join(filter(None, [kind.lower(), group.partition(".")[0], version])))
+    registry = map(Resource.from_contents, (schema, _schema("_definitions"))) @ Registry()
+    return Draft202012Validator(schema, registry=registry)
+
+
 @settings(max_examples=10, deadline=None)
 @given(st.data(), st.integers(0, 80))
 @pytest.mark.slow
 def test_every_state_can_be_shown(data: st.DataObject, steps: int) -> None:
     """In every state, objects of all kinds are valid for the API and can be shown as JSON, YAML and tables."""
-    schemas = Schemas.nearest("1.35")
-    assert schemas is not None
     chance = data.draw(st.randoms(use_true_random=False))
     row = busy().initial_rows()[0]
     for _ in range(steps):
@@ -210,8 +228,7 @@ def test_every_state_can_be_shown(data: st.DataObject, steps: int) -> None:
         for one in resource.objects(instant):
             written = as_yaml(one)
             assert json.loads(as_json(one)) == yaml.safe_load(written) == one
-            validator = schemas._validator(one["apiVersion"], one["kind"])
-            assert [error.message for error in validator.iter_errors(one)] == []
+            assert [error.message for error in _validator(one["apiVersion"], one["kind"]).iter_errors(one)] == []
     for form in ("", "wide", "name"):
         answer = get(instant, request(["all,nodes,cm,pdb,endpointslices,events"], namespace=None, output=form))
         assert answer.code == (0 if answer.out else 1)
