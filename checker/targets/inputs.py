@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from types import MappingProxyType
 from typing import Any
 
 import attrs
 
+from clusterproof.checker.stages import stage
 from clusterproof.checker.targets.errors import UsageError
 from clusterproof.checker.targets.parameters import SIZES, with_node_size, with_parameters, with_workers, with_zones
 from clusterproof.checker.targets.programs import KUSTOMIZE, STANDARD_INPUT
@@ -17,6 +19,8 @@ from clusterproof.checker.targets.request import Request
 from clusterproof.data_classes import frozen
 
 CONTROL_PLANES = ("kind", "managed")
+LONG_TEXT = 4 * 2**20
+"""So many characters take about a second to read."""
 MOST_ASSUMED = 5
 """How many workers a check assumes at most."""
 
@@ -40,6 +44,7 @@ def read_inputs(request: Request, custom: Mapping[tuple[str, str], Any] = Mappin
     """
     from clusterproof.models.kubernetes.manifests.load import load_manifests
 
+    _announce_reading(request)
     topology = read_topology(request)
     later = [choice for choice in request.actions if choice.action == "apply"]
     if len(later) > 1:
@@ -55,6 +60,15 @@ def read_inputs(request: Request, custom: Mapping[tuple[str, str], Any] = Mappin
         ]
         raise _nothing_there(request, (*applied[0].warnings, *others))
     return Inputs(applied=tuple(applied), topology=topology)
+
+
+def _announce_reading(request: Request) -> None:
+    size = sum(map(len, request.texts.values()))
+    for name in {*request.manifests, request.nodes} - request.texts.keys():
+        with suppress(OSError, ValueError):  # its reader will say what is wrong
+            size += Path(name).stat().st_size
+    is_long = size >= LONG_TEXT
+    stage(f"reading {size >> 20} MiB" if is_long else "reading", is_long=is_long)
 
 
 def with_enough_workers(inputs: Inputs, request: Request) -> tuple[Inputs, Request]:

@@ -42,7 +42,7 @@ LAYERS = {
         builtin examples
     """,
     "checker": """
-        graphs processes results symmetry whole_files
+        graphs processes results stages symmetry whole_files
         process_pool render searching
         evidence remote slicing
         engines

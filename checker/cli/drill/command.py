@@ -37,9 +37,10 @@ def run(options: argparse.Namespace) -> int:
     _refuse_to_lose_fixes(options.write_fixes)
     workers, progress = workers_of(options), ProgressLine()
     try:
-        request = _request(options)
-        check_destinations(options, request)
-        plan = planned_drill(request)
+        with progress.stages():
+            request = _request(options)
+            check_destinations(options, request)
+            plan = planned_drill(request)
         result = plan.run(progress.applications, with_scenes=options.html is not None, workers=workers)
     finally:
         progress.close()

@@ -25,6 +25,7 @@ from clusterproof.checker.cli.reports.acceptance import Accepted, about_nothing,
 from clusterproof.checker.cli.reports.answers import Answer, findings
 from clusterproof.checker.cli.reports.words import counted
 from clusterproof.checker.processes import cores
+from clusterproof.checker.stages import stage
 from clusterproof.checker.targets.builtins import built_in_request
 from clusterproof.checker.targets.errors import UsageError, dashed, unknown
 from clusterproof.checker.targets.finding import is_cluster
@@ -159,6 +160,7 @@ def planned_drill(request: Request) -> DrillPlan:
     text = request.settings.get("startup", DEFAULT_STARTUP)
     startup = startup_seconds(text, request.place("scope", "startup") or f"--startup {text}")
     inputs = _inputs(request)
+    stage("planning")
     written = written_objects(inputs.applied[:1])
     return DrillPlan(
         applications=_applications(request, inputs, choice.once),

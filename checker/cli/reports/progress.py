@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import shutil
 import sys
+import threading
 import time
-from collections.abc import Sequence
-from contextlib import suppress
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
 from typing import TextIO
 
 from attrs import field
@@ -15,11 +16,14 @@ from clusterproof.checker.checking.selection import OnRefuted
 from clusterproof.checker.cli.reports.terminal import Terminal
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.searching.options import Progress
+from clusterproof.checker.stages import listening
 from clusterproof.checker.targets.errors import shown
 from clusterproof.data_classes import define
 
 QUIET_SECONDS = 60.0
 TERMINAL_SECONDS = 0.5
+MANY_APPLICATIONS = 100
+"""With so many, a log gets its first line at once."""
 
 
 def _now() -> float:
@@ -40,6 +44,30 @@ class ProgressLine:
     _visible: bool = field(init=False, default=False)
     _refuted: dict[tuple[str, str], PropertyResult] = field(init=False, factory=dict)
     _lines_above: int = field(init=False, default=0)
+    _stage: str = field(init=False, default="reading")
+
+    @contextmanager
+    def stages(self) -> Iterator[None]:
+        """Show the stages of a block while time passes. The thread for this ends with it, so that forks are safe."""
+        done = threading.Event()
+
+        def tick() -> None:
+            while not done.wait(TERMINAL_SECONDS / 2):
+                self._show(f"{self._stage}, {self._elapsed()}")
+
+        ticker = threading.Thread(target=tick, daemon=True)
+        ticker.start()
+        try:
+            with listening(self._begin):
+                yield
+        finally:
+            done.set()
+            ticker.join()
+
+    def _begin(self, text: str, *, is_long: bool) -> None:
+        self._stage = shown(text)
+        if is_long:
+            self._show(f"{self._stage}, {self._elapsed()}", at_once=True)
 
     def initial_states(self, looked_at: int) -> None:
         """Report the number of states in the search for initial states."""
@@ -79,7 +107,9 @@ class ProgressLine:
 
     def applications(self, done: int, of: int) -> None:
         """Report the number of drilled applications."""
-        self._show(f"{done} of {of} applications drilled, {self._elapsed()}")
+        begins, self._stage = bool(self._stage), ""
+        text = f"{done} of {of} applications drilled, {self._elapsed()}"
+        self._show(text, at_once=begins and of >= MANY_APPLICATIONS)
 
     def say(self, text: str) -> None:
         """Show a line that stays."""
@@ -105,10 +135,10 @@ class ProgressLine:
     def _elapsed(self) -> str:
         return f"{time.monotonic() - self.started:.0f} s"
 
-    def _show(self, text: str) -> None:
+    def _show(self, text: str, *, at_once: bool = False) -> None:
         now = time.monotonic()
         terminal = self.stream.isatty()
-        if now - self._shown < (TERMINAL_SECONDS if terminal else QUIET_SECONDS):
+        if not at_once and now - self._shown < (TERMINAL_SECONDS if terminal else QUIET_SECONDS):
             return
         self._shown = now
         with suppress(OSError):  # it need not be shown

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import threading
 import time
 
 import pytest
@@ -12,6 +13,7 @@ from clusterproof.checker.cli.reports.progress import ProgressLine
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.options import Progress
+from clusterproof.checker.stages import stage
 
 
 class Screen(io.StringIO):
@@ -100,3 +102,33 @@ def test_time_is_really_looked_at() -> None:
     ProgressLine(file).search(step(1))
 
     assert (file.getvalue(), time.monotonic() > 0) == ("", True)
+
+
+def test_a_stage_is_shown_while_nothing_else_happens(clock: list[float]) -> None:
+    """A terminal shows the latest stage without further calls, and no thread is left afterwards."""
+    written, threads = threading.Event(), threading.active_count()
+    screen = Screen()
+    screen.flush = written.set  # type: ignore[method-assign]
+
+    with ProgressLine(screen).stages():
+        stage("rendering 3 of 40")
+        clock[0] = 1
+        assert written.wait(60)
+
+    assert screen.getvalue() == "\r\x1b[Krendering 3 of 40, 1 s"
+    assert threading.active_count() == threads
+
+
+@pytest.mark.usefixtures("clock")
+def test_a_log_gets_long_stages_at_once() -> None:
+    """Outside a terminal, only what is known to take long is announced before a minute has passed."""
+    log = io.StringIO()
+    line = ProgressLine(log)
+
+    with line.stages():
+        stage("reading 25 MiB", is_long=True)
+        stage("planning")
+    line.applications(0, 1000)
+    line.applications(1, 1000)
+
+    assert log.getvalue() == "reading 25 MiB, 0 s\n0 of 1000 applications drilled, 0 s\n"

@@ -1,0 +1,33 @@
+"""Tells a waiting user what happens before a search begins, such as `rendering 3 of 40`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Protocol
+
+
+class Listener(Protocol):
+    """Shows stages."""
+
+    def __call__(self, text: str, *, is_long: bool) -> None:
+        """Take the arguments of `stage`."""
+
+
+_listeners: list[Listener] = []
+
+
+def stage(text: str, *, is_long: bool = False) -> None:
+    """Say what begins now, from any thread. is_long: the input is so large that a log gets the line at once, too."""
+    for listener in _listeners:
+        listener(text, is_long=is_long)
+
+
+@contextmanager
+def listening(listener: Listener) -> Iterator[None]:
+    """Pass the stages of this block to a listener."""
+    _listeners.append(listener)
+    try:
+        yield
+    finally:
+        _listeners.remove(listener)
