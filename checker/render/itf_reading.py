@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 from clusterproof.checker.render.escape import printable
@@ -129,3 +131,13 @@ def _shown(value: Any) -> str:
         return f"a number of {value.bit_length()} bits" if value.bit_length() > 64 else str(value)
     text = repr(value) if isinstance(value, str | float) else _KINDS.get(type(value), type(value).__name__)
     return text if len(text) <= MAX_SHOWN else f"{text[:MAX_SHOWN]}..."
+
+
+def read_json_text(path: Path, max_bytes: int = -1) -> str:
+    """The text of a JSON file, or its beginning: UTF-8, or with a byte order mark or UTF-16, as PowerShell writes it.
+
+    Raises OSError, and UnicodeDecodeError for a whole file.
+    """
+    with path.open("rb") as file:
+        content = file.read(max_bytes)
+    return content.decode(json.detect_encoding(content), "strict" if max_bytes < 0 else "replace")

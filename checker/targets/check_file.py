@@ -109,7 +109,7 @@ class _Reader:
         _refuse_unknown(fields, DRILL, "a drill")
         for name in DRILL:
             self._note(f"drill.{name}", fields, name)
-        return DrillChoice(events=fields.texts("events"), accept=fields.texts("accept"), once=fields.texts("once"))
+        return DrillChoice(**{name: self._texts(name, fields) for name in DRILL})
 
     def _note(self, key: str, fields: Any, name: str) -> None:
         if fields.has(name):
@@ -126,14 +126,15 @@ class _Reader:
         beside = self.directory / text
         return str(beside) if text and not colon and ("/" in text or "." in text) and beside.exists() else text
 
-    def _texts(self, name: str) -> tuple[str, ...]:
-        """A list of strings, or one string."""
+    def _texts(self, name: str, within: Any = None) -> tuple[str, ...]:
+        """A list of strings, or one string. within: the mapping that has the key; default: the whole file."""
         from clusterproof.models.kubernetes.manifests.yaml_tree import ScalarNode
 
-        entry = self.top.node.entries.get(name)
+        fields = self.top if within is None else within
+        entry = fields.node.entries.get(name)
         if entry is not None and isinstance(entry.node, ScalarNode) and entry.node.value is not None:
-            return (self.top.text(name, ""),)
-        texts: tuple[str, ...] = self.top.texts(name)
+            return (fields.text(name, ""),)
+        texts: tuple[str, ...] = fields.texts(name)
         return texts
 
     def _properties(self) -> tuple[str, ...]:
@@ -142,22 +143,34 @@ class _Reader:
             self._note(f"properties.{dashed(name)}", self.top, "properties")
         return names
 
+    def _scalars(self, name: str) -> dict[str, str]:
+        """The values of a mapping, as they would be typed after an option."""
+        from clusterproof.models.kubernetes.manifests.yaml_tree import ScalarNode
+
+        fields = self.top.fields(name)
+        texts: dict[str, str] = {}
+        for key in () if fields is None else fields.names():
+            node = fields.node.entries[key].node
+            if not isinstance(node, ScalarNode):
+                fields.fail(key, "must be one value, such as 3, 30s or false")
+            if node.value is not None:
+                texts[key] = str(node.value).lower() if isinstance(node.value, bool) else node.number
+        return texts
+
     def _settings(self) -> dict[str, str]:
-        nested = self.top.scalar_texts("scope")
-        if nested is None:
-            return {}
-        fields, texts = nested
+        texts = self._scalars("scope")
+        fields = self.top.fields("scope")
         for key in texts:
             if key in ("true", "false"):
                 fields.fail(key, 'was written as y, n, yes, no, on or off, a boolean; quote it, for example "n"')
             self._note(f"scope.{key}", fields, key)
-        return dict(texts)
+        return texts
 
     def _bounds(self) -> dict[str, float | None]:
-        nested = self.top.scalar_texts("bounds")
-        if nested is None:
+        texts = self._scalars("bounds")
+        fields = self.top.fields("bounds")
+        if fields is None:
             return {}
-        fields, texts = nested
         _refuse_unknown(fields, BOUNDS, "bounds")
         found: dict[str, float | None] = {}
         for name, text in texts.items():

@@ -13,7 +13,6 @@ Schema = dict[str, Any]
 NOTHING: Schema = {"type": "null"}
 TEXT: Schema = {"type": "string"}
 PATH: Schema = {"type": "string", "minLength": 1}
-TEXTS: Schema = {"type": "array", "items": TEXT}
 TIMES: Schema = {
     "anyOf": [
         {"const": "unbounded"},
@@ -21,7 +20,7 @@ TIMES: Schema = {
         {"type": "string", "pattern": "^[0-9]{1,9}$"},
     ]
 }
-SCALAR: Schema = {"type": ["string", "number"]}
+SCALAR: Schema = {"type": ["string", "number", "boolean", "null"]}
 
 UNDETERMINED = ("allow", "forbid")
 SWITCH = ("on", "off")
@@ -33,6 +32,10 @@ class Key:
 
     about: str
     schema: Callable[[], Schema]
+
+
+def _one_or_more(one: Schema) -> Schema:
+    return {"anyOf": [one, {"type": "array", "items": one}, NOTHING]}
 
 
 def _names_or_text(names: Callable[[], Any]) -> Callable[[], Schema]:
@@ -75,9 +78,9 @@ FAULT: Mapping[str, Schema] = {"budget": TIMES, "heals": {"type": ["boolean", "n
 """The keys of a fault with more than a budget."""
 
 DRILL: Mapping[str, Key] = {
-    "events": Key("the only events", lambda: {"type": ["array", "null"], "items": {"enum": list(_events())}}),
-    "accept": Key("accepted outages, such as worker-lost<=60s", lambda: {**TEXTS, "type": ["array", "null"]}),
-    "once": Key("workloads that may run only once", lambda: {**TEXTS, "type": ["array", "null"]}),
+    "events": Key("the only events", lambda: _one_or_more({"enum": list(_events())})),
+    "accept": Key("accepted outages, such as worker-lost<=60s", lambda: _one_or_more(TEXT)),
+    "once": Key("workloads that may run only once", lambda: _one_or_more(TEXT)),
 }
 
 
@@ -140,7 +143,7 @@ KEYS: Mapping[str, Key] = {
     "scope": Key("parameters, as for --set", _scope),
     "reductions": Key("off: search every state, order and placement", lambda: {"enum": [*SWITCH, True, False, None]}),
     "undetermined": Key("allow: exit code 0 if a property is UNDETERMINED", lambda: {"enum": [*UNDETERMINED, None]}),
-    "accept": Key("accepted findings, such as replicas-converge", lambda: {"anyOf": [TEXT, TEXTS, NOTHING]}),
+    "accept": Key("accepted findings, such as replicas-converge", lambda: _one_or_more(TEXT)),
     "drill": Key("events and accepted outages of a drill", _drill),
 }
 """The keys of a check file, all optional."""

@@ -12,6 +12,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.targets.errors import UsageError, unknown
+from clusterproof.checker.targets.object_names import KINDS, name_among
 from clusterproof.checker.targets.request import Request
 from clusterproof.checker.targets.startup import startup_seconds
 
@@ -27,13 +28,6 @@ _KINDS = {
     "daemonset": "daemon_sets",
     "poddisruptionbudget": "pod_disruption_budgets",
     "pod": "pods",
-}
-_SHORT = {
-    "deploy": "deployment",
-    "rs": "replicaset",
-    "sts": "statefulset",
-    "ds": "daemonset",
-    "pdb": "poddisruptionbudget",
 }
 _FIELDS = {
     "deployment": {
@@ -75,7 +69,7 @@ def _with_parameter(manifests: Any, request: Request, key: str, text: str) -> An
     place = request.place("scope", key) or f"--set {key}={text}"
     written, _, rest = key.partition("/")
     name, _, field = rest.rpartition(".")
-    kind = _SHORT.get(written.lower(), written.lower())
+    kind = KINDS.get(written.lower(), written).lower()
     if kind not in _KINDS:
         raise unknown("kind with parameters", written, _KINDS, place)
     fields = (*_FIELDS[kind], *([_STARTUP] if kind != "poddisruptionbudget" else []))
@@ -83,8 +77,7 @@ def _with_parameter(manifests: Any, request: Request, key: str, text: str) -> An
         raise unknown(f"parameter of a {kind}", field, fields, place)
     objects: Sequence[Any] = getattr(manifests, _KINDS[kind])
     names = [_qualified(each) for each in objects]
-    if name not in names:
-        raise unknown(kind, name, names, place)
+    name = name_among(kind, name, names, place)
     found = tuple(
         _changed(each, kind, field, text, place) if each_name == name else each
         for each, each_name in zip(objects, names, strict=True)

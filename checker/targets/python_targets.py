@@ -179,6 +179,9 @@ def _arguments(
     for key, text in settings.items():
         if key not in parameters:
             raise unknown("setting", key, [*parameters, "timing"], request.place("scope", key))
+        if isinstance(parameters[key].default, bool) and not is_number(text):
+            arguments[key] = checked_choice(request, key, text, ("true", "false")) == "true"
+            continue
         number = isinstance(parameters[key].default, int)
         if number and not is_number(text):
             place = request.place("scope", key) or f"--set {key}={text}"

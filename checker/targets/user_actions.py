@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from clusterproof.checker.targets.errors import UsageError, unknown
+from clusterproof.checker.targets.object_names import KINDS, name_among, the_object
 from clusterproof.checker.targets.request import ActionChoice
 
 if TYPE_CHECKING:
@@ -20,16 +21,6 @@ Names = Mapping[str, Sequence[str]]
 
 IMMORTAL_NAMESPACES = ("default", "kube-public", "kube-system")
 """Namespaces that cannot be deleted. Source: apiserver/pkg/admission/plugin/namespace/lifecycle/admission.go"""
-
-_KINDS = {
-    **dict.fromkeys(("deployment", "deployments", "deploy"), "Deployment"),
-    **dict.fromkeys(("statefulset", "statefulsets", "sts"), "StatefulSet"),
-    **dict.fromkeys(("replicaset", "replicasets", "rs"), "ReplicaSet"),
-    **dict.fromkeys(("daemonset", "daemonsets", "ds"), "DaemonSet"),
-    **dict.fromkeys(("job", "jobs"), "Job"),
-    **dict.fromkeys(("pod", "pods", "po"), "Pod"),
-}
-"""Kinds by their names in kubectl."""
 
 
 def user_actions(choices: Sequence[ActionChoice], known: Names, **drain_flags: bool) -> dict[str, Any]:
@@ -105,11 +96,12 @@ def _object_of(choice: ActionChoice, command: Command, known: Names) -> tuple[st
     about = tuple(dict.fromkeys(step.about for step in command.steps))
     written = choice.object_name
     word, slash, name = written.partition("/")
-    kind = _KINDS.get(word, "")
+    kind = KINDS.get(word.lower(), "")
     if about == (MANIFESTS,) or (command.any_object and not written):
         return about[0], written
-    if about == (SCALED,) and f"{kind.lower()}/{name}" in known[SCALED]:
-        return SCALED, (kind, name)
+    if about == (SCALED,):
+        word, _, name = the_object(SCALED, written, known[SCALED], choice.place).partition("/")
+        return SCALED, (KINDS[word], name)
     if about[0] not in OF_THE_API:
         if written not in known[about[0]]:
             raise unknown(about[0], written, known[about[0]], choice.place)
@@ -117,9 +109,7 @@ def _object_of(choice: ActionChoice, command: Command, known: Names) -> tuple[st
     if kind not in about or not slash:
         allowed = f"{', '.join(about[:-1])} or {about[-1]}".removeprefix(" or ")
         raise UsageError(f"{choice.place}: {written!r} is not a {allowed}; write for example deployment/NAME")
-    if kind in known and name not in known[kind]:
-        raise unknown(kind, name, known[kind], choice.place)
-    return kind, name
+    return kind, name_among(kind, name, known[kind], choice.place) if kind in known else name
 
 
 # ---------------------------------------------------------------- what the report says of it

@@ -39,7 +39,7 @@ def _answer(one: Any, row: Any, event: Any, shown: str, written: Sequence[Any]) 
     state = _STATES.get(outcome.grade.value, "holds")
     if state != "finding":
         text = {"no answer": outcome.action, "not checked": "the event cannot happen here"}.get(state, cell(outcome))
-        return Answer(name=event.name, about=row.name, state=state, text=text)
+        return Answer(name=event.name, about=row.name, state=state, text=text, objects=(row.name, *row.workloads))
     advice = advice_for(one, row, event)
     file, line = _place(one, row, advice, written)
     broken = row.broken is not None

@@ -48,7 +48,7 @@ def run(options: argparse.Namespace) -> int:
     since = ""
     if earlier is not None:
         result = attrs.evolve(result, answers=[*with_known(result.answers, earlier)])
-        since = changes(result.answers, earlier, options.baseline, terminal)
+        since = changes(result.answers, earlier, options.baseline, terminal, complete=not gaps_of(result))
     report = Report(
         command="drill",
         result=result,
@@ -85,6 +85,8 @@ def _refuse_to_lose_fixes(directory: str) -> None:
 
 
 def _write_fixes(result: DrillResult, options: argparse.Namespace) -> None:
+    from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
+
     directory = Path(options.write_fixes)
     found = kustomization_in(Path(options.kustomize[0])) if len(options.kustomize) == 1 else None
     including = Kustomization() if found is None else Kustomization.read(found)
@@ -94,7 +96,7 @@ def _write_fixes(result: DrillResult, options: argparse.Namespace) -> None:
         where = "your kustomization.yaml" if found is None else str(found)
         path = os.path.relpath(directory, including.file.parent)  # kustomize accepts only such paths
         note = f"\nWrote {counted(len(written), 'file')}. To use the changes, add this to {where}:"
-        print(f"{note}\n  components: [{path}]", file=sys.stderr)
+        print(f"{note}\n  {yaml_line({'components': [path]})[1:-1]}", file=sys.stderr)
     else:  # kustomize refuses a component without changes
         changes = "changes that kustomize can make" if advice else "changes"
         print(f"\nThere are no {changes}, so nothing is written to {directory}.", file=sys.stderr)

@@ -30,6 +30,7 @@ from clusterproof.checker.targets.builtins import built_in_request
 from clusterproof.checker.targets.errors import UsageError, dashed, unknown
 from clusterproof.checker.targets.finding import is_cluster
 from clusterproof.checker.targets.inputs import Inputs, about_files, read_inputs, read_topology, written_objects
+from clusterproof.checker.targets.object_names import the_object
 from clusterproof.checker.targets.parameters import SIZES
 from clusterproof.checker.targets.request import DrillChoice, Request
 from clusterproof.checker.targets.startup import DEFAULT as DEFAULT_STARTUP
@@ -233,8 +234,10 @@ def _about_a_cluster(request: Request) -> Request:
 
 def _applications(request: Request, inputs: Inputs, once: Sequence[str]) -> Sequence[Any]:
     from clusterproof.models.kubernetes.drill.applications import applications
-    from clusterproof.models.kubernetes.drill.workloads import full_name
+    from clusterproof.models.kubernetes.drill.workloads import full_name, workloads_of
 
+    there = {full_name(each) for each in workloads_of(inputs.applied[0])}
+    once = [the_object("workload", name, there, request.place("drill", "once") or "--once") for name in once]
     described = request.nodes or request.cluster or "workers" in request.settings
     found = applications(inputs.applied[0], only_once=once, nodes=inputs.topology.nodes if described else ())
     if not found:
@@ -243,10 +246,6 @@ def _applications(request: Request, inputs: Inputs, once: Sequence[str]) -> Sequ
         raise UsageError(
             f"there is no workload that runs permanently, such as a Deployment, so there is nothing to drill{why}"
         )
-    there = {full_name(each) for application in found for each in application.workloads}
-    for name in once:
-        if name not in there:
-            raise unknown("workload", name, sorted(there), request.place("drill", "once") or "--once")
     return found
 
 

@@ -15,6 +15,7 @@ from attrs import evolve
 
 from clusterproof.checker.cli.reports.answers import Answer, name_of
 from clusterproof.checker.targets.errors import UsageError, unknown
+from clusterproof.checker.targets.object_names import objects_called
 from clusterproof.checker.targets.request import Request
 from clusterproof.checker.targets.startup import duration_seconds
 from clusterproof.data_classes import frozen
@@ -61,7 +62,7 @@ def about_nothing(accepted: Iterable[Accepted], answers: Iterable[Answer]) -> It
         yield f"Warning: accepted findings name {about}, and there is no such Service or workload."
 
 
-def accepted_by(request: Request, written: Iterable[Any], own: Collection[str] = ()) -> list[Accepted]:
+def accepted_by(request: Request, written: Sequence[Any], own: Collection[str] = ()) -> list[Accepted]:
     """Everything that the user accepts. Raises UsageError for words that make no sense, with their place.
 
     written: the objects of the manifests, which may have the annotation. own: the properties of the user's own system.
@@ -69,12 +70,19 @@ def accepted_by(request: Request, written: Iterable[Any], own: Collection[str] =
     drill = request.drill.accept if request.drill else ()
     found = [_parsed(text, request.place("accept") or "--accept", own) for text in request.accept]
     found += [_parsed(text, request.place("drill", "accept") or "--accept", own) for text in drill]
+    names = [*map(name_of, written)] if found else []
+    found = [evolve(each, about=about) for each in found for about in _meant(each.about, names)]
     for each in written:
         place = f"{each.place(f'metadata.annotations.{ANNOTATION}')}: {ANNOTATION}"
         for text in each.metadata.annotations.get(ANNOTATION, "").splitlines():
             if text.strip():
                 found.append(evolve(_parsed(text, place, own), about=name_of(each)))
     return found
+
+
+def _meant(about: str, names: Sequence[str]) -> Sequence[str]:
+    """The full names for one with a kind or a namespace. A mere name stays: it means every object that has it."""
+    return (objects_called(about, names) if "/" in about else []) or [about]
 
 
 def _parsed(text: str, place: str, own: Collection[str]) -> Accepted:

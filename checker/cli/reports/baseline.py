@@ -13,11 +13,9 @@ from clusterproof.checker.cli.reports.answers import Answer, alerts, findings
 from clusterproof.checker.cli.reports.terminal import Terminal
 from clusterproof.checker.cli.reports.words import counted
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.render.itf_reading import Reader, TraceFileError
+from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_json_text
 from clusterproof.checker.targets.errors import UsageError
 
-NEARLY = 0.8
-"""An outage that lasted this part of the new one was nearly as long, and has not changed."""
 COLUMN = 10
 
 Earlier = Mapping[tuple[str, str], Answer]
@@ -32,7 +30,7 @@ def read_baseline(paths: Iterable[str]) -> Earlier:
 def _findings_in(path: str) -> list[Answer]:
     """The findings in a file. An empty one has none: `drill ... --json - > FILE` leaves it if there was no workload."""
     try:
-        text = Path(path).read_text(encoding="utf-8")
+        text = read_json_text(Path(path))
         found = Reader(json.loads(text), path).inners("findings") if text.strip() else []
         return [_finding(each) for each in found]
     except OSError as error:
@@ -61,7 +59,7 @@ def with_known(answers: Iterable[Answer], earlier: Earlier) -> Iterator[Answer]:
     """The answers, with those findings marked that were there before; one that was accepted before is new."""
     for answer in answers:
         before = earlier.get((answer.name, answer.about))
-        is_known = before is not None and not before.note and before.seconds >= answer.seconds * NEARLY
+        is_known = before is not None and not before.note and before.seconds >= answer.seconds
         yield evolve(answer, state="known") if is_known and answer.state == "finding" else answer
 
 

@@ -13,7 +13,7 @@ import yaml
 from clusterproof.models.kubernetes.manifests.yaml_scalars import resolve_plain
 
 Style = Literal["block", "compact", "line"]
-"""block: a line for each value. compact: a line for each innermost list or mapping. line: one line for everything."""
+"""block: a line for each value. compact: a line for each innermost list or mapping. line: see `yaml_line`."""
 
 _FLOW: dict[Style, bool | None] = {"block": False, "compact": None, "line": True}
 _TEXT = "tag:yaml.org,2002:str"
@@ -36,26 +36,32 @@ def yaml_text(value: Any, style: Style = "block", *, sort_keys: bool = False) ->
     )
 
 
+def yaml_line(value: dict[str, Any]) -> str:
+    """A mapping in braces, for a sentence.
+
+    >>> yaml_line({"canary": "true"})
+    '{canary: "true"}'
+    """
+    return yaml_text(value, "line").strip()
+
+
 class _Dumper(yaml.SafeDumper):
-    """Writes no anchors."""
+    """Writes no anchors, and quotes text that is not printable or that any reader would take for another type."""
 
     def ignore_aliases(self, data: Any) -> bool:  # noqa: ARG002  (PyYAML's signature)
         return True
 
-
-def _text(dumper: yaml.SafeDumper, text: str) -> yaml.ScalarNode:
-    """Text, in quotes if it is not printable or if any reader would take it for another type."""
-    is_text = (
-        dumper.resolve(yaml.ScalarNode, text, (True, False)) == _TEXT  # type: ignore[no-untyped-call]
-        and isinstance(resolve_plain(text), str)
-        and not _NO_TEXT_IN_GO.fullmatch(text)
-    )
-    is_quoted = not is_text or not text.replace("\n", "").isprintable()
-    return dumper.represent_scalar(_TEXT, text, style='"' if is_quoted else "|" if "\n" in text else None)
+    def choose_scalar_style(self) -> str:
+        event: Any = self.event
+        if event.tag == _TEXT:
+            text, is_text_in_python = event.value, event.implicit[0]
+            is_text = is_text_in_python and isinstance(resolve_plain(text), str) and not _NO_TEXT_IN_GO.fullmatch(text)
+            is_quoted = not is_text or not text.replace("\n", "").isprintable()
+            event.style = '"' if is_quoted else "|" if "\n" in text else None
+        return str(super().choose_scalar_style())
 
 
-_Dumper.add_representer(str, _text)
-_Dumper.add_multi_representer(str, _text)
+_Dumper.add_multi_representer(str, yaml.SafeDumper.represent_str)
 _Dumper.add_multi_representer(dict, yaml.SafeDumper.represent_dict)
 _Dumper.add_multi_representer(list, yaml.SafeDumper.represent_list)
 _Dumper.add_multi_representer(tuple, yaml.SafeDumper.represent_list)

@@ -172,3 +172,15 @@ def test_keys_without_a_path_are_refused(here: Path, text: str) -> None:
     """An empty list of paths is refused; otherwise the built-in example would be checked instead."""
     with pytest.raises(ManifestError, match="is empty; write what to check, or remove the line"):
         read(here, text)
+
+
+def test_values_are_written_as_yaml_writes_them(tmp_path: Path) -> None:
+    """Booleans and numbers in `scope` mean what they mean after --set, and one text may stand for a list."""
+    file = tmp_path / "check.yaml"
+    file.write_text("scope: {force: no, ignore_daemonsets: True, kubernetes_version: 1.30}\ndrill: {events: rollout}")
+    request = read_check_file(file)
+
+    assert request is not None
+    assert request.settings == {"force": "false", "ignore_daemonsets": "true", "kubernetes_version": "1.30"}
+    assert request.drill is not None
+    assert request.drill.events == ("rollout",)

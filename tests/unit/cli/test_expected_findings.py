@@ -147,13 +147,25 @@ def test_an_empty_baseline_knows_no_findings(cart: None, command: Callable[..., 
     assert "  new     One pod: " in ran.out
 
 
+@pytest.mark.parametrize("encoding", ["utf-16", "utf-8-sig"])
+def test_files_from_powershell_are_read(bridge: Path, command: Callable[..., Any], encoding: str) -> None:
+    """A baseline and a trace may be UTF-16 or have a byte order mark, and end their lines as on Windows."""
+    words = ("check", "bridge.py:system", "--property", "one-at-a-time")
+    command(*words, "--json", "old.json", "--out", ".")
+    for file in Path().glob("*.json"):
+        file.write_text(file.read_text(), encoding=encoding, newline="\r\n")
+
+    assert command(*words, "--baseline", "old.json").code == 0
+    assert command("replay", "one-at-a-time.json", "--target", "bridge.py:system").err == ""
+
+
 def test_a_longer_outage_is_new(cart: None, command: Callable[..., Any]) -> None:
-    """An outage that lasts clearly longer than in the baseline fails, and the report shows both durations."""
-    command(*CRASH, "--startup", "5s", "--json", "old.json")
-    ran = command(*CRASH, "--startup", "20s", "--baseline", "old.json")
+    """An outage that lasts only a little longer than in the baseline fails, and the report shows both durations."""
+    command(*CRASH, "--startup", "50s", "--json", "old.json")
+    ran = command(*CRASH, "--startup", "60s", "--baseline", "old.json")
 
     assert ran.code == 1
-    assert "longer  cart-service stops answering for 20s when a container crashes; before:" in ran.out
+    assert "longer  cart-service stops answering for 1m when a container crashes; before:" in ran.out
 
 
 def test_a_check_has_a_baseline_too(bridge: Path, command: Callable[..., Any]) -> None:

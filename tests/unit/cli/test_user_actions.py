@@ -8,9 +8,11 @@ import pytest
 
 from clusterproof.checker.targets.cluster_scope import cluster_scope
 from clusterproof.checker.targets.errors import UsageError
+from clusterproof.checker.targets.finding import resolve
 from clusterproof.checker.targets.inputs import read_inputs
 from clusterproof.checker.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.checker.targets.user_actions import action_objects, user_actions
+from clusterproof.compiled import Compiled
 from clusterproof.models.kubernetes.check_scope import USER_ACTIONS
 from clusterproof.models.kubernetes.components.user_commands import NAMESPACE, SCALED, STEPS
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
@@ -152,7 +154,7 @@ def test_every_action_of_the_user_has_a_command() -> None:
             "'db' is not a Deployment, StatefulSet or DaemonSet; write for example deployment/NAME",
         ),
         (choice("rollout", "statefulset/dd"), "there is no StatefulSet 'dd'"),
-        (choice("rollout_undo", "daemonset/agent"), "there is no DaemonSet 'agent'"),
+        (choice("rollout_undo", "daemonset/shop/agent"), "there is no DaemonSet 'shop/agent'"),
         (choice("drain", "n2"), "there is no node 'n2'"),
         (
             choice("rollout_undo", "sts/db", to_revision=1),
@@ -212,3 +214,19 @@ def test_pods_that_are_replaced_twice(
     request = Request(manifests=(str(file),), faults=faults, actions=tuple(actions))
 
     assert cluster_scope(request, read_inputs(request)).user_actions.pods_per_replica == pods
+
+
+@pytest.mark.parametrize("cascade", ["orphan", "foreground"])
+def test_one_of_two_deployments_may_be_deleted_in_another_way(tmp_path: Path, cascade: str) -> None:
+    """A cascade for one Deployment leaves the controllers working for the ReplicaSets of the other one."""
+    deployment = (
+        "{apiVersion: apps/v1, kind: Deployment, metadata: {name: NAME}, spec: {selector: {matchLabels: {app: NAME}}, "
+        "template: {metadata: {labels: {app: NAME}}, spec: {containers: [{name: main, image: main}]}}}}\n"
+    )
+    file = tmp_path / "two.yaml"
+    file.write_text("---\n".join(deployment.replace("NAME", name) for name in ("web", "api")))
+    actions = (choice("delete", "deploy/api", cascade=cascade),)
+    system = resolve(Request(manifests=(str(file),), actions=actions, settings={"start": "apply"})).system
+
+    created = [str(each) for each in Compiled(system).instances if "replicaset-controller.create_pod" in str(each)]
+    assert [name for name in ("web", "api") if any(name in each for each in created)] == ["web", "api"]

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
 from clusterproof.models.kubernetes.kubectl_view.api_objects.quantities import quantity
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.report.diagnosis.rollouts import STOP_FIRST, could_stop_first
 from clusterproof.models.kubernetes.report.diagnosis.workloads import Workload, change, workload_of
 from clusterproof.models.kubernetes.report.refused_pods import refusals, wanting
@@ -39,7 +40,7 @@ def _changes(c: Cluster, refusal: str, workload: Workload | None) -> Iterator[st
     for scope in c.scope.webhooks:
         if f'failed calling webhook "{scope.webhook.name}"' in refusal and scope.webhook.service:
             namespace, _ = scope.webhook.service
-            others = f"{{key: {NAMESPACE_NAME_LABEL}, operator: NotIn, values: [{namespace}]}}"
+            others = yaml_line({"key": NAMESPACE_NAME_LABEL, "operator": "NotIn", "values": [namespace]})
             text = f"set failurePolicy: Ignore, or add {others} to namespaceSelector.matchExpressions"
             yield change(scope.source, f"webhook {scope.webhook.name}", text)
 

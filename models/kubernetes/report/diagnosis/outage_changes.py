@@ -10,6 +10,7 @@ from clusterproof.models.kubernetes.building.sets import POD_NAME
 from clusterproof.models.kubernetes.decisions.percent import max_surge, max_unavailable
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.objects import PodSpec, Service
 from clusterproof.models.kubernetes.objects.topology import HOSTNAME
 from clusterproof.models.kubernetes.report.diagnosis.spreading import spread_over_workers
@@ -160,7 +161,7 @@ def _probe(service: Service) -> str:
     for port in service.ports:
         if port.protocol == "TCP":
             target = port.port if port.target_port is None else port.target_port
-            return f"add readinessProbe: {{tcpSocket: {{port: {target}}}}} to its container"
+            return f"add readinessProbe: {yaml_line({'tcpSocket': {'port': target}})} to its container"
     return "add a readinessProbe"
 
 

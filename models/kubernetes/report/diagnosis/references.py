@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator
 
 from clusterproof.models.kubernetes.components.endpoints import what_is_found_at
 from clusterproof.models.kubernetes.decisions.service_ports import Target, ports_listened_on
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.objects import Labels
 from clusterproof.models.kubernetes.report.diagnosis.workloads import change, listed, workload_of
 from clusterproof.models.kubernetes.state import Cluster
@@ -59,8 +60,8 @@ def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -
 
 def right_selector(labels: Labels) -> str:
     """What to write in the selector of a Service. labels: those by which its workload selects its pods, if known."""
-    wanted = ", ".join(f"{key}: {value}" for key, value in labels.items())
-    return f"set spec.selector to {{{wanted}}}" if wanted else "write the labels of its pods in spec.selector"
+    wanted = yaml_line(dict(labels))
+    return f"set spec.selector to {wanted}" if labels else "write the labels of its pods in spec.selector"
 
 
 def _labels_of_namesake(c: Cluster, s: ServiceId) -> Labels:

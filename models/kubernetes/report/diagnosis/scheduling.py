@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import IN_USE, NO_VOLUME
 from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.objects import LabelSelector, PodSpec
 from clusterproof.models.kubernetes.report.diagnosis.placement import WAYS_OUT
 from clusterproof.models.kubernetes.report.diagnosis.rollouts import STOP_FIRST, could_stop_first
@@ -111,4 +112,4 @@ def _toleration(pod: PlacedPod, nodes: Sequence[NodeInfo]) -> str:
     taints = (find_untolerated_taint(node.taints, pod.spec.tolerations) for node in nodes)
     keys = [taint.key for taint in taints if taint is not None]
     workers = [key for key in keys if not key.startswith(("node-role.kubernetes.io/", "node.kubernetes.io/"))]
-    return f"{{key: {(workers or keys or ['...'])[0]}, operator: Exists}}"
+    return yaml_line({"key": (workers or keys or ["KEY"])[0], "operator": "Exists"})

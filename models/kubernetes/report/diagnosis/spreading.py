@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from clusterproof.models.kubernetes.kubectl_view.api_objects.pod_specs import spread_constraint
-from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.objects import LabelSelector, TopologySpreadConstraint
 from clusterproof.models.kubernetes.objects.topology import HOSTNAME
 
@@ -34,4 +34,4 @@ def written(constraint: TopologySpreadConstraint) -> dict[str, Any]:
 def spread_over_workers(selector: LabelSelector) -> str:
     """The field of a pod's spec that spreads pods over the workers, in one line of YAML."""
     fields = {"topologySpreadConstraints": [written(even_spread(HOSTNAME, selector))]}
-    return yaml_text(fields, "line").strip()[1:-1]
+    return yaml_line(fields)[1:-1]
