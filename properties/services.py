@@ -34,7 +34,7 @@ def _answers(c: Cluster, s: ServiceId) -> Claims:
 @step(name="service-available")
 @ignores_names
 def service_answers_while_time_passes(before: Cluster, after: Cluster, by: StepInfo, s: ServiceId) -> Claims:
-    """Once a Service has answered, it keeps answering: from every node, by a pod that listens on its port.
+    """Once a Service has answered, it keeps answering from every node; this holds while one pod answers.
 
     Changes within one instant take no time, so they are no outage. Repairs take time.
     """

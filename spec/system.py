@@ -96,6 +96,21 @@ class LastInProofs:
     obstacle: Callable[[System[Any], Collection[Action[Any]], Collection[Property[Any]]], str] = _no_obstacle
 
 
+ComeToRest = Callable[["System[S]"], "S | None"]
+"""Takes random steps of a system until none is left. Returns the last state, or None if it gives up."""
+
+
+class Representatives(list[S]):
+    """Initial states that stand for all states in which a preparation, such as a deployment, may end.
+
+    draw: returns any one of all these, or None. The systems that it brings to rest differ only in their initial state.
+    """
+
+    def __init__(self, states: Iterable[S], draw: Callable[[ComeToRest[S]], S | None]) -> None:
+        super().__init__(states)
+        self.draw = draw
+
+
 @define(eq=False)
 class System(Generic[S]):
     """What to check.

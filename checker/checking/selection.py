@@ -11,6 +11,7 @@ import attrs
 from clusterproof.checker.checking.fewer_faults import with_fewer_faults
 from clusterproof.checker.evidence.building import build_trace
 from clusterproof.checker.evidence.replay import ReplayError
+from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
@@ -20,7 +21,7 @@ from clusterproof.claims import Property
 from clusterproof.compiled import Compiled
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.instances import PropertyInstance
-from clusterproof.system import System
+from clusterproof.system import Representatives, System
 
 OnRefuted = Callable[[Sequence[PropertyResult]], object]
 """Is called with refuted properties, before the check has ended."""
@@ -114,8 +115,19 @@ def with_traces(part: Compiled, answer: Answer, states_seen: int, *, fewer_fault
         traces = tuple(_trace(part, found, states_seen, fewer_faults=fewer_faults) for found in answer.counterexamples)
     except (ReplayError, ImpureError, UserCodeError) as error:
         return attrs.evolve(result, verdict=Verdict.ERROR, reason=f"the counterexample cannot be replayed: {error}")
-    result = attrs.evolve(result, needs=answer.needs, vacuous=answer.verdict is None, traces=traces)
+    used = answer.reductions | _reductions_of(part)
+    result = attrs.evolve(result, needs=answer.needs, vacuous=answer.verdict is None, traces=traces, reductions=used)
     return without_exchanged(part, answer.about, result)
+
+
+def _reductions_of(part: Compiled) -> set[Reduction]:
+    """The reductions that were applied to a system before its search."""
+    used = {
+        Reduction.DEPLOYMENT_ORDER: isinstance(part.system.initial, Representatives),
+        Reduction.PLACEMENT_SYMMETRY: part.system.exchanged,
+        Reduction.SLICING: part.cut,
+    }
+    return {reduction for reduction, is_used in used.items() if is_used}
 
 
 def _trace(part: Compiled, found: Counterexample, states_seen: int, *, fewer_faults: bool) -> Trace:

@@ -78,7 +78,7 @@ def _add_searches(commands: argparse._SubParsersAction[_Parser]) -> None:
     )  # fmt: skip
     add_drill_options(drill)
     check = commands.add_parser(
-        "check", help="check which properties hold in every order of events", epilog=CHECK_HELP, formatter_class=raw
+        "check", help="prove or refute properties, for any order of events", epilog=CHECK_HELP, formatter_class=raw
     )
     _add_target(check)
     _add_drain(check)

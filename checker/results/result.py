@@ -8,6 +8,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.results.coverage import Coverage
+from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.trace import Trace
@@ -27,7 +28,8 @@ class PropertyResult:
 
     verdict: None if it was not checked; then the reason says what was missing, and `needs` names it. vacuous: it was in
     scope but said nothing about any state. reason: why, for every verdict except PROVED. traces: the shortest
-    counterexample for each refuted claim, in order of length; for `reachable` the witnesses.
+    counterexample for each refuted claim, in order of length; for `reachable` the witnesses. reductions: those of the
+    search that gave the verdict.
     """
 
     name: str
@@ -39,6 +41,7 @@ class PropertyResult:
     needs: str = ""
     vacuous: bool = False
     traces: tuple[Trace, ...] = ()
+    reductions: frozenset[Reduction] = attrs.field(default=frozenset(), eq=False)
 
     def __str__(self) -> str:
         about = f" [{self.object_name}]" if self.object_name else ""
@@ -50,6 +53,11 @@ class PropertyResult:
         if self.verdict is None:
             return self.vacuous
         return self.verdict is (Verdict.REFUTED if self.kind == "reachable" else Verdict.PROVED)
+
+    @property
+    def rests_on(self) -> frozenset[Reduction]:
+        """The reductions that have to be sound for the verdict to be right. A trace that replays needs none."""
+        return self.reductions if self.verdict is not None and self.rests_on_every_state else frozenset()
 
 
 @frozen(kw_only=True)
@@ -130,6 +138,16 @@ class CheckResult:
         return "; ".join(found) or "none"
 
     @property
+    def reductions(self) -> frozenset[Reduction]:
+        """The reductions that some verdict rests on."""
+        return frozenset().union(*(one.rests_on for one in self.properties))
+
+    @property
+    def reduced(self) -> bool:
+        """Whether a reduction left out states, so that the counts are not those of all states."""
+        return any(is_reduced(one.reductions) for one in self.properties)
+
+    @property
     def full_states(self) -> int:
         """The largest number of states that there could be without merging; 0 if unknown."""
         counted = all(one.full_states for one in self.explorations if one.symmetry != "none")
@@ -167,7 +185,7 @@ class CheckResult:
 
     @property
     def exhaustive(self) -> bool:
-        """Whether every search saw every state of its scope."""
+        """Whether every search saw every state of its scope, up to its reductions."""
         decisive = [one for one in self.explorations if not one.first_look]
         return bool(decisive) and all(one.exhaustive for one in decisive)
 
@@ -211,6 +229,7 @@ class CheckResult:
             "peak_mib": round(self.peak_mib, 1),
             "chance_missed": self.chance_missed,
             "assumptions": list(self.assumptions),
+            "reductions": reductions_json(self.reductions),
             "explorations": [
                 {
                     "slice": one.part,
@@ -234,6 +253,7 @@ class CheckResult:
                     "object": one.object_name,
                     "verdict": one.verdict.value,
                     "reason": one.reason,
+                    "reductions": [each.title for each in in_order(one.rests_on)],
                     "trace": written(one.traces[0]) if one.traces else None,
                 }
                 for one in self.properties

@@ -16,8 +16,8 @@ NOTHING_CHECKED = 2
 class Verdict(Enum):
     """The answer for one property.
 
-    PROVED: for all states of the printed scope. REFUTED: with a trace that replays. UNDETERMINED: for the given reason.
-    ERROR: the user's code raised an exception or is impure, or the checker is wrong.
+    PROVED: for the printed scope, up to the printed reductions. REFUTED: with a trace that replays. UNDETERMINED: for
+    the given reason. ERROR: the user's code raised an exception or is impure, or the checker is wrong.
     """
 
     PROVED = "PROVED"

@@ -12,6 +12,7 @@ from typing import Any, Protocol
 from attrs import evolve, field
 
 from clusterproof.checker.graphs import fairness, liveness
+from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason
 from clusterproof.checker.results.verdict import Verdict
@@ -49,13 +50,21 @@ class Counterexample:
 
 @frozen(kw_only=True)
 class Answer:
-    """The answer for one property and object. Without a verdict it was not checked, for the given reason."""
+    """The answer for one property and object. Without a verdict it was not checked, for the given reason.
+
+    reductions: those of the search that gave it.
+    """
 
     about: PropertyInstance
     verdict: Verdict | None
     reason: str = ""
     counterexamples: tuple[Counterexample, ...] = ()
     needs: str = ""
+    reductions: frozenset[Reduction] = field(default=frozenset(), eq=False)
+
+    def using(self, *reductions: Reduction) -> Answer:
+        """The same answer, from a search that used these reductions, too."""
+        return evolve(self, reductions=self.reductions.union(reductions))
 
 
 @frozen(kw_only=True)

@@ -27,7 +27,7 @@ def start_text(start: str, count: int, *, complete: bool = True) -> str:
     if not count:
         return f"deployed: no initial state was found{'' if complete else ' in time'}"
     states = f"{count} initial state{'s' if count != 1 else ''}"
-    return f"deployed: {states}, {'' if complete else 'not '}every placement after apply"
+    return f"deployed: {states}, {'for the' if complete else 'not for all'} placements after apply"
 
 
 def cluster_facts(inputs: Inputs, scope: Scope, start: str, groups: int = 1) -> tuple[tuple[str, str], ...]:

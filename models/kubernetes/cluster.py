@@ -7,6 +7,7 @@ The parts of the model are in other files: the state in `state/`, the actions in
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from typing import Any
 
 import attrs
@@ -46,7 +47,12 @@ from clusterproof.models.kubernetes.components import (
 )
 from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
 from clusterproof.models.kubernetes.initial.alike_nodes import alike_nodes, many_alike_nodes
-from clusterproof.models.kubernetes.initial.applying import about_to_apply, counted_as_reachable, states_after_apply
+from clusterproof.models.kubernetes.initial.applying import (
+    about_to_apply,
+    any_state_after_apply,
+    counted_as_reachable,
+    states_after_apply,
+)
 from clusterproof.models.kubernetes.initial.deployed import (
     Deployed,
     deployed_states,
@@ -62,6 +68,7 @@ from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.surroundings import is_built_in
+from clusterproof.system import Representatives
 
 COMPONENTS: tuple[Component, ...] = (
     kubectl.kubectl,
@@ -156,13 +163,17 @@ def cluster_system(
         search = first_deployed_state if first_only else every
         never = (*FAULTS.values(), *USER_ACTIONS.values(), kubectl.skip_document, *further)
 
+        without_faults = partial(System[Cluster], budgets=dict.fromkeys(never, 0), **common)
+
         def find(states: Sequence[Cluster]) -> Deployed:
-            without_faults = System(states, budgets=dict.fromkeys(never, 0), **common)
-            return search(without_faults, keep_going=keep_going, remember=remember)
+            return search(without_faults(states), keep_going=keep_going, remember=remember)
 
         initial, found = states_after_apply(start, applied[: scope.deployed], find, first_only=first_only)
         if not scope.as_in_first_release:
             initial = [counted_as_reachable(c) for c in initial]
+        if scope.start == "deployed" and found is not None:
+            draw = partial(any_state_after_apply, start, applied[: scope.deployed], without_faults)
+            initial = Representatives(initial, draw)
     under_way = any(c.kubectl.applied < c.kubectl.to_apply for c in initial)
     budgets = {**scope.action_budgets(apply_is_under_way=under_way), **further}
     return System(initial, budgets=budgets, properties=properties, **common), found

@@ -47,7 +47,7 @@ def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) ->
         "deployed: 8 initial states",
         "PROVED          replicas-converge",
         "not checked     drain-is-not-blocked",
-        "all states of this scope",
+        "this scope, complete up to reductions",
         "assumed       - the scheduler may choose any node",
         "next          clusterproof check --fault stop-control-plane=0 --fault crash-node=1",
         "clusterproof story",

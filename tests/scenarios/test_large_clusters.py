@@ -42,7 +42,7 @@ def test_an_outage_of_a_hundred_workers_is_checked_exhaustively(
 
     assert code == 0
     assert "100 workers (kind-worker, ...) are equal" in said
-    assert "all states of this scope" in said
+    assert "this scope, complete up to reductions" in said
 
 
 def test_ten_workers_hear_of_a_change_one_by_one(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -22,6 +22,7 @@ RUN = {
     "seconds",
     "peak_mib",
     "chance_missed",
+    "reductions",
     "assumptions",
     "explorations",
     "not_checked",
@@ -36,7 +37,9 @@ def test_the_json_of_a_run():
 
     assert set(written) == RUN
     assert written["exit_code"] == result.exit_code() == 1
-    assert [set(one) for one in written["properties"]] == [{"name", "object", "verdict", "reason", "trace"}] * 2
+    assert [set(one) for one in written["properties"]] == [
+        {"name", "object", "verdict", "reason", "reductions", "trace"}
+    ] * 2
     assert [(one["name"], one["verdict"]) for one in written["properties"]] == [
         ("nothing-is-lost", "REFUTED"),
         ("done-is-done", "PROVED"),

@@ -11,6 +11,7 @@ import attrs
 from clusterproof.checker.checking.selection import named
 from clusterproof.checker.cli.commands.incomplete import without_promise
 from clusterproof.checker.cli.commands.parts import joined, with_bound
+from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult, Exploration
 from clusterproof.checker.results.statistics import joined_statistics
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
@@ -103,7 +104,11 @@ def _together(results: Sequence[CheckResult]) -> CheckResult:
     return attrs.evolve(
         first,
         engine=" and ".join(dict.fromkeys(one.engine for one in searched)),
-        properties=tuple(each for one in results for each in one.properties),
+        properties=tuple(
+            attrs.evolve(each, reductions=each.reductions | {Reduction.COMPOSITION})
+            for one in results
+            for each in one.properties
+        ),
         explorations=tuple(each for one in results for each in one.explorations),
         assumptions=tuple(dict.fromkeys(line for one in results for line in one.assumptions)),
         never_fired=_in_all(one.never_fired for one in searched),
@@ -129,7 +134,8 @@ def _without_rooms(result: CheckResult, names: Collection[str]) -> CheckResult:
 
     A refuted property stays refuted: the counterexample is possible while the other groups leave enough room.
     """
-    asked = [each for each in result.properties if each.name not in names]
+    used = frozenset().union(*(each.rests_on for each in result.properties if each.name in names))
+    asked = [attrs.evolve(e, reductions=e.reductions | used) for e in result.properties if e.name not in names]
     result, rooms = attrs.evolve(result, properties=tuple(asked)), result.properties
     doubts = [each for each in rooms if each.name in names and each.verdict is not Verdict.PROVED]
     if not doubts:

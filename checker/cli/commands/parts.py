@@ -31,6 +31,7 @@ def _join(parts: Sequence[PropertyResult]) -> PropertyResult:
         reason=_listed(one.reason for one in telling),
         needs=_listed(one.needs for one in telling),
         traces=tuple(trace for one in parts for trace in one.traces),
+        reductions=frozenset().union(*(one.reductions for one in parts)),
     )
 
 

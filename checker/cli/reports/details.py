@@ -10,6 +10,7 @@ from clusterproof.checker.cli.reports.coverage_rows import coverage_rows
 from clusterproof.checker.cli.reports.evidence_files import Evidence
 from clusterproof.checker.cli.reports.findings import listed
 from clusterproof.checker.cli.reports.outcome import Outcome
+from clusterproof.checker.cli.reports.proof_basis import rests_on
 from clusterproof.checker.cli.reports.terminal import Terminal
 from clusterproof.checker.cli.reports.words import counted, in_files
 from clusterproof.checker.render.escape import printable
@@ -145,23 +146,25 @@ class _Details:
             sliced = any(one.part != "whole" for one in result.explorations)
             parts.insert(0, f"{len(result.explorations)} {'slices' if sliced else 'explorations'}")
         yield from self.terminal.row("searched", ", ".join(parts), FACTS_COLUMN, indent=2)
-        whole = "all orders of steps in this scope" if kept else "all states of this scope"
+        whole = "this scope, complete up to reductions" if result.reduced else "all states of this scope"
         extent = f"not all states: {self.outcome.cut}" if self.outcome.cut else whole
         yield from self.terminal.row("", extent, FACTS_COLUMN, indent=2)
         for text in in_files(result.disk_bytes):
             yield from self.terminal.row("", text, FACTS_COLUMN, indent=2)
         if kept:
             states = counted(sum(one.states for one in kept), "state")
-            text = f"orders of steps that end the same were merged: {states} kept"
+            text = f"some orders of steps were left out: {states} kept"
             yield from self.terminal.row("", text, FACTS_COLUMN, indent=2)
         if result.symmetry != "none":
-            text = f"{result.symmetry} are interchangeable, so equivalent states were merged"
+            text = f"states that differ only in the names of {result.symmetry} were merged"
             if result.full_states:
                 text += f"; without merging: up to {counted(result.full_states, 'state')}"
             yield from self.terminal.row("", printable(text), FACTS_COLUMN, indent=2)
         if result.chance_missed:
             text = f"states were compared by fingerprint: one was missed with probability {result.chance_missed:.0e}"
             yield from self.terminal.row("", text, FACTS_COLUMN, indent=2)
+        for text in rests_on(result):
+            yield from self.terminal.row("rests on", text, FACTS_COLUMN, indent=2)
         if result.verified:
             yield from self.terminal.row("verified", printable(result.verified), FACTS_COLUMN, indent=2)
         yield from self._wrote()
@@ -177,7 +180,7 @@ class _Details:
         for number, text in enumerate(statistics_rows(self.result.statistics)):
             yield from self.terminal.row("" if number else "functions", printable(text), FACTS_COLUMN, indent=2)
         for number, text in enumerate(self.result.unmerged[:MOST_UNMERGED]):
-            yield from self.terminal.row("" if number else "all orders", printable(text), FACTS_COLUMN, indent=2)
+            yield from self.terminal.row("" if number else "more orders", printable(text), FACTS_COLUMN, indent=2)
 
     def _foundations(self) -> Iterator[str]:
         result = self.result

@@ -9,6 +9,7 @@ from clusterproof.checker.cli.reports.acceptance import accepted_lines
 from clusterproof.checker.cli.reports.advice import next_steps
 from clusterproof.checker.cli.reports.findings import COLUMN, finding_sections, findings, headline, listed
 from clusterproof.checker.cli.reports.outcome import Outcome, rows
+from clusterproof.checker.cli.reports.proof_basis import limits_of_proofs, rests_on
 from clusterproof.checker.cli.reports.words import counted, in_files
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.text import trace_text
@@ -118,6 +119,8 @@ def _scope(outcome: Outcome) -> Iterator[tuple[str, list[str]]]:
     yield "scope", [printable(subject.scope)]
     yield "part", [subject.part.does] if subject.part else []
     yield "searched", [printable(extent(outcome)), *in_files(result.disk_bytes)]
+    yield "rests on", [*rests_on(result)]
+    yield "note", limits_of_proofs(result) if subject.is_cluster else []
     general = [line for line in result.assumptions if not line.startswith(("budget ", "not modelled: "))]
     general = [line for line in general if line not in subject.warnings]
     special = [line for line in general if _IMPORTANT.match(line)]
@@ -152,7 +155,9 @@ def extent(outcome: Outcome) -> str:
     found = f"{counted(result.states, 'state')}{beyond} in {result.seconds:.1f} s"
     if outcome.cut == ALL_DECIDED:
         return f"{found}, until every property was decided"
-    return f"{found}, not all: {outcome.cut}" if outcome.cut else f"all {found}"
+    if outcome.cut:
+        return f"{found}, not all: {outcome.cut}"
+    return f"{found}, complete up to reductions" if result.reduced else f"all {found}"
 
 
 def _next(outcome: Outcome) -> Iterator[str]:

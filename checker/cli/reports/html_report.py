@@ -12,6 +12,7 @@ from clusterproof.checker.cli.reports.acceptance import accepted_lines
 from clusterproof.checker.cli.reports.findings import Finding, findings, listed
 from clusterproof.checker.cli.reports.first_screen import extent, properties
 from clusterproof.checker.cli.reports.outcome import Outcome
+from clusterproof.checker.cli.reports.proof_basis import rests_on
 from clusterproof.checker.cli.reports.report_files import Report
 from clusterproof.checker.cli.reports.trace_story import trace_story
 from clusterproof.checker.cli.reports.words import in_files
@@ -153,6 +154,7 @@ def _facts(outcome: Outcome) -> Iterator[tuple[str, tuple[str, ...]]]:
     yield "Scope", tuple(filter(None, [subject.scope]))
     yield "Part", (subject.part.does,) if subject.part else ()
     yield "Searched", (extent(outcome), *in_files(result.disk_bytes))
+    yield "Rests on", tuple(rests_on(result))
     yield "Assumed", tuple(line for line in result.assumptions if not line.startswith("budget "))
     yield "Warnings", tuple(outcome.warnings)
     reasons_of: dict[str, list[str]] = {}

@@ -18,6 +18,7 @@ from clusterproof.checker.engines.learned.search.fingerprints import chance_miss
 from clusterproof.checker.engines.learned.search.kept_rows import KeptRows
 from clusterproof.checker.engines.learned.search.limits import limits_of
 from clusterproof.checker.graphs.liveness import FairLoop
+from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.searching.answers import Answer, EngineRun, FairRun, answers, error_of, has_clock
 from clusterproof.checker.searching.judging import LIVENESS, Finding
 from clusterproof.checker.searching.options import Options
@@ -83,6 +84,13 @@ def _is_futile(search: LearnedSearch) -> bool:
     return search.options.find_ends and search.cut is not None
 
 
+def _reductions(classes: Classes | None) -> list[Reduction]:
+    """The reductions of a search that merges states by these ids."""
+    merged = () if classes is None else classes.of
+    declared = [Reduction.DECLARED_SYMMETRY for each in merged if each.declared]
+    return [Reduction.HASH_COMPACTION, *declared, *(Reduction.SYMMETRY for each in merged if not each.declared)]
+
+
 def _run_of(search: LearnedSearch, graph: ExploredGraph, found: Sequence[Answer], classes: Classes | None) -> EngineRun:
     """The result of the engine."""
     rows = KeptRows(search.learner.columns, search.kept_rows, search.options.workers)
@@ -90,7 +98,7 @@ def _run_of(search: LearnedSearch, graph: ExploredGraph, found: Sequence[Answer]
     is_over = search.options.is_late or _is_futile(search)
     return EngineRun(
         engine="learned",
-        answers=tuple(found),
+        answers=tuple(answer.using(*_reductions(classes)) for answer in found),
         states=search.states,
         transitions=search.transitions,
         stuttering=search.stuttering,

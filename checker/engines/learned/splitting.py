@@ -11,6 +11,7 @@ import attrs
 
 from clusterproof.checker.engines.learned.exploration import explore
 from clusterproof.checker.engines.learned.learning.division import is_whole
+from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.searching.answers import Answer, EngineRun
 from clusterproof.checker.searching.options import Options
 from clusterproof.checker.searching.rows import ListedRows
@@ -86,9 +87,8 @@ def _joined(run: EngineRun, schema: Schema) -> EngineRun:
         return attrs.evolve(of, rows=tuple(map(schema.joined_row, of.rows)))
 
     def answer(one: Answer) -> Answer:
-        return attrs.evolve(
-            one, counterexamples=tuple(attrs.evolve(each, path=path(each.path)) for each in one.counterexamples)
-        )
+        shown = tuple(attrs.evolve(each, path=path(each.path)) for each in one.counterexamples)
+        return attrs.evolve(one, counterexamples=shown).using(Reduction.SET_SPLITTING)
 
     rows = ListedRows(list(map(schema.joined_row, run.rows)))
     return attrs.evolve(run, answers=tuple(map(answer, run.answers)), rows=rows)

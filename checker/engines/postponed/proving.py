@@ -15,6 +15,7 @@ import attrs
 from clusterproof.checker.engines.postponed.proofs import Proofs
 from clusterproof.checker.engines.postponed.waiting import CannotWait, Fields, Waiting, fields_of
 from clusterproof.checker.engines.single_orders import Engine
+from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.searching.answers import EngineRun
 from clusterproof.checker.searching.marks import marks_named_by
 from clusterproof.checker.searching.options import Options
@@ -55,6 +56,7 @@ def prove(
         why = NOT_PROMISED if action in unable else NOTICED
         tell(_lines({action: names}, why))
     runs: list[EngineRun] = []
+    used = [Reduction.PARTIAL_ORDER, *([Reduction.LATE_TERMINATION] if last else [])]
     options = attrs.evolve(options, bounds=attrs.evolve(options.bounds, states=options.postponed_states or None))
     while actions and abouts:
         try:
@@ -69,7 +71,7 @@ def prove(
         runs.append(
             attrs.evolve(
                 run,
-                answers=proofs.answers,
+                answers=tuple(answer.using(*used) for answer in proofs.answers),
                 fired=run.fired | {*attempt.writes},
                 postponed=True,
                 possible_marks=frozenset(marks_named_by(action.function for action in actions)),

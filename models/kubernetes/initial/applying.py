@@ -6,13 +6,14 @@ from collections.abc import Callable, Sequence
 
 import attrs
 
-from clusterproof import Map, evolve
+from clusterproof import Map, System, evolve
 from clusterproof.models.kubernetes import objects
 from clusterproof.models.kubernetes.building.documents import document_count, late_documents
 from clusterproof.models.kubernetes.components import kube_proxy, kubectl
 from clusterproof.models.kubernetes.initial.deployed import Deployed
 from clusterproof.models.kubernetes.initial.placements import why_in_any_placement
 from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.system import ComeToRest
 
 FindStable = Callable[[Sequence[Cluster]], Deployed]
 """Finds the stable states to which runs without faults lead from some states."""
@@ -43,6 +44,22 @@ def states_after_apply(
             break
     known = states if first_only or found is None or found.complete else ()
     return [about_to_apply(_judged(evolve(c, scope=constants), known), late) for c in states], found
+
+
+def any_state_after_apply(
+    empty: Cluster,
+    applied: Sequence[objects.Manifests],
+    without_faults: Callable[[Sequence[Cluster]], System[Cluster]],
+    come_to_rest: ComeToRest[Cluster],
+) -> Cluster | None:
+    """A state in which a check may begin, after steps in any order; None if the cluster did not come to rest."""
+
+    def find(states: Sequence[Cluster]) -> Deployed:
+        last = come_to_rest(without_faults(states))
+        return Deployed([] if last is None else [last], 0, complete=False)
+
+    states, found = states_after_apply(empty, applied, find, first_only=False)
+    return states[0] if found is not None and found.states else None
 
 
 def _after_every_document(initial: Sequence[Cluster], find: FindStable) -> Deployed:

@@ -79,7 +79,7 @@ def assumptions(scope: ClusterScope, applied: Sequence[Manifests], start: str, d
     scheduler = HIGHEST_SCORE.says.format(room=node_size(list(scope.nodes.values()))) if scores_decide else any_node
     lines: list[str] = [scheduler, *first, *_control_planes(scope), last]
     if start == "deployed":
-        lines.append("the check begins when all pods run, in every placement that kubectl apply can lead to")
+        lines.append("the check begins when all pods run, in the placements that were found for kubectl apply")
         lines += [
             f"{len(nodes)} workers ({nodes[0]}, ...) are equal, so placements that only exchange them are checked once"
             for nodes in many_alike_nodes(scope)

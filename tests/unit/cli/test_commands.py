@@ -19,7 +19,7 @@ Command = Callable[..., Any]
 
 RUN_KEYS = {
     "version", "exit_code", "engine", "exhaustive", "timing", "states", "transitions", "stuttering", "depth", "seconds",
-    "peak_mib", "chance_missed", "assumptions", "explorations", "not_checked", "properties", "findings",
+    "peak_mib", "chance_missed", "reductions", "assumptions", "explorations", "not_checked", "properties", "findings",
 }  # fmt: skip
 
 

@@ -13,7 +13,7 @@ def test_the_report_names_the_ids_and_the_whole(command):
 
     assert shown.code == 0
     assert "80 states" in shown.out
-    assert "3 ResourceManagers are interchangeable" in shown.out
+    assert "the names of 3 ResourceManagers were merged" in shown.out
     assert "without merging: up to 288 states" in " ".join(shown.out.split())
 
 

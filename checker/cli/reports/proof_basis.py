@@ -1,0 +1,37 @@
+"""What the proofs of a check rest on, in words."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterproof.checker.results.reductions import Basis, in_order
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.results.verdict import Verdict
+
+BASES = {
+    Basis.PROMISE: "your promise",
+    Basis.ARGUMENT: "arguments",
+    Basis.TEST: "tests",
+    Basis.CONSTRUCTION: "enforced conditions",
+    Basis.PROBABILITY: "chance",
+}
+"""The words for each basis, the weakest first."""
+
+LIMITS = {"service-available": "holds while one pod answers, even if a part of the requests fails"}
+"""Built-in properties of clusters that say less than their names suggest."""
+
+
+def rests_on(result: CheckResult) -> Iterator[str]:
+    """One line with the reductions that the proofs used, by their basis; none if nothing is proved."""
+    used = in_order(result.reductions)
+    names = {words: [each.title for each in used if each.basis is basis] for basis, words in BASES.items()}
+    if used:
+        yield ", ".join(f"{words} ({', '.join(titles)})" for words, titles in names.items() if titles)
+    elif result.coverage is None and any(one.verdict is Verdict.PROVED for one in result.properties):
+        yield "no reduction"
+
+
+def limits_of_proofs(result: CheckResult) -> list[str]:
+    """For a cluster, what its PROVED properties do not say."""
+    proved = {one.name for one in result.properties if one.verdict is Verdict.PROVED}
+    return [f"{name} {limit}" for name, limit in LIMITS.items() if name in proved]

@@ -1,0 +1,57 @@
+"""The reductions that make a search smaller, and why each of them loses no counterexample: see docs/reductions.md."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from enum import Enum
+
+
+class Basis(Enum):
+    """Why a reduction is sound.
+
+    CONSTRUCTION: the checker enforces its conditions. TEST: it tries them on some states. ARGUMENT: they were reasoned
+    about, and no check tries them. PROMISE: the user declares them. PROBABILITY: it fails by a chance that is reported.
+    """
+
+    CONSTRUCTION = "construction"
+    TEST = "test"
+    ARGUMENT = "argument"
+    PROMISE = "promise"
+    PROBABILITY = "probability"
+
+
+class Reduction(Enum):
+    """A way to search fewer states. title: its name in reports. basis: what its weakest condition rests on."""
+
+    PARTIAL_ORDER = "partial-order reduction", Basis.TEST
+    LATE_TERMINATION = "late termination", Basis.ARGUMENT
+    SYMMETRY = "symmetry reduction", Basis.TEST
+    DECLARED_SYMMETRY = "declared symmetry", Basis.PROMISE
+    DEPLOYMENT_ORDER = "deployment order", Basis.ARGUMENT
+    PLACEMENT_SYMMETRY = "placement symmetry", Basis.ARGUMENT
+    COMPOSITION = "compositional verification", Basis.ARGUMENT
+    SLICING = "slicing", Basis.ARGUMENT
+    SET_SPLITTING = "set splitting", Basis.ARGUMENT
+    HASH_COMPACTION = "hash compaction", Basis.PROBABILITY
+
+    def __init__(self, title: str, basis: Basis) -> None:
+        self.title, self.basis = title, basis
+
+
+def in_order(reductions: Collection[Reduction]) -> list[Reduction]:
+    """Some reductions in the order of the manual."""
+    return [each for each in Reduction if each in reductions]
+
+
+def is_reduced(reductions: Collection[Reduction]) -> bool:
+    """Whether a search left something out on purpose. Hash compaction only stores each state in less memory."""
+    return any(each is not Reduction.HASH_COMPACTION for each in reductions)
+
+
+def reductions_json(reductions: Collection[Reduction]) -> list[dict[str, str]]:
+    """Some reductions as JSON.
+
+    >>> reductions_json({Reduction.SYMMETRY})
+    [{'name': 'symmetry reduction', 'rests_on': 'test'}]
+    """
+    return [{"name": each.title, "rests_on": each.basis.value} for each in in_order(reductions)]
