@@ -8,10 +8,10 @@ from typing import Any
 from clusterproof import System
 from clusterproof.checker.checking.selection import instances_of, selected
 from clusterproof.checker.evidence.replay import steps_named
-from clusterproof.checker.explore.attempt import attempt
-from clusterproof.checker.explore.terrain import Terrain
 from clusterproof.checker.searching.answers import Counterexample
 from clusterproof.checker.searching.search import Path
+from clusterproof.checker.walks.attempt import attempt
+from clusterproof.checker.walks.terrain import Terrain
 from clusterproof.compiled import Compiled
 
 

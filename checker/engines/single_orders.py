@@ -87,9 +87,9 @@ def of_whole(found: Sequence[Counterexample], whole: Compiled) -> Answer | None:
     found: counterexamples to one property in a system with fewer orders of steps. Their steps are taken again in the
     whole system. Returns None if they break nothing there.
     """
-    from clusterproof.checker.explore.attempt import attempt, stem_of  # noqa: PLC0415  (few checks need it)
-    from clusterproof.checker.explore.shrink import shrunk  # noqa: PLC0415
-    from clusterproof.checker.explore.terrain import Terrain  # noqa: PLC0415
+    from clusterproof.checker.walks.attempt import attempt, stem_of  # noqa: PLC0415  (few checks need it)
+    from clusterproof.checker.walks.shrink import shrunk  # noqa: PLC0415
+    from clusterproof.checker.walks.terrain import Terrain  # noqa: PLC0415
 
     terrain = Terrain(copy(whole), [found[0].about])
     shown: list[Counterexample] = []

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 
 from clusterproof.checker.evidence.replay import ReplayError, steps_named
 from clusterproof.checker.explore import results
-from clusterproof.checker.explore.attempt import attempt, way_until_it_raises
 from clusterproof.checker.explore.remembered import Remembered
+from clusterproof.checker.walks.attempt import attempt, way_until_it_raises
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.instances import PropertyInstance
 

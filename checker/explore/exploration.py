@@ -16,16 +16,13 @@ from hypothesis.database import ExampleDatabase
 
 from clusterproof.checker.checking.selection import instances_of, out_of_scope, selected
 from clusterproof.checker.explore.earlier_runs import recall
-from clusterproof.checker.explore.endings import broken_in_the_end, settled
 from clusterproof.checker.explore.findings import Finding, Findings
-from clusterproof.checker.explore.mix import Mix, mixes
+from clusterproof.checker.explore.mixes import mixes
 from clusterproof.checker.explore.profiles import Profile
 from clusterproof.checker.explore.readable import make_readable
 from clusterproof.checker.explore.remembered import Memory
 from clusterproof.checker.explore.scopes import ScopeChoice
 from clusterproof.checker.explore.stop import Over, Stop
-from clusterproof.checker.explore.terrain import Terrain
-from clusterproof.checker.explore.walk import Walk, Walker
 from clusterproof.checker.results.stop_reason import INTERRUPTED, USER_ERROR, StopReason
 from clusterproof.checker.searching.answers import Counterexample
 from clusterproof.checker.searching.judging import LIVENESS
@@ -33,6 +30,10 @@ from clusterproof.checker.searching.options import Progress
 from clusterproof.checker.searching.search import Path
 from clusterproof.checker.searching.stopping import noted_interrupts
 from clusterproof.checker.symmetry.declared import check_symmetry
+from clusterproof.checker.walks.endings import broken_in_the_end, settled
+from clusterproof.checker.walks.mix import Mix
+from clusterproof.checker.walks.terrain import Terrain
+from clusterproof.checker.walks.walk import Walk, Walker
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, SpecError, UserCodeError

@@ -6,10 +6,10 @@ from collections.abc import Iterator, Sequence
 
 from attrs import field
 
-from clusterproof.checker.explore.judges import Opinion
-from clusterproof.checker.explore.terrain import Terrain
 from clusterproof.checker.searching.answers import Counterexample
 from clusterproof.checker.searching.search import Path
+from clusterproof.checker.walks.judges import Opinion
+from clusterproof.checker.walks.terrain import Terrain
 from clusterproof.data_classes import define
 from clusterproof.instances import PropertyInstance
 

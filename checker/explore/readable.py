@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from clusterproof.checker.explore import results
 from clusterproof.checker.explore.findings import Finding
-from clusterproof.checker.explore.shrink import shrunk
+from clusterproof.checker.walks.shrink import shrunk
 
 if TYPE_CHECKING:
     from clusterproof.checker.explore.exploration import Exploration

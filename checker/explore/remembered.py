@@ -12,8 +12,8 @@ from typing import Any
 
 from hypothesis.database import ExampleDatabase
 
-from clusterproof.checker.explore.attempt import stem_of
 from clusterproof.checker.searching.answers import Counterexample
+from clusterproof.checker.walks.attempt import stem_of
 from clusterproof.data_classes import define, frozen
 
 VERSION = 1

@@ -12,11 +12,8 @@ from clusterproof.checker.checking.assumptions import assumptions_of, declared_m
 from clusterproof.checker.checking.selection import instances_of, named, out_of_scope, result_for, selected, with_traces
 from clusterproof.checker.evidence.building import build_run
 from clusterproof.checker.evidence.replay import ReplayError, steps_named
-from clusterproof.checker.explore.attempt import attempt, stem_of
 from clusterproof.checker.explore.findings import Finding, Key, key_of
-from clusterproof.checker.explore.judges import Opinion
 from clusterproof.checker.explore.remembered import Remembered
-from clusterproof.checker.explore.terrain import Terrain
 from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.result import Exploration as Explored
@@ -27,6 +24,9 @@ from clusterproof.checker.searching.answers import Answer, Counterexample, locat
 from clusterproof.checker.searching.fixed_claims import MAY_CLAIM_MORE, may_claim_more
 from clusterproof.checker.searching.memory import peak_mib
 from clusterproof.checker.searching.search import Path, Stepped
+from clusterproof.checker.walks.attempt import attempt, stem_of
+from clusterproof.checker.walks.judges import Opinion
+from clusterproof.checker.walks.terrain import Terrain
 from clusterproof.instances import PropertyInstance
 
 if TYPE_CHECKING:

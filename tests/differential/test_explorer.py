@@ -19,12 +19,13 @@ from clusterproof import Claims, Property, System, claim, reachable
 from clusterproof.checker.check import check_system
 from clusterproof.checker.checking.selection import instances_of
 from clusterproof.checker.explore import explore_system
-from clusterproof.checker.explore.mix import Mix, mixes
-from clusterproof.checker.explore.schedule import Schedule
-from clusterproof.checker.explore.terrain import Terrain
-from clusterproof.checker.explore.walk import Walk, Walker
+from clusterproof.checker.explore.mixes import mixes
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.walks.mix import Mix
+from clusterproof.checker.walks.schedule import Schedule
+from clusterproof.checker.walks.terrain import Terrain
+from clusterproof.checker.walks.walk import Walk, Walker
 from clusterproof.compiled import Compiled
 from clusterproof.instances import PropertyInstance, Step
 from clusterproof.models import mini_cluster

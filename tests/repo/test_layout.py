@@ -44,6 +44,7 @@ LAYERS = {
     "checker": """
         graphs processes results stages symmetry whole_files
         process_pool render searching
+        walks
         evidence remote slicing
         engines
         checking

@@ -26,9 +26,9 @@ from small_systems import (
 
 from clusterproof import Whenever, leads_to, strong, unbounded, weak
 from clusterproof.checker.explore import explore_system
-from clusterproof.checker.explore.endings import Ending
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.search import Path
+from clusterproof.checker.walks.endings import Ending
 
 
 def explored(system, **options):

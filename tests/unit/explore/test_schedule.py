@@ -13,10 +13,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from small_systems import all_is_done, lease, nobody_notices, shop
 
-from clusterproof.checker.explore.mix import MOST_CHANGES, Mix, mixes
-from clusterproof.checker.explore.schedule import Schedule, is_disturbance
-from clusterproof.checker.explore.walk import Walker
+from clusterproof.checker.explore.mixes import MOST_CHANGES, mixes
 from clusterproof.checker.searching.search import Stepped
+from clusterproof.checker.walks.mix import Mix
+from clusterproof.checker.walks.schedule import Schedule, is_disturbance
+from clusterproof.checker.walks.walk import Walker
 
 NAMES = ("a.one", "a.two", "b.three", "c.four")
 

@@ -11,11 +11,11 @@ from explore_systems import example_of, line_of, terrain_of, text_of
 from small_systems import all_is_done, retry, shop
 
 from clusterproof import Claims, Component, Map, System, always, choose, claim, require, state, unbounded
-from clusterproof.checker.explore.attempt import attempt
-from clusterproof.checker.explore.other_objects import renamed_examples
-from clusterproof.checker.explore.shorten import shortened
-from clusterproof.checker.explore.shrink import shrunk, size_of
-from clusterproof.checker.explore.terrain import Terrain
+from clusterproof.checker.walks.attempt import attempt
+from clusterproof.checker.walks.other_objects import renamed_examples
+from clusterproof.checker.walks.shorten import shortened
+from clusterproof.checker.walks.shrink import shrunk, size_of
+from clusterproof.checker.walks.terrain import Terrain
 
 ClerkId = NewType("ClerkId", str)
 

@@ -9,10 +9,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 from small_systems import all_is_done, nothing_is_lost, shop
 
-from clusterproof.checker.explore.cells import MOST_MEMBERS, Cells
-from clusterproof.checker.explore.mix import Mix
-from clusterproof.checker.explore.sightings import Sightings
-from clusterproof.checker.explore.walk import Walker
+from clusterproof.checker.walks.cells import MOST_MEMBERS, Cells
+from clusterproof.checker.walks.mix import Mix
+from clusterproof.checker.walks.sightings import Sightings
+from clusterproof.checker.walks.walk import Walker
 
 
 def met(walks: list[str], most: int = 1000) -> Sightings:

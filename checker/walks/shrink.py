@@ -9,12 +9,12 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from itertools import pairwise
 
-from clusterproof.checker.explore.attempt import attempt, stem_of
-from clusterproof.checker.explore.other_objects import renamed_examples
-from clusterproof.checker.explore.shorten import shortened
-from clusterproof.checker.explore.terrain import Terrain
 from clusterproof.checker.searching.answers import Counterexample
 from clusterproof.checker.searching.search import Stepped
+from clusterproof.checker.walks.attempt import attempt, stem_of
+from clusterproof.checker.walks.other_objects import renamed_examples
+from clusterproof.checker.walks.shorten import shortened
+from clusterproof.checker.walks.terrain import Terrain
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
 

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 
 from attrs import field
 
-from clusterproof.checker.explore.mix import Mix
+from clusterproof.checker.walks.mix import Mix
 from clusterproof.data_classes import define
 from clusterproof.instances import Instance
 

@@ -11,12 +11,12 @@ from collections.abc import Iterator, Sequence
 
 from attrs import field
 
-from clusterproof.checker.explore.attempt import attempt, ended, is_broken_by, is_broken_in, stem_of
-from clusterproof.checker.explore.endings import is_suspicious
-from clusterproof.checker.explore.terrain import Terrain
 from clusterproof.checker.searching.answers import Counterexample
 from clusterproof.checker.searching.judging import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.searching.search import Path, Stepped
+from clusterproof.checker.walks.attempt import attempt, ended, is_broken_by, is_broken_in, stem_of
+from clusterproof.checker.walks.endings import is_suspicious
+from clusterproof.checker.walks.terrain import Terrain
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.instances import Instance, Step

@@ -12,14 +12,14 @@ from collections.abc import Sequence
 
 from attrs import field
 
-from clusterproof.checker.explore.terrain import Terrain
-from clusterproof.checker.explore.walk import Walk
 from clusterproof.checker.graphs import liveness
 from clusterproof.checker.graphs.graph import Graph
 from clusterproof.checker.searching import judging
 from clusterproof.checker.searching.answers import Counterexample, promise_of, still_starved
 from clusterproof.checker.searching.judging import LIVENESS
 from clusterproof.checker.searching.search import Path, Stepped
+from clusterproof.checker.walks.terrain import Terrain
+from clusterproof.checker.walks.walk import Walk
 from clusterproof.claims import RESPONSES
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError

@@ -7,15 +7,15 @@ from collections.abc import Iterable, Sequence
 
 from attrs import field
 
-from clusterproof.checker.explore.cells import Cells
-from clusterproof.checker.explore.enabled import Enabled, Possible, Readers
-from clusterproof.checker.explore.judges import Judges, Opinion
-from clusterproof.checker.explore.schedule import Schedule
-from clusterproof.checker.explore.sightings import Sightings
 from clusterproof.checker.graphs.fairness import Fairness
 from clusterproof.checker.searching.answers import fairness_of, has_clock
 from clusterproof.checker.searching.memo import Memo, remember
 from clusterproof.checker.searching.search import Stepped
+from clusterproof.checker.walks.cells import Cells
+from clusterproof.checker.walks.enabled import Enabled, Possible, Readers
+from clusterproof.checker.walks.judges import Judges, Opinion
+from clusterproof.checker.walks.schedule import Schedule
+from clusterproof.checker.walks.sightings import Sightings
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
 from clusterproof.evaluation import Outcome

@@ -6,13 +6,13 @@ import random
 
 from attrs import Factory
 
-from clusterproof.checker.explore.judges import Broken
-from clusterproof.checker.explore.mix import Mix
-from clusterproof.checker.explore.schedule import Schedule
-from clusterproof.checker.explore.terrain import Terrain
 from clusterproof.checker.searching.answers import Counterexample
 from clusterproof.checker.searching.judging import NO_DEADLOCK
 from clusterproof.checker.searching.search import Path, Stepped
+from clusterproof.checker.walks.judges import Broken
+from clusterproof.checker.walks.mix import Mix
+from clusterproof.checker.walks.schedule import Schedule
+from clusterproof.checker.walks.terrain import Terrain
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.instances import Step

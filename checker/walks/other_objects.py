@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from clusterproof.checker.explore.attempt import stem_of
 from clusterproof.checker.searching.answers import Counterexample
 from clusterproof.checker.searching.search import Stepped
+from clusterproof.checker.walks.attempt import stem_of
 from clusterproof.compiled import Compiled
 from clusterproof.instances import Instance, text_of
 

@@ -7,11 +7,11 @@ from collections.abc import Sequence
 
 import attrs
 
-from clusterproof.checker.explore.endings import Ending, is_pending
-from clusterproof.checker.explore.terrain import Terrain
 from clusterproof.checker.searching.answers import Counterexample
 from clusterproof.checker.searching.judging import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.searching.search import Path, Stepped
+from clusterproof.checker.walks.endings import Ending, is_pending
+from clusterproof.checker.walks.terrain import Terrain
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.instances import PropertyInstance, Step
 

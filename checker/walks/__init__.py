@@ -1,0 +1,1 @@
+"""Random runs of a system: they judge properties, and their counterexamples are shortened. Begin with `walk.py`."""
