@@ -11,7 +11,7 @@ import attrs
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
 from clusterproof.checker.targets.cluster_facts import cluster_facts, scope_line, start_text
 from clusterproof.checker.targets.cluster_scope import cluster_scope, refuse_unknown_settings
-from clusterproof.checker.targets.errors import dashed, unknown
+from clusterproof.checker.targets.errors import UsageError, dashed, unknown
 from clusterproof.checker.targets.inputs import (
     Inputs,
     about_files,
@@ -35,11 +35,15 @@ if TYPE_CHECKING:
 def cluster_subject(title: str, request: Request, preparation: Preparation) -> Subject:
     """The system of a cluster. Raises UsageError for unknown names, and ManifestError for wrong files."""
     from clusterproof.models.kubernetes.initial.groups import independent_groups
+    from clusterproof.models.kubernetes.manifests.limits import MOST_NODES
     from clusterproof.properties.catalogue import ABOUT_ALL
 
     refuse_unknown_settings(request)
     properties = chosen_properties(request)
     inputs = read_inputs(request)
+    if (nodes := len(inputs.topology.nodes)) > MOST_NODES:
+        instead = "write --workers 3 --zones 3 for a smaller cluster, or use clusterproof drill"
+        raise UsageError(f"the cluster has {nodes} nodes, and at most {MOST_NODES} can be checked; {instead}")
     if preparation.enough_workers:
         inputs, request = with_enough_workers(inputs, request)
     if not request.older:

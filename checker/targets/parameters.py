@@ -18,7 +18,7 @@ from clusterproof.checker.targets.startup import startup_seconds
 
 SIZES = {"node_cpu": "cpu", "node_memory": "memory"}
 """The settings for the resources of each node."""
-MOST_WORKERS = 100
+MOST_WORKERS = 5000
 MOST_REPLICAS = 1000
 ZONE_LABEL = "topology.kubernetes.io/zone"
 _KINDS = {

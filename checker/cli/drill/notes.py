@@ -102,13 +102,15 @@ def rules_without_effect(manifests: Any) -> Iterator[str]:
 def undeclared_ports(manifests: Any) -> Iterator[str]:
     """Ports that probes and Services ask and no container declares: if it is a mistake, they are never answered."""
     from clusterproof.models.kubernetes.drill.further_ports import further_ports
-    from clusterproof.models.kubernetes.drill.workloads import template_of, workloads_of
+    from clusterproof.models.kubernetes.drill.selecting import services_by_workload
+    from clusterproof.models.kubernetes.drill.workloads import full_name, template_of, workloads_of
     from clusterproof.models.kubernetes.report.probe_assumptions import undeclared_ports as asked_by_probes
 
+    services = services_by_workload(manifests)
     for workload in workloads_of(manifests):
         ports = asked_by_probes(template_of(workload).spec)
         asking = dict.fromkeys(ports, f"the probes of {workload.metadata.name} ask")
-        for service, port in further_ports(manifests.services, workload):
+        for service, port in further_ports(services[full_name(workload)], workload):
             asking.setdefault(port, f"Service/{service.metadata.name} asks")
         for port, asks in asking.items():
             why = f"which {asks} and no container declares ({workload.source})"

@@ -20,9 +20,11 @@ from clusterproof.checker.cli.drill.notes import (
     rules_without_effect,
     undeclared_ports,
 )
+from clusterproof.checker.cli.drill.places import MOST_WORKLOADS
 from clusterproof.checker.cli.drill.running import run_all
 from clusterproof.checker.cli.reports.acceptance import Accepted, about_nothing, accepted_by, with_accepted
 from clusterproof.checker.cli.reports.answers import Answer, findings
+from clusterproof.checker.cli.reports.findings import listed
 from clusterproof.checker.cli.reports.words import counted
 from clusterproof.checker.processes import cores
 from clusterproof.checker.stages import stage
@@ -124,7 +126,7 @@ class DrillPlan:
 
         setting = attrs.evolve(self.setting, with_scenes=with_scenes)
         found = run_all(self.applications, setting, progress, workers or cores())
-        quotas = self.applications[0].as_written.resource_quotas
+        quotas = [quota for each in self.applications for quota in each.as_written.resource_quotas]
         pairs = zip(found, self.applications, strict=True)
         corrected = [with_refused_pods(each, application) for each, application in pairs if each is not None]
         drilled = [*self.wrong, *with_room_for_all(corrected, quotas)]
@@ -214,7 +216,8 @@ def _shortage(inputs: Inputs) -> str:
     found = shortage(inputs.applied[0], inputs.topology.nodes)
     if found is None:
         return ""
-    pods = ", ".join(f"{counted(count, 'pod')} of {name.rpartition('/')[2]}" for name, count in found.pods.items())
+    each = [f"{counted(count, 'pod')} of {name.rpartition('/')[2]}" for name, count in found.pods.items()]
+    pods = listed(each, MOST_WORKLOADS)
     when = f"Without {found.lost} there is no room for" if found.lost else "There is no room for"
     others = " It may be others with the same priority, if they are scheduled last." if found.others else ""
     return f"{when} {pods} ({found.why}).{others}"

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from itertools import combinations
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 import attrs
@@ -11,32 +10,29 @@ from attrs import Factory
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes.building.documents import name_of
 from clusterproof.models.kubernetes.building.limit_ranges import ranges_of, with_limit_ranges
-from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, feels
 from clusterproof.models.kubernetes.drill.further_ports import with_further_ports
 from clusterproof.models.kubernetes.drill.load_generators import is_load_generator
-from clusterproof.models.kubernetes.drill.quotas import tight_quotas
+from clusterproof.models.kubernetes.drill.quotas import Left, left_of_quotas, tight_quotas
 from clusterproof.models.kubernetes.drill.scalers import Scaler, scalers
 from clusterproof.models.kubernetes.drill.selecting import (
     Selecting,
-    selects,
+    selected,
+    services_by_workload,
     services_of_members,
     services_of_peers,
 )
 from clusterproof.models.kubernetes.drill.simplifying import Simplifier
+from clusterproof.models.kubernetes.drill.surroundings import Surroundings, claims_of
+from clusterproof.models.kubernetes.drill.workload_index import WorkloadIndex
 from clusterproof.models.kubernetes.drill.workloads import (
     FIELDS,
     Workload,
     full_name,
     replicas_of,
-    template_of,
     workloads_of,
 )
-from clusterproof.models.kubernetes.objects.admission import WebhookConfiguration
-from clusterproof.models.kubernetes.state.names import qualified
-
-SURROUNDINGS = ("namespaces", "persistent_volumes", "storage_classes")
-"""The fields of manifests that every application may depend on."""
 
 
 @frozen(kw_only=True, eq=False)
@@ -75,34 +71,51 @@ def applications(
     """
     scaled = scalers(manifests)
     written = with_limit_ranges(_at_least(manifests, scaled), ranges_of([manifests]))
+    served = services_by_workload(written)
     running = [each for each in workloads_of(written) if replicas_of(each) != 0 and _runs_for_good(each)]
-    served = [each for each in running if any(selects(service, each) for service in written.services)]
-    running = [each for each in running if each in served or not is_load_generator(each)]
-    together = {full_name(each): {full_name(each)} for each in running}
+    index = WorkloadIndex(each for each in running if served[full_name(each)] or not is_load_generator(each))
     left_out = {*services_of_members(written), *services_of_peers(written)}
-    services = [each for each in written.services if f"Service/{_qualified(each.metadata)}" not in left_out]
+    services = [each for each in written.services if f"Service/{name_of(each)}" not in left_out]
     selecting: list[Selecting] = [*services, *written.pod_disruption_budgets]
-    chosen = [[full_name(each) for each in running if selects(by, each)] for by in selecting]
-    pairs = [(full_name(a), full_name(b)) for a, b in combinations(running, 2) if _feel(a, b)]
-    for shared in (*chosen, *pairs):
-        joined = set().union(*(together[name] for name in shared))
-        together |= dict.fromkeys(joined, joined)
-    found = []
-    for names in {id(names): names for names in together.values()}.values():
-        objects_of = [by for by, selected in zip(selecting, chosen, strict=True) if names.intersection(selected)]
-        one = _application(written, [each for each in running if full_name(each) in names], objects_of, nodes)
-        found.append(attrs.evolve(one, scalers=scaled, only_once=frozenset(only_once)))
-    return found
+    chosen = [(by, found) for by in selecting if (found := selected(by, index))]
+    group_of = _groups(index, [found for _, found in chosen])
+    groups: dict[str, tuple[list[Workload], list[Selecting]]] = {}
+    for workload in index.workloads:
+        groups.setdefault(group_of[full_name(workload)], ([], []))[0].append(workload)
+    for by, found in chosen:
+        groups[group_of[full_name(found[0])]][1].append(by)
+    cluster = _Cluster(Surroundings(written), Simplifier(written), left_of_quotas(written, nodes), nodes)
+    once = frozenset(only_once)
+    return [attrs.evolve(cluster.application(*group), scalers=scaled, only_once=once) for group in groups.values()]
+
+
+def _groups(index: WorkloadIndex, selected_together: Iterable[Sequence[Workload]]) -> dict[str, str]:
+    """For each workload the one that stands for all that it is connected with, by their full names."""
+    names = list(map(full_name, index.workloads))
+    sharing: dict[tuple[str, str], list[str]] = {}
+    for name, workload in zip(names, index.workloads, strict=True):
+        for claim in claims_of(workload):
+            sharing.setdefault(claim, []).append(name)
+    near = ([names[number] for number in (own, *others)] for own, others in enumerate(index.neighbours()))
+    together = {name: [name] for name in names}
+    for first, *others in (*(map(full_name, each) for each in selected_together), *near, *sharing.values()):
+        for other in others:
+            smaller, larger = sorted((together[first], together[other]), key=len)
+            if smaller is not larger:
+                larger += smaller
+                together |= dict.fromkeys(smaller, larger)
+    return {name: group[0] for name, group in together.items()}
 
 
 def _at_least(manifests: objects.Manifests, scaled: Mapping[str, Scaler]) -> objects.Manifests:
     """Manifests in which each scaled workload has as few pods as its scaler may leave it while somebody needs it."""
+    services = services_by_workload(manifests)
 
     def sized(workload: Any) -> Any:
         scaler = scaled.get(full_name(workload))
         if scaler is None:
             return workload
-        needed = int(any(selects(service, workload) for service in manifests.services))
+        needed = int(bool(services[full_name(workload)]))
         return attrs.evolve(workload, replicas=max(scaler.least, needed))
 
     smaller = {field: tuple(map(sized, getattr(manifests, field))) for field in FIELDS}
@@ -113,57 +126,30 @@ def _runs_for_good(workload: Workload) -> bool:
     return not isinstance(workload, objects.Pod) or workload.spec.restart_policy == "Always"
 
 
-def _feel(one: Workload, other: Workload) -> bool:
-    a, b = (
-        PlacedPod(namespace=each.metadata.namespace, labels=template_of(each).labels, spec=template_of(each).spec)
-        for each in (one, other)
-    )
-    return feels(a, b) or feels(b, a) or not _claims_of(one).isdisjoint(_claims_of(other))
+@frozen
+class _Cluster:
+    """What is worked out once for all applications."""
 
+    around: Surroundings
+    simplifier: Simplifier
+    quotas: Left
+    nodes: Sequence[objects.NodeSpec]
 
-def _application(
-    manifests: objects.Manifests,
-    workloads: Sequence[Workload],
-    selecting: Iterable[Selecting],
-    nodes: Sequence[objects.NodeSpec],
-) -> Application:
-    names = {full_name(each) for each in workloads}
-    kept: dict[str, Any] = {
-        field: tuple(each for each in getattr(manifests, field) if full_name(each) in names) for field in FIELDS
-    }
-    kept["services"] = tuple(each for each in selecting if isinstance(each, objects.Service))
-    kept["pod_disruption_budgets"] = tuple(each for each in selecting if not isinstance(each, objects.Service))
-    around = {field: getattr(manifests, field) for field in SURROUNDINGS}
-    limits = {field: getattr(manifests, field) for field in ("resource_quotas", "limit_ranges")}
-    as_written = objects.Manifests(**kept, **around, **limits)
-    simplifier = Simplifier(manifests)
-    if any(map(simplifier.needs_settings, workloads)):
-        around |= {"config_maps": manifests.config_maps, "secrets": manifests.secrets}
-    claims = {claim for each in workloads for claim in _claims_of(each)}
-    around["persistent_volume_claims"] = tuple(
-        each for each in manifests.persistent_volume_claims if _qualified(each.metadata) in claims
-    )
-    around["webhook_configurations"] = tuple(_own_webhooks(manifests, kept["services"]))
-    around["resource_quotas"] = tuple(tight_quotas(manifests, workloads, nodes))
-    for field in FIELDS:
-        listening = (with_further_ports(kept["services"], each) for each in kept[field])
-        kept[field] = tuple(map(simplifier.simplified, listening))
-    return Application(manifests=objects.Manifests(**kept, **around), as_written=as_written, nodes=nodes)
-
-
-def _own_webhooks(manifests: objects.Manifests, services: Iterable[objects.Service]) -> Iterator[WebhookConfiguration]:
-    """The webhooks that the application itself answers; those of others are taken to answer."""
-    own = {(each.metadata.namespace, each.metadata.name) for each in services}
-    for each in manifests.webhook_configurations:
-        answered = tuple(webhook for webhook in each.webhooks if webhook.service in own)
-        if answered:
-            yield attrs.evolve(each, webhooks=answered)
-
-
-def _claims_of(workload: Workload) -> set[str]:
-    """The PersistentVolumeClaims that its pods share, as the scope calls them."""
-    return {_qualified(attrs.evolve(workload.metadata, name=claim)) for claim in template_of(workload).spec.claims}
-
-
-def _qualified(metadata: objects.ObjectMeta) -> str:
-    return qualified(metadata.namespace, metadata.name)
+    def application(self, workloads: Sequence[Workload], selecting: Sequence[Selecting]) -> Application:
+        kept: dict[str, Any] = {
+            field: tuple(each for each in workloads if isinstance(each, getattr(objects, kind)))
+            for field, kind in FIELDS.items()
+        }
+        kept["services"] = tuple(each for each in selecting if isinstance(each, objects.Service))
+        kept["pod_disruption_budgets"] = tuple(each for each in selecting if not isinstance(each, objects.Service))
+        around = self.around.common(workloads)
+        as_written = objects.Manifests(**kept, **around, **self.around.limits(workloads))
+        if any(map(self.simplifier.needs_settings, workloads)):
+            around |= self.around.settings(workloads)
+        around["persistent_volume_claims"] = self.around.claims(workloads)
+        around["webhook_configurations"] = self.around.webhooks(kept["services"])
+        around["resource_quotas"] = tuple(tight_quotas(self.quotas, workloads, self.nodes))
+        for field in FIELDS:
+            listening = (with_further_ports(kept["services"], each) for each in kept[field])
+            kept[field] = tuple(map(self.simplifier.simplified, listening))
+        return Application(manifests=objects.Manifests(**kept, **around), as_written=as_written, nodes=self.nodes)

@@ -7,25 +7,24 @@ from collections.abc import Iterator
 from clusterproof.models.kubernetes import objects
 from clusterproof.models.kubernetes.building.autoscalers import target_of
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
-from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod
-from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import constraint_selector
 from clusterproof.models.kubernetes.decisions.selectors import matches
+from clusterproof.models.kubernetes.drill.workload_index import WorkloadIndex, placed_pod
 from clusterproof.models.kubernetes.drill.workloads import Workload, full_name, replicas_of, template_of, workloads_of
 from clusterproof.models.kubernetes.objects.autoscalers import HorizontalPodAutoscaler
 
 
 def idle_rules(manifests: objects.Manifests) -> Iterator[tuple[Workload, str]]:
     """Workloads of several pods with such a rule, and the name of the field."""
-    workloads = list(workloads_of(manifests))
-    pods = [_pod(each) for each in workloads]
-    for workload, pod in zip(workloads, pods, strict=True):
+    index = WorkloadIndex(workloads_of(manifests))
+    for workload in index.workloads:
         if (replicas_of(workload) or 0) < 2:
             continue
+        pod = placed_pod(workload)
         spec = pod.spec
         preferred = (each.pod_affinity_term for each in spec.preferred_pod_anti_affinity)
         terms = (*spec.required_pod_anti_affinity, *preferred)
-        if any(not any(term_matches(pod, term, other) for other in pods) for term in terms):
+        if any(not index.matched_by(workload, term) for term in terms):
             yield workload, "podAntiAffinity"
         selectors = (constraint_selector(each, pod.labels) for each in spec.topology_spread_constraints)
         if any(not matches(selector, pod.labels) for selector in selectors):
@@ -42,8 +41,3 @@ def idle_autoscalers(manifests: objects.Manifests) -> Iterator[tuple[HorizontalP
             continue
         if calculate_pod_requests(template_of(workload).spec) is None:
             yield autoscaler, workload
-
-
-def _pod(workload: Workload) -> PlacedPod:
-    template = template_of(workload)
-    return PlacedPod(namespace=workload.metadata.namespace, labels=template.labels, spec=template.spec)

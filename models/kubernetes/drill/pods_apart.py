@@ -16,9 +16,8 @@ from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity impo
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.drill.applications import Application
+from clusterproof.models.kubernetes.drill.fewer_nodes import Nodes
 from clusterproof.models.kubernetes.objects.topology import HOSTNAME, ZONE
-
-Nodes = Sequence[objects.NodeSpec]
 
 
 def fewer_apart(application: Application, nodes: Nodes, pods: int) -> tuple[Application, Nodes]:
@@ -32,7 +31,7 @@ def fewer_apart(application: Application, nodes: Nodes, pods: int) -> tuple[Appl
     if not _only_apart(deployment, manifests.pod_disruption_budgets) or len(set(map(_but_place, workers))) != 1:
         return application, nodes
     wanted = _room(workers, deployment.replicas)
-    most_free = min(len(workers) - deployment.replicas, pods)
+    most_free = min(len(workers) - deployment.replicas, pods * max(len(wanted) - 1, 1))
     fewer = (_without(workers, len(workers) - pods - free) for free in range(1, most_free + 1))
     left = next((some for some in fewer if _room(some, pods) == wanted), None)
     if left is None:

@@ -41,7 +41,8 @@ class Renaming:
         names = {_short(a): _short(b) for a, b in self.workloads.items()}
         names |= {a.metadata.name: b.metadata.name for a, b in budgets}
         names |= {_short(a): _short(b) for a, b in self.services.items()}
-        hosts = [name for node in self.nodes for name in (node.name, node.name.partition(".")[0])]
+        confusable = [node for node in self.nodes if any(name in node.name for name in names)]
+        hosts = [name for node in confusable for name in (node.name, node.name.partition(".")[0])]
         self._names = names | dict(zip(hosts, hosts, strict=True))
         longest_first = sorted(self._names, key=len, reverse=True)
         self._known = re.compile("|".join(rf"\b{re.escape(name)}\b" for name in longest_first))

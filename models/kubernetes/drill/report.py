@@ -21,11 +21,12 @@ from clusterproof.models.kubernetes.drill.exercise import Exercise
 from clusterproof.models.kubernetes.drill.outcome import Grade, Outcome, Row
 from clusterproof.models.kubernetes.drill.remedies import Effect, remedies
 from clusterproof.models.kubernetes.drill.renaming import Renaming
-from clusterproof.models.kubernetes.drill.rows import drill_rows
+from clusterproof.models.kubernetes.drill.rows import drill_rows, unanswered_rows
 from clusterproof.models.kubernetes.drill.scaling_down import scaled_down
 from clusterproof.models.kubernetes.drill.shape import shape_of
 from clusterproof.models.kubernetes.drill.slow_starts import killed_while_starting
 from clusterproof.models.kubernetes.drill.workloads import full_name, replicas_of
+from clusterproof.models.kubernetes.manifests.limits import TooLargeError, refuse_many_nodes
 from clusterproof.system import Diagnosis
 
 Remember = Callable[[Compiled], object]
@@ -96,20 +97,28 @@ def drilled(application: Application, setting: Setting, remember: Remember, know
     """
     known = {} if known is None else known
     topology = setting.topology if setting.labels_known else with_wanted_labels(setting.topology, application.manifests)
+    assumed_nodes = "" if setting.labels_known else repr(topology.nodes)
 
     @lru_cache(maxsize=1)  # a change is drilled with the events that it may help with, and then with the others
     def exercise_of(changed: Application) -> Exercise:
-        return Exercise(*scaled_down(changed, topology), setting.startup_seconds, remember)
+        smaller, cluster = scaled_down(changed, topology)
+        refuse_many_nodes(len(cluster.nodes), changed.workloads[0].source)
+        return Exercise(smaller, cluster, setting.startup_seconds, remember)
 
     def rows_of(changed: Application, events: Iterable[Event], *, with_scenes: bool = False) -> tuple[Row, ...]:
         events = tuple(events)
         names = tuple(event.name for event in events)
         namespaces = tuple(each.metadata.namespace for each in changed.workloads)
-        key = shape_of(changed, _WITHOUT_FAILURES), repr(topology.nodes), names, namespaces, with_scenes
+        key = shape_of(changed, _WITHOUT_FAILURES), assumed_nodes, names, namespaces, with_scenes
         if key in known:
             like, rows = known[key]
             return Renaming(like, changed, topology.nodes).rows(rows)
-        rows = drill_rows(changed, exercise_of(changed), events, with_scenes=with_scenes)
+        try:
+            rows = drill_rows(changed, exercise_of(changed), events, with_scenes=with_scenes)
+        except TooLargeError:
+            return unanswered_rows(
+                changed, events, "it has too many pods, or needs too many different nodes, to be simulated"
+            )
         if not any(row.broken or row.lacks for row in rows):  # the reasons name places in the files
             known[key] = changed, rows
         return rows

@@ -64,6 +64,15 @@ def drill_rows(
     )
 
 
+def unanswered_rows(application: Application, events: Iterable[Event], why: str) -> tuple[Row, ...]:
+    """The rows of an application that cannot be drilled."""
+    outcomes = {event.name: Outcome(grade=Grade.NO_ANSWER, action=why) for event in events}
+    return tuple(
+        Row(name=each.name, workloads=each.workloads, pods=each.pods, needed=each.needed, outcomes=outcomes)
+        for each in subjects_of(application)
+    )
+
+
 def _who_is_first(worst: Outcome, found: Sequence[tuple[Outcome, Course]]) -> str:
     """Who has to be scheduled first for an outage; empty if it happens in any order."""
     everybody = frozenset().union(*(course.first for _, course in found))

@@ -29,9 +29,9 @@ class Scaler:
 def scalers(manifests: objects.Manifests) -> dict[str, Scaler]:
     """The scaler of each scaled workload, by the full name of the workload."""
     found = {}
-    idle = [autoscaler for autoscaler, _ in idle_autoscalers(manifests)]
+    idle = {id(autoscaler) for autoscaler, _ in idle_autoscalers(manifests)}
     for each in manifests.autoscalers:
-        shrinks = each not in idle and (each.behavior is None or each.behavior.down.select_policy != "Disabled")
+        shrinks = id(each) not in idle and (each.behavior is None or each.behavior.down.select_policy != "Disabled")
         target = f"{each.target_kind}/{qualified(each.metadata.namespace, each.target_name)}"
         found[target] = Scaler(
             api_version="autoscaling/v2",

@@ -1,13 +1,12 @@
 """Large workloads and clusters made smaller where that changes no answer: six pods go down like sixty.
 
-Nothing is made smaller where pods or nodes are counted one by one: by most constraints that keep pods apart, and by
-quotas, budgets and strategies that name a number of pods. Whether the nodes have room is a question of its own, see
-`room`.
+No pod is left out where pods are counted one by one: by most constraints that keep pods apart, and by quotas, budgets
+and strategies that name a number of pods. Whether the nodes have room is a question of its own, see `room`.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 
 import attrs
 
@@ -16,11 +15,13 @@ from clusterproof.models.kubernetes.decisions.disruption import get_expected_pod
 from clusterproof.models.kubernetes.decisions.percent import resolve_fenceposts
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.drill.applications import Application
-from clusterproof.models.kubernetes.drill.assumed_labels import wanted_labels
 from clusterproof.models.kubernetes.drill.events import REBOOT_SECONDS
+from clusterproof.models.kubernetes.drill.fewer_nodes import Nodes, WorkerKinds
 from clusterproof.models.kubernetes.drill.pods_apart import fewer_apart
+from clusterproof.models.kubernetes.drill.quotas import wanted_pods
 from clusterproof.models.kubernetes.drill.workloads import Workload, replicas_of, template_of
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.objects.admission import ResourceQuota
+from clusterproof.models.kubernetes.objects.topology import ZONE
 
 MOST_PODS = 6
 MOST_WORKERS = 6
@@ -31,30 +32,44 @@ FEW_PODS, FEW_WORKERS = 2, 4
 
 def scaled_down(application: Application, topology: objects.Topology) -> tuple[Application, objects.Topology]:
     """The application with fewer pods, on a cluster with fewer workers that are alike."""
-    nodes: Sequence[objects.NodeSpec] = _without_labels(application, topology.nodes)
-    quotas = application.manifests.resource_quotas
-    if not (any(map(_counts_nodes, application.workloads)) or quotas):
-        application = _with_fewer_pods(application)
-        most = FEW_WORKERS if _is_small(application) else MOST_WORKERS
-        if most == FEW_WORKERS and ZONE not in repr(application.manifests):
-            nodes = _in_two_zones(nodes)
-        named = {value for key, values in wanted_labels(application.manifests) if key == HOSTNAME for value in values}
-        nodes = _fewer(nodes, most, named)
-    elif len(application.workloads) == len(application.manifests.deployments) == 1 and not quotas:
-        pods = fewest_alike(application.manifests.deployments[0], application.manifests.pod_disruption_budgets)
-        application, nodes = fewer_apart(application, nodes, pods)
-    return application, attrs.evolve(topology, nodes=tuple(nodes))
+    kinds, quotas = WorkerKinds(application.manifests, topology.nodes), application.manifests.resource_quotas
+    nodes: Sequence[objects.NodeSpec]
+    if any(map(_counts_nodes, application.workloads)):
+        nodes = _enough_to_keep_apart(application, kinds)
+        if len(application.workloads) == len(application.manifests.deployments) == 1 and not quotas:
+            pods = fewest_alike(application.manifests.deployments[0], application.manifests.pod_disruption_budgets)
+            application, nodes = fewer_apart(application, nodes, pods)
+    else:
+        application = application if quotas else _with_fewer_pods(application)
+        is_small = not quotas and _is_small(application)
+        if is_small:
+            kinds.keep_two_zones(FEW_WORKERS)
+        nodes = kinds.nodes(of_each=FEWEST_ALIKE, together=FEW_WORKERS if is_small else MOST_WORKERS)
+    return _with_quotas_for(application, topology.nodes, nodes), attrs.evolve(topology, nodes=tuple(nodes))
 
 
-def _without_labels(application: Application, nodes: Sequence[objects.NodeSpec]) -> list[objects.NodeSpec]:
-    """The nodes without the labels that the application does not name, so that more of them are alike."""
-    asked = repr(application.manifests)
+def _enough_to_keep_apart(application: Application, kinds: WorkerKinds) -> list[objects.NodeSpec]:
+    """The workers of each kind hold all pods and have one to spare; together they also hold a second release."""
+    pods = sum(replicas_of(each) or 0 for each in application.workloads)
+    domains = [c.min_domains or 0 for each in application.workloads for c in hard_constraints(template_of(each).spec)]
+    together = max([2 * pods + 1, FEW_WORKERS, *(count + 1 for count in domains)])
+    return kinds.nodes(of_each=max(pods + 1, FEWEST_ALIKE), together=together, rounded_up=True)
 
-    def bare(node: objects.NodeSpec) -> objects.NodeSpec:
-        labels = {key: value for key, value in node.labels.items() if key in (HOSTNAME, ZONE) or key in asked}
-        return attrs.evolve(node, labels=labels)
 
-    return list(map(bare, nodes))
+def _with_quotas_for(application: Application, before: Nodes, after: Nodes) -> Application:
+    """The application with quotas that are smaller by the pods of DaemonSets on the nodes that were left out."""
+
+    def smaller(quota: ResourceQuota) -> ResourceQuota:
+        own = [
+            each for each in application.manifests.daemon_sets if each.metadata.namespace == quota.metadata.namespace
+        ]
+        gone = sum(wanted_pods(each, before) - wanted_pods(each, after) for each in own)
+        if not (gone and application.nodes and quota.hard.get("pods")):
+            return quota
+        return attrs.evolve(quota, hard={"pods": max(quota.hard["pods"] - gone, 1)})
+
+    quotas = tuple(map(smaller, application.manifests.resource_quotas))
+    return attrs.evolve(application, manifests=attrs.evolve(application.manifests, resource_quotas=quotas))
 
 
 def _is_small(application: Application) -> bool:
@@ -63,13 +78,6 @@ def _is_small(application: Application) -> bool:
     late = any(probe and probe.initial_delay_seconds + probe.period_seconds >= REBOOT_SECONDS for probe in probes)
     pods = [replicas_of(each) for each in application.workloads]
     return not late and None not in pods and sum(count or 0 for count in pods) <= FEW_PODS
-
-
-def _in_two_zones(nodes: Sequence[objects.NodeSpec]) -> list[objects.NodeSpec]:
-    """The nodes of the first two zones, if there are enough of them."""
-    zones = list(dict.fromkeys(node.labels.get(ZONE) for node in nodes if node.role == "worker"))
-    kept = [node for node in nodes if node.role != "worker" or node.labels.get(ZONE) in zones[:2]]
-    return kept if sum(node.role == "worker" for node in kept) >= FEW_WORKERS else list(nodes)
 
 
 def _counts_nodes(workload: Workload) -> bool:
@@ -109,16 +117,3 @@ def fewest_alike(workload: objects.Deployment, budgets: Sequence[objects.PodDisr
     everything = lets_go(workload.replicas)
     smaller = range(MOST_PODS, workload.replicas)
     return next((pods for pods in smaller if lets_go(pods) == everything), workload.replicas)
-
-
-def _fewer(nodes: Sequence[objects.NodeSpec], most: int, named: Collection[str]) -> list[objects.NodeSpec]:
-    """The nodes without most of the workers that differ only by their names. named: host names that pods ask for."""
-    groups: dict[str, list[objects.NodeSpec]] = {}
-    for node in nodes:
-        labels = {key: value for key, value in node.labels.items() if key != HOSTNAME or value in named}
-        kind = repr((node.role, sorted(labels.items()), node.taints, node.unschedulable))
-        groups.setdefault(kind, []).append(node)
-    kinds = sum(group[0].role == "worker" for group in groups.values())
-    alike = max(FEWEST_ALIKE, most // max(kinds, 1))
-    kept = {node.name for group in groups.values() for node in (group[:alike] if group[0].role == "worker" else group)}
-    return [node for node in nodes if node.name in kept]

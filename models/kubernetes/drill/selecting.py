@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections import defaultdict
 
 from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.sets import identity_labels
 from clusterproof.models.kubernetes.decisions.selectors import matches, matches_labels
-from clusterproof.models.kubernetes.drill.workloads import Workload, template_of, workloads_of
+from clusterproof.models.kubernetes.drill.workload_index import WorkloadIndex, labels_of_pods
+from clusterproof.models.kubernetes.drill.workloads import Workload, full_name, workloads_of
 from clusterproof.models.kubernetes.state.names import qualified
 
 Selecting = objects.Service | objects.PodDisruptionBudget
@@ -22,7 +22,7 @@ def pods_selected(by: Selecting, workload: Workload) -> list[bool]:
     """For each pod of a StatefulSet whether it is selected; for other workloads it is all or none: one answer."""
     if by.metadata.namespace != workload.metadata.namespace:
         return [False]
-    return [_selects_pod(by, labels) for labels in _labels_of_pods(workload)]
+    return [_selects_pod(by, labels) for labels in labels_of_pods(workload)]
 
 
 def _selects_pod(by: Selecting, labels: objects.Labels) -> bool:
@@ -31,29 +31,39 @@ def _selects_pod(by: Selecting, labels: objects.Labels) -> bool:
     return matches(by.selector, labels)
 
 
-def _labels_of_pods(workload: Workload) -> Iterator[objects.Labels]:
-    labels = template_of(workload).labels
-    if not isinstance(workload, objects.StatefulSet):
-        yield labels
-        return
-    for ordinal in range(workload.start, workload.start + workload.replicas):
-        yield {**labels, **identity_labels(workload.metadata.name, ordinal)}
+def selected(by: Selecting, index: WorkloadIndex) -> list[Workload]:
+    """The workloads of which a Service or a budget selects pods."""
+    if isinstance(by, objects.Service):
+        selector = objects.LabelSelector(match_labels=by.selector) if by.selector else None
+    else:
+        selector = by.selector
+    return [each for each in index.candidates(by.metadata.namespace, selector) if selects(by, each)]
+
+
+def services_by_workload(manifests: objects.Manifests) -> defaultdict[str, list[objects.Service]]:
+    """The Services that select each workload, by its full name."""
+    index = WorkloadIndex(workloads_of(manifests))
+    found: defaultdict[str, list[objects.Service]] = defaultdict(list)
+    for service in manifests.services:
+        for workload in selected(service, index):
+            found[full_name(workload)].append(service)
+    return found
 
 
 def services_without_workload(manifests: objects.Manifests) -> list[str]:
     """The full names of Services whose selectors no workload matches: by mistake, or its pods are made elsewhere."""
-    workloads = list(workloads_of(manifests))
+    index = WorkloadIndex(workloads_of(manifests))
     return [
         _full_name(service)
         for service in manifests.services
-        if service.selector and service.type != "ExternalName" and not any(selects(service, w) for w in workloads)
+        if service.selector and service.type != "ExternalName" and not selected(service, index)
     ]
 
 
 def budgets_without_workload(manifests: objects.Manifests) -> list[objects.PodDisruptionBudget]:
     """The budgets whose selectors no workload matches: by mistake, or its pods are made elsewhere."""
-    workloads = list(workloads_of(manifests))
-    return [each for each in manifests.pod_disruption_budgets if not any(selects(each, w) for w in workloads)]
+    index = WorkloadIndex(workloads_of(manifests))
+    return [each for each in manifests.pod_disruption_budgets if not selected(each, index)]
 
 
 def services_of_members(manifests: objects.Manifests) -> list[str]:
@@ -62,8 +72,9 @@ def services_of_members(manifests: objects.Manifests) -> list[str]:
     Clients use another one when one does not answer, as those of Kafka do.
     """
     found: list[str] = []
+    services = services_by_workload(manifests)
     for workload in manifests.stateful_sets:
-        chosen = {_full_name(service): pods_selected(service, workload) for service in manifests.services}
+        chosen = {_full_name(each): pods_selected(each, workload) for each in services[full_name(workload)]}
         alone = {name: pods.index(True) for name, pods in chosen.items() if pods.count(True) == 1 < len(pods)}
         if len(set(alone.values())) == workload.replicas:
             found += alone
@@ -72,11 +83,12 @@ def services_of_members(manifests: objects.Manifests) -> list[str]:
 
 def services_of_peers(manifests: objects.Manifests) -> list[str]:
     """The full names of headless Services with unready pods too: pods find each other by them, others use another."""
-    workloads = list(workloads_of(manifests))
-    headless = [each for each in manifests.services if each.cluster_ip == "None" and each.publish_not_ready_addresses]
-    others = [each for each in manifests.services if each not in headless]
-    behind = {_full_name(each): [w for w in workloads if selects(each, w)] for each in headless}
-    return [n for n, found in behind.items() if found and all(any(selects(o, w) for o in others) for w in found)]
+    needed: dict[str, bool] = {}
+    for services in services_by_workload(manifests).values():
+        headless = [each for each in services if each.cluster_ip == "None" and each.publish_not_ready_addresses]
+        for name in map(_full_name, headless):
+            needed[name] = needed.get(name, False) or len(headless) == len(services)
+    return [name for name, is_needed in needed.items() if not is_needed]
 
 
 def _full_name(service: objects.Service) -> str:

@@ -10,7 +10,7 @@ from clusterproof.models.kubernetes.decisions.selectors import selects_a_leader
 from clusterproof.models.kubernetes.drill.course import FOREVER
 from clusterproof.models.kubernetes.drill.outcome import Grade, Outcome, Row
 from clusterproof.models.kubernetes.drill.report import Drilled
-from clusterproof.models.kubernetes.drill.selecting import selects, services_without_workload
+from clusterproof.models.kubernetes.drill.selecting import services_by_workload, services_without_workload
 from clusterproof.models.kubernetes.drill.workloads import (
     Workload,
     full_name,
@@ -29,15 +29,14 @@ def wrong_selectors(manifests: objects.Manifests) -> Iterator[tuple[objects.Serv
 
     Other Services without a workload may lead to pods that something else makes.
     """
-    idle = services_without_workload(manifests)
+    idle, services = set(services_without_workload(manifests)), services_by_workload(manifests)
     workloads = {name_of(workload): workload for workload in workloads_of(manifests)}
     for service in manifests.services:
         workload = workloads.get(name_of(service))
         if workload is None or f"Service/{name_of(service)}" not in idle or selects_a_leader(service.selector or ()):
             continue
         labels, wanted = template_of(workload).labels, service.selector or {}
-        is_served = any(selects(each, workload) for each in manifests.services)
-        if not is_served or any(labels.get(key, value) != value for key, value in wanted.items()):
+        if not services[full_name(workload)] or any(labels.get(key, value) != value for key, value in wanted.items()):
             yield service, workload
 
 

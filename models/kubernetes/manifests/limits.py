@@ -12,6 +12,8 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.objects.jobs import CronJob, Job
 
 MOST_NODES = 110
+MAX_LISTED_NODES = 5000
+"""A drill takes a few nodes of each kind, so it reads as many as Kubernetes supports."""
 MOST_ROLLOUTS = 20
 MOST_OBJECTS = 500
 MOST_PODS = 600
@@ -34,12 +36,22 @@ Owner = (
 )
 
 
+class TooLargeError(ManifestError):
+    """A valid cluster is beyond a limit. A drill goes on with the other applications."""
+
+
 def pool_size(replicas: int, per_replica: int = REPLACED_ONCE) -> int:
     """How many pods an owner may have at a time, including those that are being replaced.
 
     Pods that are replaced twice may also include one more of a rollout.
     """
     return max(REPLACED_ONCE * replicas, replicas + 2) + (per_replica - REPLACED_ONCE) * (replicas + 1)
+
+
+def refuse_many_nodes(nodes: int, source: objects.Source) -> None:
+    """Raises ManifestError if an object needs too many nodes."""
+    if nodes > MOST_NODES:
+        raise _error(source, "spec", f"its pods need {nodes} nodes, and {MOST_NODES} at most can be checked")
 
 
 def refuse_many_objects(applied: Iterable[objects.Manifests]) -> None:
@@ -98,4 +110,4 @@ def refuse_many_rules(nodes: int, pods_of_service: Sequence[tuple[objects.Servic
 
 
 def _error(source: objects.Source, field: str, message: str) -> ManifestError:
-    return ManifestError(source.file, source.line, field, message)
+    return TooLargeError(source.file, source.line, field, message)

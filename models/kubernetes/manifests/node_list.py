@@ -13,7 +13,7 @@ from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.fields import Document, Fields
 from clusterproof.models.kubernetes.manifests.files import read_text
-from clusterproof.models.kubernetes.manifests.limits import MOST_NODES
+from clusterproof.models.kubernetes.manifests.limits import MAX_LISTED_NODES
 from clusterproof.models.kubernetes.manifests.lists import flatten
 from clusterproof.models.kubernetes.manifests.topology import CONTROL_PLANE, DEFAULT_ALLOCATABLE, WORKER
 from clusterproof.models.kubernetes.objects import NodeSpec, Taint, Topology
@@ -50,9 +50,9 @@ def read_nodes(text: str, file: str, version: str = "") -> Topology:
     found = [node for document in parse_manifests(text, file) for node in flatten(document, file)]
     if not found:
         raise ManifestError(file, 1, "document", "lists no node; write the output of kubectl get nodes -o yaml")
-    if len(found) > MOST_NODES:
-        message = f"lists {len(found)} nodes, and at most {MOST_NODES} can be checked; keep some of each kind"
-        raise ManifestError(file, found[MOST_NODES].line, "document", message)
+    if len(found) > MAX_LISTED_NODES:
+        message = f"lists {len(found)} nodes, and at most {MAX_LISTED_NODES} are read; keep some of each kind"
+        raise ManifestError(file, found[MAX_LISTED_NODES].line, "document", message)
     notes: list[str] = []
     nodes, versions = [], []
     for node in found:

@@ -80,8 +80,8 @@ def test_few_pods_need_few_workers():
 
 
 def test_a_worker_that_pods_name_is_kept():
-    """Pods of one worker are drilled on a cluster with this worker, and four others."""
-    assert sizes(12, pods=2, more="      nodeSelector: {kubernetes.io/hostname: worker-9}") == (2, 5)
+    """Pods of one worker are drilled on a cluster with this worker, and another one of each zone."""
+    assert sizes(12, pods=2, more="      nodeSelector: {kubernetes.io/hostname: worker-9}") == (2, 3)
 
 
 def test_pods_spread_over_zones_need_no_nodes_of_their_own():
