@@ -6,12 +6,18 @@ branding:
 
 inputs:
   args:
-    description: What to run, such as "drill -f k8s/"; nothing to only install clusterproof for later steps
+    description: >-
+      What to run, such as "drill -f . --environment production --fetch --strict";
+      nothing to only install clusterproof for later steps
     default: ""
+  programs:
+    description: The programs to install for rendering manifests; nothing to use those on the PATH
+    default: helm kustomize
   python-version:
     description: The version of Python, 3.11 or newer
     default: "3.13"
 
+# Python runs with -I or -P: otherwise it would import a venv.py or yaml.py of the repository.
 runs:
   using: composite
   steps:
@@ -20,16 +26,23 @@ runs:
         python-version: ${{ inputs.python-version }}
         update-environment: false
       id: python
+    # Only clusterproof sees the programs, so that later steps keep their own helm.
     - name: Install clusterproof
       shell: bash
       env:
         PYTHON: ${{ steps.python.outputs.python-path }}
+        PROGRAMS: ${{ inputs.programs }}
       run: |
-        "$PYTHON" -m venv "$RUNNER_TEMP/clusterproof"
-        "$RUNNER_TEMP/clusterproof/bin/pip" install --quiet --disable-pip-version-check "$GITHUB_ACTION_PATH"
-        mkdir -p "$RUNNER_TEMP/clusterproof-path"
-        ln -sf "$RUNNER_TEMP/clusterproof/bin/clusterproof" "$RUNNER_TEMP/clusterproof-path/"
-        echo "$RUNNER_TEMP/clusterproof-path" >> "$GITHUB_PATH"
+        home="$RUNNER_TEMP/clusterproof"
+        "$PYTHON" -I -m venv "$home"
+        "$home/bin/python" -I -m pip install --quiet --disable-pip-version-check "$GITHUB_ACTION_PATH"
+        read -r -a programs <<< "$PROGRAMS"
+        "$PYTHON" -I "$GITHUB_ACTION_PATH/.ci/install_programs.py" "$home/programs" "${programs[@]}"
+        mkdir -p "$home/path"
+        printf '#!/usr/bin/env bash\nPATH=%q:"$PATH" exec %q "$@"\n' "$home/programs" "$home/bin/clusterproof" \
+          > "$home/path/clusterproof"
+        chmod +x "$home/path/clusterproof"
+        echo "$home/path" >> "$GITHUB_PATH"
     # The words are split here and not by the shell, so that nothing in them is run.
     - name: Run clusterproof
       if: inputs.args != ''
@@ -37,7 +50,12 @@ runs:
       env:
         ARGS: ${{ inputs.args }}
       run: |
-        "$RUNNER_TEMP/clusterproof/bin/python" -c '
+        PATH="$RUNNER_TEMP/clusterproof/programs:$PATH" exec "$RUNNER_TEMP/clusterproof/bin/python" -P -c '
         import os, shlex, sys
         from clusterproof.checker.cli import main
-        sys.exit(main(shlex.split(os.environ["ARGS"])))'
+        try:
+            words = shlex.split(os.environ["ARGS"])
+        except ValueError as error:
+            print(f"::error::args: {error}; write them as in a shell", file=sys.stderr)
+            sys.exit(2)
+        sys.exit(main(words))'

@@ -70,9 +70,10 @@ def replacing(path: Path, *, durable: bool = False, partial_name: str = "") -> I
 
 @contextmanager
 def _named(path: Path) -> Iterator[None]:
-    """Add the name of the file to an OSError: the error of a full disk has none."""
+    """Add the name of the file to an OSError: that of a full disk has none, and users do not know the partial one."""
     try:
         yield
     except OSError as error:
-        error.filename = str(path)
+        if error.filename is None or str(error.filename).endswith(".partial"):
+            error.filename, error.filename2 = str(path), None
         raise

@@ -11,6 +11,7 @@ from contextlib import suppress
 
 from clusterproof.checker.cli.arguments import parse
 from clusterproof.checker.cli.reports.output import NOT_WRITTEN, standard_output
+from clusterproof.checker.cli.reports.workflow_log import guarded_log, is_github, send_command
 from clusterproof.checker.results.verdict import exit_code_of_error
 from clusterproof.checker.searching.memory import address_limit, no_memory
 from clusterproof.checker.targets.errors import UsageError, one_line, shown
@@ -45,7 +46,7 @@ def run(argv: Sequence[str] | None, began: float) -> int:
 
     began: the start by `time.monotonic`; time limits count from there.
     """
-    with standard_output() as output:
+    with guarded_log(), standard_output() as output:
         try:
             code = _run(argv, began)
             output.flush()
@@ -87,11 +88,10 @@ def complain(text: str, code: int) -> int:
     text = "\n".join(map(shown, text.split("\n")))
     with suppress(OSError):  # there is no way to report it
         print(f"clusterproof: {text}", file=sys.stderr)
-        if code == USAGE_ERROR:
-            from clusterproof.checker.cli.reports.github import error_line, is_github  # slow to import
+        if code == USAGE_ERROR and is_github():
+            from clusterproof.checker.cli.reports.github import error_line  # slow to import
 
-            if is_github():
-                print(error_line(text), file=sys.stderr)
+            send_command(error_line(text))
     return code
 
 

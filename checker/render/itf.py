@@ -16,7 +16,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_json_text
+from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.render.itf_values import MAX_DIGITS, value_from_json, value_to_json
 from clusterproof.checker.render.phrases import title
 from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep, Why, Witness
@@ -116,7 +116,7 @@ def _content(path: Path) -> str:
         raise TraceFileError("is not a file")
     if found.st_size > MAX_BYTES:
         raise TraceFileError(f"{found.st_size} bytes are too many, the limit is {MAX_BYTES}")
-    return read_json_text(path)
+    return read_unicode(path)
 
 
 def _without_duplicates(pairs: list[tuple[str, Any]]) -> dict[str, Any]:

@@ -133,8 +133,8 @@ def _shown(value: Any) -> str:
     return text if len(text) <= MAX_SHOWN else f"{text[:MAX_SHOWN]}..."
 
 
-def read_json_text(path: Path, max_bytes: int = -1) -> str:
-    """The text of a JSON file, or its beginning: UTF-8, or with a byte order mark or UTF-16, as PowerShell writes it.
+def read_unicode(path: Path, max_bytes: int = -1) -> str:
+    """The text of a file, or its beginning: UTF-8 with or without a byte order mark, or UTF-16 as from PowerShell.
 
     Raises OSError, and UnicodeDecodeError for a whole file.
     """

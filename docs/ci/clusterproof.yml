@@ -10,4 +10,4 @@ jobs:
       - uses: actions/checkout@v6
       - uses: OWNER/clusterproof@main
         with:
-          args: drill -f k8s/
+          args: drill -f .

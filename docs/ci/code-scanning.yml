@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
 permissions:
+  actions: read # the upload needs it in a private repository
   contents: read
   security-events: write
 jobs:
@@ -14,8 +15,9 @@ jobs:
       - uses: actions/checkout@v6
       - uses: OWNER/clusterproof@main
         with:
-          args: drill -f k8s/ --sarif clusterproof.sarif
+          args: drill -f . --sarif clusterproof.sarif
       - uses: github/codeql-action/upload-sarif@v4
         if: ${{ !cancelled() }}
         with:
           sarif_file: clusterproof.sarif
+          category: production

@@ -2,7 +2,7 @@ clusterproof:
   image: python:3.13
   script:
     - pip install --quiet git+https://github.com/OWNER/clusterproof
-    - clusterproof drill -f k8s/ --junit clusterproof.xml
+    - clusterproof drill -f . --junit clusterproof.xml
   artifacts:
     when: always
     reports:

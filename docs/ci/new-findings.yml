@@ -8,11 +8,13 @@ jobs:
     timeout-minutes: 10
     steps:
       - uses: actions/checkout@v6
+        with:
+          path: new
       - uses: actions/checkout@v6
         with:
           ref: ${{ github.base_ref }}
           path: base
       - uses: OWNER/clusterproof@main
       # This command fails if there are findings.
-      - run: clusterproof drill -f base/k8s/ --json - > old.json || true
-      - run: clusterproof drill -f k8s/ --baseline old.json
+      - run: clusterproof drill -f base --json - > old.json || true
+      - run: clusterproof drill -f new --baseline old.json

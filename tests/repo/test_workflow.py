@@ -108,23 +108,28 @@ def test_little_else_is_used(checkout: Checkout) -> None:
     assert foreign == {"OWNER/clusterproof", "github/codeql-action/upload-sarif"}
 
 
-def test_the_action_runs_what_it_is_given(checkout: Checkout, tmp_path: Path) -> None:
-    """The action splits `args` as a shell does, and its step has the exit code of the command."""
+@pytest.mark.parametrize(
+    ("args", "says"),
+    [
+        ('drill --accept "no such event<=1s" --set a=b;ls', "there is no event or property 'no such event'"),
+        ('drill --accept "', "::error::args: No closing quotation"),
+    ],
+)
+def test_the_action_runs_what_it_is_given(checkout: Checkout, tmp_path: Path, args: str, says: str) -> None:
+    """The action splits `args` as a shell does, imports nothing from the repository, and keeps the exit code."""
     action = yaml.safe_load((checkout.root / "action.yml").read_text())
     programs = tmp_path / "clusterproof" / "bin"
     programs.mkdir(parents=True)
     (programs / "python").write_text(f'#!/bin/sh\nexec "{sys.executable}" "$@"\n')
     (programs / "python").chmod(0o755)
-    environment = {
-        **os.environ,
-        "RUNNER_TEMP": str(tmp_path),
-        "ARGS": 'drill --accept "no such event<=1s" --set a=b;ls',
-    }
+    for name in ("attrs", "shlex", "yaml"):
+        (tmp_path / f"{name}.py").write_text("raise SystemExit(9)")
+    environment = {**os.environ, "RUNNER_TEMP": str(tmp_path), "ARGS": args}
     words = ["bash", "-e", "-c", action["runs"]["steps"][-1]["run"]]
     done = subprocess.run(words, env=environment, cwd=tmp_path, capture_output=True, text=True, check=False, timeout=60)
 
     assert (done.returncode, done.stdout) == (2, "")
-    assert "there is no event or property 'no such event'" in done.stderr
+    assert says in done.stderr
 
 
 def test_the_hook_runs_a_command_that_exists(checkout: Checkout) -> None:

@@ -12,7 +12,7 @@ from clusterproof.checker.cli.commands.reexecution import execute_again
 from clusterproof.checker.cli.reports.cluster_run import ClusterRun, cluster_run
 from clusterproof.checker.cli.reports.words import counted
 from clusterproof.checker.render.itf import MAX_BYTES, TraceFileError, from_json, read_trace
-from clusterproof.checker.render.itf_reading import read_json_text
+from clusterproof.checker.render.itf_reading import read_unicode
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.targets.errors import UsageError
 from clusterproof.checker.targets.finding import expanded, resolve
@@ -56,7 +56,7 @@ def _is_trace(path: Path) -> bool:
     """Whether a file begins like a trace, or like a result with traces."""
     if path.suffix != ".json" or not path.is_file():
         return False
-    beginning = read_json_text(path, LOOKED_AT)
+    beginning = read_unicode(path, LOOKED_AT)
     return TRACE_MARK in beginning or RESULT_MARK in beginning
 
 
@@ -65,13 +65,13 @@ def read_one_trace(path: Path) -> Trace:
 
     Raises TraceFileError, and UsageError for a result without a trace or with several.
     """
-    beginning = read_json_text(path, LOOKED_AT)
+    beginning = read_unicode(path, LOOKED_AT)
     if TRACE_MARK in beginning and RESULT_MARK not in beginning:
         return read_trace(path)
     if path.stat().st_size > MAX_BYTES:
         raise TraceFileError(f"{path}: {path.stat().st_size} bytes are too many, the limit is {MAX_BYTES}")
     try:
-        data = json.loads(read_json_text(path))
+        data = json.loads(read_unicode(path))
         traces = [one["trace"] for one in data["properties"] if one.get("trace")]
     except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
         raise TraceFileError(f"{path}: is not a result of check --json") from None

@@ -165,6 +165,4 @@ def _facts(result: DrillResult, names: Mapping[str, str]) -> Iterator[tuple[str,
     heading, *left = [*left_over(result.drilled, result.events, names, WIDE, verbose=True)] or [""]
     if left:
         yield heading.removesuffix(":"), tuple(map(str.strip, left))
-    if result.not_drilled:
-        yield "Interrupted", (f"{result.not_drilled} applications were not drilled",)
     yield "Notes", tuple(result.notes)

@@ -13,7 +13,7 @@ from clusterproof.checker.cli.reports.answers import Answer, alerts, findings
 from clusterproof.checker.cli.reports.terminal import Terminal
 from clusterproof.checker.cli.reports.words import counted
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_json_text
+from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.targets.errors import UsageError
 
 COLUMN = 10
@@ -30,7 +30,7 @@ def read_baseline(paths: Iterable[str]) -> Earlier:
 def _findings_in(path: str) -> list[Answer]:
     """The findings in a file. An empty one has none: `drill ... --json - > FILE` leaves it if there was no workload."""
     try:
-        text = read_json_text(Path(path))
+        text = read_unicode(Path(path))
         found = Reader(json.loads(text), path).inners("findings") if text.strip() else []
         return [_finding(each) for each in found]
     except OSError as error:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -24,7 +24,7 @@ from clusterproof.checker.cli.reports.shared_traces import as_file
 from clusterproof.checker.cli.reports.terminal import Terminal
 from clusterproof.checker.cli.reports.verdict_answers import verdict_answers
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import NOTHING_CHECKED, FailOn, Verdict, exit_code
 from clusterproof.checker.targets.subject import Subject
 
@@ -45,7 +45,7 @@ def check_report(
     request.
     """
     cuts = (subject.incomplete, *(one.cut for one in result.explorations), *(one.reason for one in result.properties))
-    is_interrupted = any(stopped_by(cut) is StoppedBy.USER for cut in cuts)
+    is_interrupted = any(cut == INTERRUPTED or stopped_by(cut) is StoppedBy.USER for cut in cuts)
     fail_on = "undetermined" if is_interrupted else fail_on
     answers = expected.marked(verdict_answers(result.properties, subject, fail_on))
     judged = zip(result.properties, answers, strict=True)
@@ -78,9 +78,19 @@ def check_report(
         exit_code=outcome.exit_code,
         text=text,
         data=partial(_json, outcome, Path(options.json or "").parent),
-        gaps=[Gap(kind="interrupted", text="Interrupted: the search did not end.")] if is_interrupted else [],
+        gaps=[*_gaps(outcome, is_interrupted)],
         inputs=inputs_of(subject.request),
     )
+
+
+def _gaps(outcome: Outcome, is_interrupted: bool) -> Iterator[Gap]:
+    """Why the verdicts are not all that the user asked for."""
+    if is_interrupted:
+        yield Gap(kind="interrupted", text="The search was interrupted.")
+    if outcome.result.verdict is None and not outcome.subject.elsewhere:
+        yield Gap(kind="no answer", text="Nothing was checked.")
+    if outcome.strict:
+        yield from (Gap(kind="left out", text=warning) for warning in outcome.warnings)
 
 
 def _json(outcome: Outcome, directory: Path) -> dict[str, Any]:

@@ -5,26 +5,22 @@ from __future__ import annotations
 import os
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
-from urllib.parse import quote
 
 from clusterproof.checker.cli.reports.answers import Alert, Answer, alerts
-from clusterproof.checker.cli.reports.report_files import Report
-from clusterproof.checker.cli.reports.repository import in_repository
+from clusterproof.checker.cli.reports.report_files import Gap, Report
+from clusterproof.checker.cli.reports.repository import as_uri, in_repository
 from clusterproof.checker.cli.reports.words import counted
+from clusterproof.checker.cli.reports.workflow_log import is_github, send_command
 from clusterproof.checker.render.escape import markdown, printable
+from clusterproof.checker.whole_files import encoded
 
 _PLACE = re.compile(r"([^:]+):([0-9]{1,9}): ")
-MOST_ANNOTATIONS = 10
-"""GitHub shows this many errors for a step."""
-MOST_BYTES = 1_000_000
+MAX_ANNOTATIONS = 10
+"""GitHub shows this many errors for a step, and as many warnings."""
+MAX_BYTES = 1_000_000
 """GitHub refuses a summary above 1 MiB."""
-
-
-def is_github() -> bool:
-    """Whether this is a run of GitHub Actions."""
-    return os.environ.get("GITHUB_ACTIONS") == "true"
 
 
 def tell_github(report: Report) -> None:
@@ -36,25 +32,27 @@ def tell_github(report: Report) -> None:
         return
     found = alerts(report.answers)
     sys.stdout.flush()
-    for line in annotation_lines(found, [each for each in report.answers if each.state == "no answer"]):
-        print(line, file=sys.stderr)
+    for line in annotation_lines(found, report.missing):
+        send_command(line)
     path = os.environ.get("GITHUB_STEP_SUMMARY")
     if path:
-        with Path(path).open("a", encoding="utf-8") as file:
-            file.write(summary(report.command, found, report.text))
+        with Path(path).open("a", encoding="utf-8", errors="backslashreplace") as file:
+            file.write(summary(report.command, found, report.text, report.missing))
 
 
-def annotation_lines(found: list[Alert], unanswered: list[Answer]) -> Iterator[str]:
+def annotation_lines(found: list[Alert], missing: Sequence[Gap]) -> Iterator[str]:
     """The commands that GitHub turns into annotations, one on each line."""
-    for alert in found[:MOST_ANNOTATIONS]:
-        first = alert.first
-        place = f"file={_property(first.file)},line={first.line}," if first.file else ""
-        yield f"::error {place}title={_property(first.cause)}::{_data(alert.text)}"
-    if len(found) > MOST_ANNOTATIONS:
-        yield f"::notice::{len(found) - MOST_ANNOTATIONS} more findings are in the summary of this step"
-    if unanswered:
-        title = f"{counted(len(unanswered), 'check')} without an answer"
-        yield f"::warning title={title}::{_data(f'{unanswered[0]}: {unanswered[0].text}')}"
+    for alert in found[:MAX_ANNOTATIONS]:
+        yield _annotation("error", alert.first, alert.first.cause, alert.text)
+    if len(found) > MAX_ANNOTATIONS:
+        yield f"::notice::{len(found) - MAX_ANNOTATIONS} more findings are in the summary of this step"
+    for gap in missing[:MAX_ANNOTATIONS]:
+        yield _annotation("error" if gap.kind == "refused" else "warning", gap, gap.kind.capitalize(), gap.text)
+
+
+def _annotation(level: str, at: Answer | Gap, title: str, text: str) -> str:
+    place = f"file={_property(at.file)},line={at.line}," if at.file else ""
+    return f"::{level} {place}title={_property(title)}::{_data(text)}"
 
 
 def error_line(text: str) -> str:
@@ -72,9 +70,12 @@ def _property(text: str) -> str:
     return _data(text).replace(":", "%3A").replace(",", "%2C")
 
 
-def summary(command: str, found: list[Alert], text: str) -> str:
-    """The summary as Markdown: the findings with their places, and the whole report."""
-    lines = [f"### clusterproof {command}: {counted(len(found), 'finding') if found else 'no findings'}", ""]
+def summary(command: str, found: list[Alert], text: str, missing: Sequence[Gap] = ()) -> str:
+    """The summary as Markdown: what is missing, the findings with their places, and the whole report."""
+    count = counted(len(found), "finding") if found else "no findings"
+    lines = [f"### clusterproof {command}: {count}{', and the result is incomplete' if missing else ''}", ""]
+    if missing:
+        lines += [*(f"- {markdown(gap.text)}" for gap in missing), ""]
     if found:
         lines += ["| where | what happens | what to change |", "| --- | --- | --- |"]
         lines += [f"| {' | '.join(_cells(alert))} |" for alert in found]
@@ -83,7 +84,7 @@ def summary(command: str, found: list[Alert], text: str) -> str:
     opened = "" if found else " open"
     lines += [f"<details{opened}><summary>The whole report</summary>", "", f"{fence}text", text.rstrip("\n"), fence]
     whole = "\n".join([*lines, "", "</details>", "", ""])
-    if len(whole.encode()) > MOST_BYTES:
+    if len(encoded(whole)) > MAX_BYTES:
         return "\n".join([*lines[:2], "The report is too long for this page; the log has it.", "", ""])
     return whole
 
@@ -103,4 +104,4 @@ def _address(finding: Answer) -> str:
     if not finding.file or not all(parts):
         return ""
     server, repository, commit = parts
-    return f"{server}/{repository}/blob/{commit}/{quote(finding.file)}?plain=1#L{finding.line}"
+    return f"{server}/{repository}/blob/{commit}/{as_uri(finding.file)}?plain=1#L{finding.line}"

@@ -48,8 +48,17 @@ def html_text(report: Report) -> str:
     if report.command == "drill":
         from clusterproof.checker.cli.drill.html_report import drill_document
 
-        return page(drill_document(report.result))
-    return page(check_document(report.result))
+        document = drill_document(report.result)
+    else:
+        document = check_document(report.result)
+    if report.missing:
+        document = attrs.evolve(
+            document,
+            headline=f"{'Interrupted' if report.is_interrupted else 'Incomplete'}. {document.headline}",
+            grade="waiting" if document.grade == "good" else document.grade,
+            missing=tuple(gap.text for gap in report.missing),
+        )
+    return page(document)
 
 
 def check_document(outcome: Outcome) -> Document:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from xml.etree.ElementTree import Element, SubElement, indent, tostring
 
-from clusterproof.checker.cli.reports.answers import Answer
-from clusterproof.checker.cli.reports.report_files import Report
+from clusterproof.checker.cli.reports.answers import Answer, State
+from clusterproof.checker.cli.reports.report_files import Gap, Report
 from clusterproof.checker.render.escape import printable
 
 _ELEMENTS = {
@@ -20,18 +20,27 @@ _ELEMENTS = {
 def junit_text(report: Report) -> str:
     """The whole file."""
     name = f"clusterproof.{report.command}"
-    states = [answer.state for answer in report.answers]
+    answers = [*map(_as_answer, report.gaps), *report.answers]
+    states = [answer.state for answer in answers]
     counts = {f"{_ELEMENTS[state]}s": states.count(state) for state in ("finding", "no answer")}
     numbers = {"tests": len(states), **counts, "skipped": sum(_ELEMENTS.get(state) == "skipped" for state in states)}
     root = Element("testsuites")
     suite = SubElement(root, "testsuite", {"name": name, **{key: str(number) for key, number in numbers.items()}})
-    for answer in report.answers:
+    for answer in answers:
         case = SubElement(suite, "testcase", {"classname": name, "name": printable(str(answer))})
         if answer.state != "holds":
             found = SubElement(case, _ELEMENTS[answer.state], {"message": printable(_message(answer))})
             found.text = "\n".join(map(printable, _lines(answer)))
     indent(root)
     return '<?xml version="1.0" encoding="utf-8"?>\n' + tostring(root, encoding="unicode") + "\n"
+
+
+def _as_answer(gap: Gap) -> Answer:
+    """A gap as a test case, so that the file does not look complete."""
+    state: State = "no answer" if gap.fails else "not checked"
+    return Answer(
+        name=gap.kind.replace(" ", "-"), about=gap.about, state=state, text=gap.text, file=gap.file, line=gap.line
+    )
 
 
 def _message(answer: Answer) -> str:

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any, Literal
 
 from clusterproof.checker.cli.reports.answers import Answer, all_findings
+from clusterproof.checker.cli.reports.words import counted
 from clusterproof.data_classes import frozen
 
 
@@ -17,12 +18,14 @@ from clusterproof.data_classes import frozen
 class Gap:
     """A reason why a result does not cover everything that the user asked for.
 
-    kind: left out: it cannot be modelled or rendered. refused: it has a mistake. text: a sentence. file, line: as in
-    an Answer.
+    kind: left out: it cannot be modelled or rendered. refused: it has a mistake. text: a sentence. fails: whether it
+    makes the run fail. about, file, line: as in an Answer.
     """
 
-    kind: Literal["interrupted", "left out", "refused"]
+    kind: Literal["interrupted", "left out", "refused", "no answer"]
     text: str
+    fails: bool = True
+    about: str = ""
     file: str = ""
     line: int = 0
 
@@ -44,6 +47,15 @@ class Report:
     data: Callable[[], Mapping[str, Any]] = dict
     gaps: Sequence[Gap] = ()
     inputs: Sequence[Path] = ()
+
+    @property
+    def missing(self) -> list[Gap]:
+        """The gaps, and one more for all checks without an answer."""
+        unknown = [each for each in self.answers if each.state == "no answer"]
+        if not unknown:
+            return [*self.gaps]
+        text = f"{counted(len(unknown), 'check')} without an answer, such as {unknown[0]}: {unknown[0].text}"
+        return [*self.gaps, Gap(kind="no answer", text=text)]
 
     @property
     def is_interrupted(self) -> bool:
@@ -86,7 +98,7 @@ def json_text(report: Report) -> str:
         **report.data(),
         "exit_code": report.exit_code,
         "interrupted": report.is_interrupted,
-        "incomplete": [gap.text for gap in report.gaps],
+        "incomplete": [gap.text for gap in report.missing],
         "findings": [finding.to_json() for finding in all_findings(report.answers)],
     }
     return json.dumps(data, indent=2) + "\n"

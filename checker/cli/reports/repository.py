@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
+import os
+import re
+from collections.abc import Sequence
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
+from urllib.parse import quote
 
+from clusterproof.checker.render.itf_reading import read_unicode
 from clusterproof.checker.results.trace import PACKAGE
 from clusterproof.checker.targets.programs import KUSTOMIZE
 
@@ -25,6 +31,19 @@ def in_repository(file: str, line: int) -> tuple[str, int]:
     root = _root(path.parent)
     is_own = path.is_file() and path.is_relative_to(root)
     return (path.relative_to(root).as_posix(), line) if is_own else ("", 0)
+
+
+def lines_of(file: str, near: Sequence[Path]) -> list[str]:
+    """The lines of a file that `in_repository` has named; none if it cannot be read. near: the inputs."""
+    for each in (*near, Path()):
+        with suppress(OSError, ValueError):
+            return re.split("\r\n?|\n", read_unicode(_root(each.resolve()) / file))
+    return []
+
+
+def as_uri(file: str) -> str:
+    """A relative path as a URI, whatever bytes its name has."""
+    return quote(os.fsencode(file))
 
 
 def kustomization_in(folder: Path) -> Path | None:

@@ -87,7 +87,7 @@ class Document:
     """A whole page.
 
     title: of the browser's tab. command: what was typed. headline: the answer in a sentence. heading: of the cards.
-    facts: the scope and the assumptions.
+    facts: the scope and the assumptions. missing: what the answer does not cover; the first line sums it up.
     """
 
     title: str
@@ -97,4 +97,5 @@ class Document:
     table: Table
     heading: str = ""
     cards: tuple[Card, ...] = ()
+    missing: tuple[str, ...] = ()
     facts: Facts = ()

@@ -100,7 +100,7 @@ class _Stories:
         """A document as plain data. The stories of findings come first, because the space is limited."""
         cards = [self._card(card) for card in one.cards]
         table = self._table(one.table)
-        plain = {key: getattr(one, key) for key in ("command", "headline", "grade", "heading", "facts")}
+        plain = {key: getattr(one, key) for key in ("command", "headline", "grade", "heading", "facts", "missing")}
         return {**plain, "cards": cards, "table": table, "stories": self._written}
 
     def _card(self, card: Card) -> dict[str, Any]:

@@ -70,9 +70,14 @@ function preview(story, number) {
     drawState(states[at], at ? states[at - 1] : null, worthShowing(states)));
 }
 
+function missingParts([first, ...rest]) {
+  if (!rest.length) return first ? element("p", null, first) : null;
+  return element("details", null, element("summary", null, first), element("ul", null, rest.map((text) => element("li", null, text))));
+}
+
 document.body.append(
   element("header", { class: `top ${data.grade}` },
-    element("h1", null, data.headline), element("p", { class: "command" }, element("code", null, data.command))),
+    element("h1", null, data.headline), missingParts(data.missing), element("p", { class: "command" }, element("code", null, data.command))),
   element("main", null,
     answerTable(data.table),
     data.cards.length ? element("section", { class: "cards" }, element("h2", null, data.heading), data.cards.map(findingCard)) : null,

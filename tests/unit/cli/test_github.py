@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import sys
 from pathlib import Path
 
 import pytest
@@ -9,7 +11,9 @@ from attrs import evolve
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.cli.reports.answers import Answer, alerts
-from clusterproof.checker.cli.reports.github import MOST_BYTES, annotation_lines, summary
+from clusterproof.checker.cli.reports.github import MAX_BYTES, annotation_lines, summary
+from clusterproof.checker.cli.reports.report_files import Gap, Report
+from clusterproof.checker.cli.reports.workflow_log import guarded_log
 
 LOST = Answer(
     name="worker-lost",
@@ -123,18 +127,49 @@ def test_only_so_many_annotations_are_written() -> None:
     assert lines[-1] == "::notice::2 more findings are in the summary of this step"
 
 
-def test_missing_answers_are_a_warning() -> None:
-    """Checks without an answer are reported in one warning."""
+def test_what_is_missing_is_told() -> None:
+    """Checks without an answer are one warning, a refused object is an error, and the summary does not look clean."""
     unknown = Answer(name="rollout", about="Service/web", state="no answer", text="too many states")
+    refused = Gap(kind="refused", text="no selector", file="db.yaml", line=3)
+    missing = Report(command="drill", result=None, answers=[unknown, unknown], gaps=[refused]).missing
 
-    assert list(annotation_lines([], [unknown, unknown])) == [
-        "::warning title=2 checks without an answer::rollout[Service/web]: too many states"
+    assert list(annotation_lines([], missing)) == [
+        "::error file=db.yaml,line=3,title=Refused::no selector",
+        "::warning title=No answer::2 checks without an answer, such as rollout[Service/web]: too many states",
     ]
+    assert summary("drill", [], "", missing).startswith(
+        "### clusterproof drill: no findings, and the result is incomplete\n\n- no selector\n"
+    )
+
+
+@pytest.mark.parametrize("more", [(), ("--json", "-"), ("--junit", "-"), ("--nodes", "##[error]")])
+def test_users_text_is_no_command(repository: Path, capsys: pytest.CaptureFixture[str], more: tuple[str, ...]) -> None:
+    """Users' text reaches the log in no form that the runner obeys, and JSON keeps its value."""
+    (repository / "k8s" / "cart.yaml").rename("##[group]x.yaml")
+    reason = "##[error]" + " ::add-mask::cart" * 20
+
+    main(["drill", "-f", ".", "--event", "container-crash", "--accept", f"any<=1h because {reason}", *more])
+    out, err = capsys.readouterr()
+
+    assert "##\\u005b" in out + err
+    assert "##[" not in out + err
+    assert [line for line in (out + err).splitlines() if line.lstrip().startswith("::add-mask")] == []
+    assert "--json" not in more or json.loads(out)["findings"][0]["accepted"] == f"accepted: {reason}"
+
+
+@pytest.mark.usefixtures("repository")
+def test_a_command_in_pieces_is_none_either(capsys: pytest.CaptureFixture[str]) -> None:
+    """Text that is printed letter by letter, as a user's own system may do, stays text."""
+    with guarded_log():
+        for letter in "a::b\r  ::x::\nsome ##[y]":
+            sys.stdout.write(letter)
+
+    assert capsys.readouterr().out == "a::b\r  :\\u003ax::\nsome ##\\u005by]"
 
 
 def test_a_summary_is_never_too_long() -> None:
     """A report that is too long for a GitHub summary (1 MiB) is replaced by a line that points to the log."""
-    text = summary("check", alerts([LOST]), "x" * MOST_BYTES)
+    text = summary("check", alerts([LOST]), "x" * MAX_BYTES)
 
     assert "the log has it" in text
     assert len(text) < 1000

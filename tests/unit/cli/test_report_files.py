@@ -12,10 +12,11 @@ from xml.etree import ElementTree as ET
 
 import jsonschema
 import pytest
+from attrs import evolve
 
 from clusterproof.checker.cli.reports.answers import Answer
 from clusterproof.checker.cli.reports.junit import junit_text
-from clusterproof.checker.cli.reports.report_files import Report
+from clusterproof.checker.cli.reports.report_files import Gap, Report
 from clusterproof.checker.cli.reports.sarif import SCHEMA, sarif_text
 
 NASTY = "web <b>&amp;\x1b[31m\x00 ]]> ::error::\n"
@@ -40,6 +41,11 @@ ANSWERS = (
     Answer(name="rollout", about=NASTY, state="finding", text=NASTY, rule="outage", cause=NASTY),
 )
 REPORT = Report(command="drill", result=None, answers=ANSWERS)
+GAPS = (
+    Gap(kind="left out", text="the chart is remote", fails=False, about="HelmRelease/db", file="db.yaml", line=2),
+    Gap(kind="refused", text=NASTY),
+)
+INCOMPLETE = Report(command="drill", result=None, answers=(), gaps=GAPS)
 
 JENKINS = {
     "testsuites": set(),
@@ -64,9 +70,10 @@ def sarif_schema() -> Any:
     return json.JSONDecoder().raw_decode(text[text.index(b"{") :].decode(errors="replace"))[0]
 
 
-def test_sarif_is_valid(sarif_schema: Any) -> None:
+@pytest.mark.parametrize("report", [REPORT, INCOMPLETE])
+def test_sarif_is_valid(sarif_schema: Any, report: Report) -> None:
     """The SARIF file is valid by its schema, whatever names it contains."""
-    jsonschema.validate(json.loads(sarif_text(REPORT)), sarif_schema)
+    jsonschema.validate(json.loads(sarif_text(report)), sarif_schema)
 
 
 def test_a_mistake_in_sarif_is_seen(sarif_schema: Any) -> None:
@@ -78,9 +85,12 @@ def test_a_mistake_in_sarif_is_seen(sarif_schema: Any) -> None:
         jsonschema.validate(data, sarif_schema)
 
 
-def test_sarif_has_what_github_asks_for() -> None:
-    """A SARIF result has its rule, a message, the path from the root of the repository, the line, and a fingerprint."""
-    data = json.loads(sarif_text(REPORT))
+def test_sarif_has_what_github_asks_for(tmp_path: Path) -> None:
+    """A SARIF result has its rule, a message, the path from the root of the repository, a region, and a fingerprint."""
+    for folder in (".git", "k8s"):
+        (tmp_path / folder).mkdir()
+    (tmp_path / LOST.file).write_bytes(b"\r\n" * 6 + b"  replicas: 1\r\n")
+    data = json.loads(sarif_text(evolve(REPORT, inputs=[tmp_path / "k8s"])))
     run = data["runs"][0]
     first = run["results"][0]
 
@@ -88,11 +98,37 @@ def test_sarif_has_what_github_asks_for() -> None:
     assert [rule["id"] for rule in run["tool"]["driver"]["rules"]] == ["second-pod", "outage"]
     assert (first["ruleId"], first["ruleIndex"], first["level"]) == ("second-pod", 0, "error")
     assert first["message"]["text"] == f"One pod: {LOST.text}. Change: run two pods"
-    assert first["locations"] == [
-        {"physicalLocation": {"artifactLocation": {"uri": "k8s/my%20web.yaml"}, "region": {"startLine": 7}}}
-    ]
+    assert first["locations"][0]["physicalLocation"] == {
+        "artifactLocation": {"uri": "k8s/my%20web.yaml"},
+        "region": {"startLine": 7, "startColumn": 3, "endLine": 7, "endColumn": 14},
+    }
     assert first["partialFingerprints"] == {"clusterproof/v1": "second-pod:Service/web"}
-    assert all(result["locations"] for result in run["results"]), "GitHub refuses a file with a result without place"
+    assert "automationDetails" not in run, "it would override the category of the upload"
+
+
+def test_sarif_names_only_files(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A finding from a pipe has no file, except on GitHub, which needs one and gets the workflow."""
+
+    def location() -> Any:
+        return json.loads(sarif_text(REPORT))["runs"][0]["results"][1]["locations"][0]
+
+    monkeypatch.delenv("GITHUB_WORKFLOW_REF", raising=False)
+    assert [*location()] == ["logicalLocations"]
+    monkeypatch.setenv("GITHUB_WORKFLOW_REF", "me/shop/.github/workflows/drill.yml@refs/heads/main")
+    assert location()["physicalLocation"]["artifactLocation"] == {"uri": ".github/workflows/drill.yml"}
+
+
+def test_what_is_missing_is_in_sarif_and_junit() -> None:
+    """What was left out or refused is a notification, an alert on its line, and a test case that does not pass."""
+    (run,) = json.loads(sarif_text(INCOMPLETE))["runs"]
+    (suite,) = ET.fromstring(junit_text(INCOMPLETE))
+
+    assert [each["level"] for each in run["invocations"][0]["toolExecutionNotifications"]] == ["warning", "error"]
+    assert [(each["ruleId"], each["level"]) for each in run["results"]] == [("left-out", "warning")]
+    assert [(case.get("name"), case[0].tag) for case in suite] == [
+        ("left-out[HelmRelease/db]", "skipped"),
+        ("refused", "error"),
+    ]
 
 
 def test_junit_has_a_case_for_each_answer() -> None:
