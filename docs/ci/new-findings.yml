@@ -13,8 +13,8 @@ jobs:
       - uses: actions/checkout@v6
         with:
           ref: ${{ github.base_ref }}
-          path: base
+          path: old
       - uses: OWNER/clusterproof@main
       # This command fails if there are findings.
-      - run: clusterproof drill -f base --json - > old.json || true
+      - run: clusterproof drill -f old --json - > old.json || true
       - run: clusterproof drill -f new --baseline old.json

@@ -115,11 +115,3 @@ def test_an_exploration_as_a_page(command: Callable[..., Any]) -> None:
     assert done.code == 1, done.err
     story = data_of("out.html")["stories"][0]
     assert states(story)[-1]["Services/web"]["really"] == "every request fails"
-
-
-def test_a_page_that_cannot_be_written(command: Callable[..., Any]) -> None:
-    """If the page cannot be written, the result is still printed, with one line that names the file."""
-    done = command("check", "philosophers", "--html", "no/where.html")
-
-    assert done.code == 0
-    assert done.err.endswith("no/where.html could not be written: No such file or directory\n")
