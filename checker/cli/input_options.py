@@ -6,7 +6,7 @@ import argparse
 from typing import Any
 
 from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.live import CONTEXT, LIVE, LIVE_NODES
+from clusterproof.checker.targets.live import CONTEXT, LIVE, LIVE_NODES, LiveCluster, read_cluster
 from clusterproof.checker.targets.programs import KUSTOMIZE, read_texts
 
 
@@ -55,10 +55,16 @@ def input_fields(options: argparse.Namespace) -> dict[str, Any]:
     described = options.nodes or options.cluster
     if settings and not described:
         settings["control_plane"] = "managed"
-    texts = read_texts(manifests, options.namespace, with_nodes=not described and not settings)
+    with_nodes = not described and not settings
+    cluster = read_cluster(live[0], options.namespace, with_nodes=with_nodes) if live else LiveCluster()
+    if live and with_nodes and LIVE_NODES not in cluster.texts:
+        settings["control_plane"] = "managed"
+    texts = {**read_texts(manifests), **cluster.texts}
     return {
         "manifests": manifests,
         "texts": texts,
+        "omitted": cluster.omitted,
+        "warnings": cluster.warnings,
         "namespace": options.namespace,
         "nodes": LIVE_NODES if LIVE_NODES in texts else options.nodes,
         "cluster": options.cluster,

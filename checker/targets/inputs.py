@@ -54,6 +54,7 @@ def read_inputs(request: Request, custom: Mapping[tuple[str, str], Any] = Mappin
         for paths in (request.manifests, *([c.object_name] for c in later))
     ]
     applied = [with_parameters(manifests, request) for manifests in applied]
+    applied[0] = attrs.evolve(applied[0], warnings=(*request.warnings, *applied[0].warnings))
     if not any(modelled(applied[0])):
         others = [
             f"{other.kind}/{other.metadata.name} ({other.api_version}) is not modelled" for other in applied[0].others

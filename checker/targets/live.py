@@ -1,99 +1,177 @@
-"""Reads a running cluster with the user's kubectl."""
+"""Reads a running cluster: what people and operators wrote, as far as the user may read it.
+
+Secrets are never read, and ConfigMaps only with their names and keys.
+"""
 
 from __future__ import annotations
 
 import json
-import shutil
-import subprocess
-import sys
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from clusterproof.checker.targets.errors import UsageError, shown
+import attrs
+
+from clusterproof.checker.stages import stage
+from clusterproof.checker.targets.errors import UsageError
+from clusterproof.checker.targets.kubectl import ForbiddenError, Kubectl, Object
+from clusterproof.data_classes import frozen
+
+if TYPE_CHECKING:
+    from clusterproof.models.kubernetes.objects.omissions import Omission
 
 LIVE = "--live"
 LIVE_NODES = "--live: nodes"
 CONTEXT = " --context "
 
-KINDS = (
-    "deployments.apps",
-    "statefulsets.apps",
-    "daemonsets.apps",
-    "replicasets.apps",
-    "cronjobs.batch",
-    "jobs.batch",
-    "pods",
-    "services",
-    "poddisruptionbudgets.policy",
-    "horizontalpodautoscalers.autoscaling",
-    "resourcequotas",
-    "limitranges",
-    "persistentvolumeclaims",
-    "persistentvolumes",
-    "storageclasses.storage.k8s.io",
-    "priorityclasses.scheduling.k8s.io",
-    "namespaces",
-    "mutatingwebhookconfigurations.admissionregistration.k8s.io",
-    "validatingwebhookconfigurations.admissionregistration.k8s.io",
-)
-"""The kinds that are read from a cluster. Secrets are never read, and ConfigMaps only with their names and keys."""
+DRILLED = {
+    "Deployment": "deployments.apps",
+    "StatefulSet": "statefulsets.apps",
+    "DaemonSet": "daemonsets.apps",
+    "ReplicaSet": "replicasets.apps",
+    "Pod": "pods",
+    "Service": "services",
+    "PodDisruptionBudget": "poddisruptionbudgets.policy",
+    "HorizontalPodAutoscaler": "horizontalpodautoscalers.autoscaling",
+}
+"""The kinds without which a drill is incomplete, with their names for kubectl."""
+AROUND = {
+    "CronJob": "cronjobs.batch",
+    "Job": "jobs.batch",
+    "ConfigMap": "configmaps",
+    "ResourceQuota": "resourcequotas",
+    "LimitRange": "limitranges",
+    "Ingress": "ingresses.networking.k8s.io",
+    "PersistentVolumeClaim": "persistentvolumeclaims",
+    "PersistentVolume": "persistentvolumes",
+    "StorageClass": "storageclasses.storage.k8s.io",
+    "PriorityClass": "priorityclasses.scheduling.k8s.io",
+    "Namespace": "namespaces",
+    "MutatingWebhookConfiguration": "mutatingwebhookconfigurations.admissionregistration.k8s.io",
+    "ValidatingWebhookConfiguration": "validatingwebhookconfigurations.admissionregistration.k8s.io",
+}
+"""The other kinds of every cluster."""
+EXTENSIONS = {
+    "argoproj.io": ("Rollout",),
+    "gateway.networking.k8s.io": ("HTTPRoute", "GRPCRoute"),
+    "keda.sh": ("ScaledObject",),
+    "networking.istio.io": ("VirtualService",),
+    "route.openshift.io": ("Route",),
+}
+"""The kinds of other API groups that are read with their spec. Of those that only make pods, the name is enough."""
 
 CONFIG_MAP_KEYS = (
-    "{{range .items}}{{.metadata.namespace}} {{.metadata.name}}"
-    '{{range $key, $value := .data}} {{$key}}{{end}}{{"\\n"}}{{end}}'
+    "{{range .items}}{{.metadata.namespace}} {{.metadata.name}}{{range $key, $value := .data}} {{$key}}{{end}}"
+    ' /{{range $key, $value := .binaryData}} {{$key}}{{end}}{{"\\n"}}{{end}}'
 )
-TIMEOUT = "--request-timeout=60s"
+PARALLEL_CALLS = 4
 
 
-def cluster_texts(name: str, namespace: str, *, with_nodes: bool) -> dict[str, str]:
-    """The objects of a cluster and, if wanted, its nodes, by their names in a request."""
-    context = name.partition(CONTEXT)[2]
-    texts = {name: _objects(context, namespace)}
-    if with_nodes:
-        texts[LIVE_NODES] = _kubectl(context, "nodes", "-o", "json")
-    return texts
+@frozen(kw_only=True)
+class LiveCluster:
+    """What was read. texts: the objects and the nodes, by their names in a request."""
+
+    texts: Mapping[str, str] = attrs.Factory(dict)
+    omitted: tuple[Omission, ...] = ()
+    warnings: tuple[str, ...] = ()
 
 
-def _objects(context: str, namespace: str) -> str:
-    """The objects of a cluster, as a List."""
-    where = ["-n", namespace] if namespace else ["-A"]
-    found = json.loads(_kubectl(context, ",".join(KINDS), *where, "-o", "json"))
-    lines = _kubectl(context, "configmaps", *where, "-o", f"go-template={CONFIG_MAP_KEYS}").splitlines()
-    found["items"] = [*filter(_is_written, found["items"]), *_config_maps(lines)]
-    return json.dumps(found, indent=1)
+@frozen
+class _Kind:
+    """resource: its name for kubectl. makes_pods: an operator does so for its objects."""
+
+    name: str
+    resource: str
+    makes_pods: bool = False
 
 
-def _is_written(item: Mapping[str, Any]) -> bool:
-    """Whether no controller created an object. Most pods and ReplicaSets need not be read."""
-    from clusterproof.models.kubernetes.manifests.stored import WORKLOADS
+def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> LiveCluster:
+    """The cluster that `--live` names. Raises UsageError if kubectl fails, or if the user may read no workload."""
+    from concurrent.futures import ThreadPoolExecutor
 
-    owners = [each["kind"] for each in item["metadata"].get("ownerReferences", ()) if each.get("controller")]
-    return not owners or (item["kind"] != "Pod" and owners[0] not in WORKLOADS)
+    from clusterproof.checker.targets.live_objects import reduced, written_objects
+    from clusterproof.models.kubernetes.objects.omissions import Omission, Reason
+
+    stage("asking the cluster")
+    kubectl = Kubectl(context=name.partition(CONTEXT)[2], scope=("-n", namespace) if namespace else ("-A",))
+    deployments, *kinds = _kinds(kubectl, with_nodes=with_nodes)
+
+    def listed(kind: _Kind) -> list[Object] | None:
+        stage(f"asking the cluster for {kind.resource}")
+        try:
+            if kind.name == "ConfigMap":
+                return list(_config_maps(kubectl.lines(kind.resource, CONFIG_MAP_KEYS)))
+            return kubectl.objects(kind.resource, reduced)
+        except ForbiddenError:
+            return None
+
+    found = {deployments: listed(deployments)}
+    is_confined = found[deployments] is None and not namespace
+    if is_confined:
+        kubectl = attrs.evolve(kubectl, scope=())
+        found[deployments] = listed(deployments)
+    with ThreadPoolExecutor(PARALLEL_CALLS) as threads:
+        found |= zip(kinds, threads.map(listed, kinds), strict=True)
+    forbidden = [kind for kind, items in found.items() if items is None]
+    _refuse_without_workloads(forbidden, namespace)
+    nodes = found.pop(_NODES, None)
+    items, of_operators = written_objects([item for items in found.values() for item in items or ()])
+    missing = [kind.name for kind in forbidden if kind.name in DRILLED or kind.makes_pods]
+    omitted = [Omission(kind=kind, name="", reason=Reason.FORBIDDEN) for kind in dict.fromkeys(missing)]
+    warnings = [*_warnings([kind.name for kind in forbidden], has_no_nodes=nodes == [])]
+    if is_confined:
+        own = next((each for item in items if (each := item["metadata"].get("namespace"))), "of your context")
+        detail = f"you may not list all namespaces, so only the namespace {own} was read"
+        omitted.append(Omission(kind="Namespace", name="", reason=Reason.FORBIDDEN, detail=detail))
+        warnings.insert(0, f"{LIVE}: {detail}.")
+    return LiveCluster(
+        texts={name: _as_list(items)} | ({LIVE_NODES: _as_list(nodes)} if nodes else {}),
+        omitted=(*omitted, *of_operators),
+        warnings=tuple(warnings),
+    )
 
 
-def _config_maps(lines: Sequence[str]) -> Iterator[dict[str, Any]]:
-    """ConfigMaps whose keys have no values, from lines with namespace, name and keys."""
-    for namespace, name, *keys in filter(None, map(str.split, lines)):
-        metadata = {"name": name, "namespace": namespace}
-        yield {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": dict.fromkeys(keys, "")}
+_NODES = _Kind("Node", "nodes")
 
 
-def _kubectl(context: str, *words: str) -> str:
-    """The output of `kubectl get`, the only command that is used on a cluster."""
-    if not shutil.which("kubectl"):
-        raise UsageError(
-            "--live: kubectl is not installed; install it, or write -f FILE with what kubectl get -o yaml prints"
-        )
-    return _output(["kubectl", *(["--context", context] if context else []), "get", *words, TIMEOUT])
+def _kinds(kubectl: Kubectl, *, with_nodes: bool) -> Iterator[_Kind]:
+    """The kinds to ask for, Deployments first. This is the first call, so that a login happens once."""
+    from clusterproof.models.kubernetes.objects.operators import OTHERS_WITH_PODS
+
+    try:
+        versions = {"": "v1", **kubectl.versions()}
+    except ForbiddenError:
+        raise UsageError("--live: the cluster does not let you read anything; log in, or choose a --context") from None
+    yield from (_Kind(*each) for each in (DRILLED | AROUND).items())
+    yield from [_NODES] if with_nodes else []
+    for group, version in versions.items():
+        with_pods = OTHERS_WITH_PODS.get(group, ())
+        for kind in dict.fromkeys((*EXTENSIONS.get(group, ()), *with_pods)):
+            yield _Kind(kind, f"{kind}.{version}.{group}" if group else kind, makes_pods=kind in with_pods)
 
 
-def _output(words: Sequence[str]) -> str:
-    """The output of a program. If kubectl may not read some kinds, this is reported, and the others are used."""
-    ran = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, check=False)
-    said = ran.stderr.decode(errors="replace").strip().splitlines()
-    if ran.returncode and not ran.stdout.strip():
-        raise UsageError(f"{' '.join(words[:2])}: {said[-1] if said else f'exit code {ran.returncode}'}")
-    if ran.returncode:
-        for line in said:
-            print(f"clusterproof: {shown(line)}", file=sys.stderr)
-    return ran.stdout.decode(errors="replace")
+def _refuse_without_workloads(forbidden: Sequence[_Kind], namespace: str) -> None:
+    if {"Deployment", "StatefulSet", "DaemonSet"} <= {kind.name for kind in forbidden}:
+        where = f"the namespace {namespace}" if namespace else "all namespaces, or in that of your context"
+        raise UsageError(f"--live: you may not list workloads in {where}; write -n NAME for one that you may read")
+
+
+def _warnings(forbidden: Sequence[str], *, has_no_nodes: bool) -> Iterator[str]:
+    if _NODES.name in forbidden or has_no_nodes:
+        why = "the cluster lists no nodes" if has_no_nodes else "you may not list the nodes"
+        yield f"{LIVE}: {why}, so they are assumed; --workers and --zones describe yours."
+    if others := [kind for kind in forbidden if kind != _NODES.name]:
+        yield f"{LIVE}: left out, because you may not list them: {', '.join(others)}."
+
+
+def _config_maps(lines: Sequence[str]) -> Iterator[Object]:
+    """ConfigMaps whose keys have no values, from lines with namespace, name, keys, a slash, and binary keys."""
+    for line in filter(str.strip, lines):
+        text, _, binary = line.partition("/")
+        namespace, name, *keys = text.split()
+        data = {"data": dict.fromkeys(keys, ""), "binaryData": dict.fromkeys(binary.split(), "")}
+        yield {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name, "namespace": namespace}, **data}
+
+
+def _as_list(items: Sequence[Any]) -> str:
+    """One line for each object, so that their places differ."""
+    return '{"apiVersion": "v1", "kind": "List", "items": [\n' + ",\n".join(map(json.dumps, items)) + "\n]}\n"

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.live import CONTEXT, LIVE, cluster_texts
+from clusterproof.checker.targets.live import CONTEXT, LIVE
 
 STANDARD_INPUT = "-"
 KUSTOMIZE = "-k "
@@ -30,11 +30,10 @@ def typed(name: str) -> list[str]:
     return [live, *([context.strip(), value] if value else [])] if name.startswith(LIVE) else ["-f", name]
 
 
-def read_texts(manifests: Sequence[str], namespace: str, *, with_nodes: bool) -> dict[str, str]:
-    """The texts of manifests that are not in files, by name; for a running cluster also its nodes.
+def read_texts(manifests: Sequence[str]) -> dict[str, str]:
+    """The texts from standard input and from kustomize, by name.
 
-    with_nodes: whether nothing else describes the nodes. Only for options that were typed, because files start no
-    program. Raises UsageError if a program fails.
+    Only for options that were typed, because files start no program. Raises UsageError if a program fails.
     """
     texts: dict[str, str] = {}
     for name in manifests:
@@ -42,8 +41,6 @@ def read_texts(manifests: Sequence[str], namespace: str, *, with_nodes: bool) ->
             texts[name] = _piped()
         elif name.startswith(KUSTOMIZE):
             texts[name] = _kustomized(name.removeprefix(KUSTOMIZE))
-        elif name.startswith(LIVE):
-            texts |= cluster_texts(name, namespace, with_nodes=with_nodes)
     return texts
 
 

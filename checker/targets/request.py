@@ -94,6 +94,8 @@ class Request:
     texts: Mapping[str, str] = Factory(dict)
     omitted: tuple[Omission, ...] = ()
     """What programs could not read or render for the texts."""
+    warnings: tuple[str, ...] = ()
+    """What users should know about how the texts were read."""
     cluster: str = ""
     faults: Mapping[str, FaultChoice] = Factory(dict)
     actions: tuple[ActionChoice, ...] = ()
@@ -135,7 +137,7 @@ class Request:
     def to_json(self) -> dict[str, Any]:
         """The request as JSON, without the places and the drill. Its check file must have been read before."""
         data = attrs.asdict(self)
-        del data["omitted"], data["places"], data["check_file"], data["accept"], data["drill"]
+        del data["omitted"], data["warnings"], data["places"], data["check_file"], data["accept"], data["drill"]
         return data
 
     @classmethod
@@ -203,6 +205,7 @@ def merged(first: Request, over: Request) -> Request:
         namespace=over.namespace or first.namespace,
         texts={**first.texts, **over.texts},
         omitted=(*first.omitted, *over.omitted),
+        warnings=(*first.warnings, *over.warnings),
         nodes=over.nodes or ("" if over.cluster else first.nodes),
         cluster=over.cluster or ("" if over.nodes else first.cluster),
         faults={**first.faults, **over.faults},

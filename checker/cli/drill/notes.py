@@ -10,25 +10,6 @@ from clusterproof.checker.cli.drill.table import short_names, some_names
 from clusterproof.checker.cli.drill.words import duration
 from clusterproof.checker.cli.reports.words import counted
 
-OTHERS_WITH_PODS = {
-    "": ("ReplicationController",),
-    "acid.zalan.do": ("postgresql",),
-    "apps.kruise.io": ("CloneSet",),
-    "apps.openshift.io": ("DeploymentConfig",),
-    "argoproj.io": ("Rollout",),
-    "elasticsearch.k8s.elastic.co": ("Elasticsearch",),
-    "kafka.strimzi.io": ("Kafka", "KafkaConnect"),
-    "kibana.k8s.elastic.co": ("Kibana",),
-    "monitoring.coreos.com": ("Alertmanager", "Prometheus"),
-    "mongodbcommunity.mongodb.com": ("MongoDBCommunity",),
-    "mysql.oracle.com": ("InnoDBCluster",),
-    "postgresql.cnpg.io": ("Cluster",),
-    "rabbitmq.com": ("RabbitmqCluster",),
-    "serving.knative.dev": ("Service",),
-}
-"""Kinds that run pods, by API group, and that the model does not know."""
-
-
 PUBLIC_PORTS = {80, 443}
 """Host ports by which clients from outside reach a cluster; others are for agents."""
 
@@ -69,6 +50,8 @@ def _host_ports(workload: Any) -> set[int]:
 
 def made_elsewhere(manifests: Any) -> list[str]:
     """The objects for which an operator makes pods."""
+    from clusterproof.models.kubernetes.objects.operators import OTHERS_WITH_PODS
+
     groups = ((each, each.api_version.rpartition("/")[0]) for each in manifests.others)
     return [f"{o.kind}/{o.metadata.name}" for o, group in groups if o.kind in OTHERS_WITH_PODS.get(group, ())]
 

@@ -13,7 +13,7 @@ NODE_LIMIT = 4_000_000
 TEXT_LIMIT = 256 * 2**20
 """Characters, and bytes of one file."""
 
-READ_LESS = "give fewer files, or one namespace of a cluster: kubectl get -n NAME"
+READ_LESS = "give fewer files, or one namespace of a cluster: -n NAME for kubectl get, or for --live"
 TOO_MANY_VALUES = f"is one value too many, for {NODE_LIMIT:,} are read at most; {READ_LESS}"
 
 

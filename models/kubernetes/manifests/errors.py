@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from clusterproof.models.kubernetes.objects import Source
+
 _LONGEST_PART = 300
 
 
@@ -19,7 +21,7 @@ class ManifestError(ValueError):
         self.message = message
 
     def __str__(self) -> str:
-        return one_line(f"{self.file}:{self.line}: {shortened(self.field)}: {shortened(self.message)}")
+        return one_line(f"{Source(self.file, self.line)}: {shortened(self.field)}: {shortened(self.message)}")
 
 
 def shortened(text: str) -> str:

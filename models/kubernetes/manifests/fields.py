@@ -55,7 +55,7 @@ class Document:
         self._warnings.append((line, self._sentence(line, path, remark)))
 
     def _sentence(self, line: int, path: str, remark: str) -> str:
-        return one_line(f"{self.file}:{line}: {shortened(self.title)} {shortened(path)} {remark}.")
+        return one_line(f"{Source(self.file, line)}: {shortened(self.title)} {shortened(path)} {remark}.")
 
     def notes(self) -> Iterator[str]:
         """The notes, in the order of the lines."""

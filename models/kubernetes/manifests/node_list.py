@@ -110,7 +110,7 @@ def _read_version(top: Fields) -> str:
     status = top.fields("status")
     info = None if status is None else status.fields("nodeInfo")
     given = None if info is None else info.text("kubeletVersion", None)
-    if info is None or given is None:
+    if info is None or not given:
         return DEFAULT_VERSION
     try:
         return known_version(given)

@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.pods import ROOT_CERTIFICATE
 from clusterproof.models.kubernetes.manifests.yaml_tree import Entry, ListNode, MapNode, Node, ScalarNode
+from clusterproof.models.kubernetes.objects import Source
 
 WORKLOADS = ("CronJob", "DaemonSet", "Deployment", "Job", "ReplicaSet", "StatefulSet")
 MADE_BY_CONTROLLERS = ("ControllerRevision", "EndpointSlice", "Endpoints", "Event", "Lease", "Node")
@@ -60,9 +61,9 @@ class StoredObjects:
             owner = _controller_of(node)
             if owner is not None and is_made_by_owner(node):
                 self.owners[name] = _deployment_of(node, owner)
-                self.left_out[name] = f"{file}:{node.line}"
+                self.left_out[name] = str(Source(file, node.line))
             elif name[0] in MADE_BY_CONTROLLERS or name in MADE_IN_EACH_NAMESPACE or _is_over(node):
-                self.left_out[name] = f"{file}:{node.line}"
+                self.left_out[name] = str(Source(file, node.line))
             else:
                 yield _as_written(node)
 

@@ -28,6 +28,8 @@ class Source:
     line: int
 
     def __str__(self) -> str:
+        if self.file.startswith("--live"):  # nobody can look up a line of what a cluster answered
+            return self.file
         return f"{self.file.removeprefix(_BUILT_IN)}:{self.line}"
 
 

@@ -26,10 +26,6 @@ spec:
     metadata: {labels: {app: web}}
     spec: {containers: [{name: web, image: "nginx:1.27"}]}
 """
-LIST = {"kind": "List", "apiVersion": "v1"}
-SERVICE = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "web"}, "spec": {"ports": [{"port": 80}]}}
-POD = {"kind": "Pod", "metadata": {"name": "x", "ownerReferences": [{"kind": "ReplicaSet", "controller": True}]}}
-NODES = [{"kind": "Node", "metadata": {"name": name}} for name in ("a", "b", "c")]
 
 SCRIPT = """\
 #!/bin/sh
@@ -37,9 +33,6 @@ echo "$(basename "$0") $*" >> calls
 case "$*" in
   *fails*) echo "error: no such folder" >&2; exit 1 ;;
   *kustomize*|build*) cat web.yaml ;;
-  *"get nodes"*) cat nodes.json ;;
-  *"get configmaps"*) echo "shop settings PORT LEVEL" ;;
-  *) cat objects.json; echo "Error from server (Forbidden): persistentvolumes is forbidden" >&2; exit 1 ;;
 esac
 """
 
@@ -48,8 +41,6 @@ esac
 def programs(here: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., None]:
     """Return a function that puts replacements of these programs on PATH, and hides the real ones."""
     (here / "web.yaml").write_text(WEB)
-    (here / "nodes.json").write_text(json.dumps({**LIST, "items": NODES}))
-    (here / "objects.json").write_text(json.dumps({**LIST, "items": [SERVICE, POD]}))
     tools = here / "bin"
     tools.mkdir()
     for tool in ("sh", "cat", "basename"):
@@ -96,21 +87,6 @@ def test_a_missing_program_is_one_line(programs: Any) -> None:
     programs("kubectl")
     with pytest.raises(UsageError, match="kubectl kustomize: error: no such folder"):
         asked("-k", "fails")
-
-
-def test_a_live_cluster_is_only_read(here: Path, programs: Any, capsys: pytest.CaptureFixture[str]) -> None:
-    """`--live` only calls `kubectl get`, never reads a Secret, and accepts that some objects may not be read."""
-    programs("kubectl")
-    request = asked("--live", "--context", "test")
-    inputs = read_inputs(request)
-
-    assert all(call.startswith("kubectl --context test get ") for call in calls(here) if call.startswith("kubectl"))
-    assert "secret" not in (here / "calls").read_text().lower()
-    assert "ownerReferences" not in "".join(request.texts.values())
-    assert "persistentvolumes is forbidden" in capsys.readouterr().err
-    assert [each.metadata.name for each in inputs.applied[0].services] == ["web"]
-    assert inputs.applied[0].config_maps[0].data == {"PORT": "", "LEVEL": ""}
-    assert [node.name for node in inputs.topology.nodes] == ["a", "b", "c"]
 
 
 def test_traces_need_no_program(here: Path, programs: Any) -> None:

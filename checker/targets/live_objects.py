@@ -1,0 +1,85 @@
+"""Which objects of a running cluster are kept, and which parts of them. What is kept may end up in a trace."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from clusterproof.checker.targets.kubectl import Object
+from clusterproof.models.kubernetes.manifests.stored import WORKLOADS
+from clusterproof.models.kubernetes.objects.omissions import Omission, Reason
+from clusterproof.models.kubernetes.objects.operators import OTHERS_WITH_PODS
+
+LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
+STATUS_FIELDS = ("allocatable", "completionTime", "nodeInfo", "phase")
+"""The fields of a status that are read, of nodes, Jobs and pods."""
+ROLLOUT = "Rollout"
+"""The one kind of an operator that a drill reads."""
+
+Identity = tuple[str, str, str]
+"""Kind, namespace and name."""
+
+
+def reduced(item: Object) -> Object | None:
+    """An object without what nothing reads, or what may be secret; None if a workload describes it."""
+    metadata, owner = item["metadata"], _controller_of(item)
+    if owner is not None and owner[0] in (*WORKLOADS, "Node"):
+        return None
+    metadata.pop("managedFields", None)
+    metadata.get("annotations", {}).pop(LAST_APPLIED, None)
+    if _is_of_operator(item) and item["kind"] != ROLLOUT:
+        metadata.pop("annotations", None)
+        return {"apiVersion": item["apiVersion"], "kind": item["kind"], "metadata": metadata}
+    if item["kind"] == "Route":
+        item.get("spec", {}).pop("tls", None)  # it holds a private key
+    status = item.pop("status", None) or {}
+    return item | {"status": {name: status[name] for name in STATUS_FIELDS if name in status}}
+
+
+def written_objects(items: Sequence[Object]) -> tuple[list[Object], list[Omission]]:
+    """The objects that describe the cluster, each pod once; and the owners of pods that none of them stands for.
+
+    An operator's StatefulSet is an ordinary workload, so it stands for the operator's object. A Rollout stands for its
+    ReplicaSets.
+    """
+    rollouts = {_identity(item) for item in items if item["kind"] == ROLLOUT and "template" in item.get("spec", {})}
+    of_pods = {
+        owner: None
+        for item in items
+        if item["kind"] == "Pod" and (owner := _controller_of(item))
+        if item.get("spec", {}).get("restartPolicy", "Always") == "Always"
+    }
+    described = {
+        _controller_of(item)
+        for item in items
+        if item["kind"] in ("DaemonSet", "Deployment", "ReplicaSet", "StatefulSet")
+    }
+    described -= {*rollouts, *of_pods}
+    kept = [
+        item
+        for item in items
+        if not (item["kind"] == "Pod" and _controller_of(item))
+        if not (item["kind"] == "ReplicaSet" and _controller_of(item) in rollouts)
+        if not (_is_of_operator(item) and _identity(item) in described)
+    ]
+    named = set(map(_identity, filter(_is_of_operator, kept)))
+    unknown = (owner for owner in of_pods if owner not in named)
+    return kept, [Omission(kind=kind, name=name, reason=Reason.OPERATOR) for kind, _, name in unknown]
+
+
+def _is_of_operator(item: Object) -> bool:
+    return item["kind"] in OTHERS_WITH_PODS.get(item.get("apiVersion", "").rpartition("/")[0], ())
+
+
+def _identity(item: Object) -> Identity:
+    return item["kind"], item["metadata"].get("namespace", ""), item["metadata"]["name"]
+
+
+def _controller_of(item: Object) -> Identity | None:
+    """An operator's kind that has the name of a built-in one gets its group, such as StatefulSet.apps.kruise.io."""
+    metadata = item["metadata"]
+    for owner in metadata.get("ownerReferences", ()):
+        if owner.get("controller"):
+            kind, group = owner["kind"], owner["apiVersion"].rpartition("/")[0]
+            is_namesake = kind in WORKLOADS and "." in group
+            return f"{kind}.{group}" if is_namesake else kind, metadata.get("namespace", ""), owner["name"]
+    return None
