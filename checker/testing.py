@@ -24,6 +24,7 @@ from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.symmetry.exchanged import with_exchanged_states
 from clusterproof.compiled import Compiled
 from clusterproof.system import Bounds, System
 
@@ -131,7 +132,7 @@ def replay(system: System[Any], steps: Sequence[str], *, start: int = 0) -> list
     steps: as traces write them, e.g. `scheduler.bind(web-0) -> node=n1`. start: the number of the initial state. Raises
     ReplayError if a step is not possible.
     """
-    compiled = Compiled(system)
+    compiled = Compiled(with_exchanged_states(system))
     rows = compiled.initial_rows()
     if not 0 <= start < len(rows):
         raise ReplayError(f"initial state {start} does not exist, there are {len(rows)}")

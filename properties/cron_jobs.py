@@ -11,6 +11,7 @@ from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.job_state import CronJob
 from clusterproof.models.kubernetes.state.names import CronJobId
 from clusterproof.properties.control_plane_loss import NO_WRITE, may_not_write
+from clusterproof.properties.workloads import was_refused
 
 
 @leads_to
@@ -21,7 +22,8 @@ def cron_jobs_run(c: Cluster, k: CronJobId) -> Whenever:
     """
     cron_job = c.cron_jobs.get(k)
     if cron_job is None:
-        return Whenever(given=False, then=True)
+        refused = was_refused(c, f"CronJob/{k}")
+        return Whenever(given=refused, then=not refused)
     manifest = cronjob_controller.manifest_of(c, k)
     excused = manifest.suspend or manifest.starting_deadline_seconds is not None
     missed = cron_job.last_schedule < cron_job.passed

@@ -12,7 +12,7 @@ from clusterproof.models.kubernetes.state import Cluster, ContainerState, PodPha
 from clusterproof.models.kubernetes.state.job_state import Job, JobEnd, PodCount
 from clusterproof.models.kubernetes.state.names import JobId, PodId
 from clusterproof.properties.control_plane_loss import NO_WRITE, may_not_write
-from clusterproof.properties.workloads import CONVERGE
+from clusterproof.properties.workloads import CONVERGE, was_created, was_refused
 
 PARALLELISM = "jobs-keep-their-parallelism"
 
@@ -27,7 +27,7 @@ def jobs_finish(c: Cluster, j: JobId) -> Whenever:
     """
     job = c.jobs.get(j)
     if job is None:
-        return Whenever(given=False, then=True)
+        return Whenever(given=was_refused(c, j), then=not was_refused(c, j))
     manifest = job_controller.manifest_of(c, j)
     idle = manifest.suspend or manifest.parallelism == 0
     return Whenever(given=not idle, then=idle or job.finished or job.deleting)
@@ -41,6 +41,7 @@ def jobs_converge(c: Cluster, j: JobId) -> Claims:
     """
     job = c.jobs.get(j)
     if job is None or job.deleting:
+        yield from was_created(c, j, j)
         return
     active = _active(c, j)
     yield claim(job.active == len(active), "status.active counts the pods that are active", j, *active)

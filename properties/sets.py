@@ -11,7 +11,7 @@ from clusterproof.models.kubernetes.components import daemonset_controller, stat
 from clusterproof.models.kubernetes.decisions.statefulset import get_stateful_set_max_unavailable
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import DaemonSetId, Ordinal, PodId, StatefulSetId
-from clusterproof.properties.workloads import CONVERGE, really_ready
+from clusterproof.properties.workloads import CONVERGE, really_ready, was_created
 
 FLOOR = "rollout-keeps-its-floor"
 ORDER = "ordinals-in-order"
@@ -29,6 +29,7 @@ def stateful_sets_converge(c: Cluster, s: StatefulSetId) -> Claims:
     """
     stateful_set = c.stateful_sets.get(s)
     if stateful_set is None:
+        yield from was_created(c, f"StatefulSet/{s}", s)
         return
     manifest = statefulset_controller.manifest_of(c, s)
     wanted = range(manifest.start, manifest.start + stateful_set.replicas)
@@ -57,6 +58,7 @@ def daemon_sets_converge(c: Cluster, d: DaemonSetId) -> Claims:
     """
     daemon_set = c.daemon_sets.get(d)
     if daemon_set is None:
+        yield from was_created(c, f"DaemonSet/{d}", d)
         return
     desired = daemonset_controller.desired_nodes(c, d)
     running = [n for n in desired if not c.machines[n].lost]

@@ -9,7 +9,7 @@ from clusterproof import Claims, StepInfo, claim, eventually_always, step
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import deployment_controller, ownership
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod, PodPhase
-from clusterproof.models.kubernetes.state.names import BareReplicaSetId, DeploymentId, PodId, ReplicaSetId
+from clusterproof.models.kubernetes.state.names import BareReplicaSetId, DeploymentId, PodId, ReplicaSetId, WorkloadId
 
 CONVERGE = "replicas-converge"
 _CONTROLLERS = ("deployment-controller", "replicaset-controller")
@@ -21,6 +21,17 @@ def really_ready(c: Cluster, p: PodId, pod: Pod) -> bool:
     if pod.deleting or container is None:
         return False
     return container.state is ContainerState.RUNNING and container.ready
+
+
+def was_refused(c: Cluster, workload: str) -> bool:
+    """Whether a quota or a webhook has refused a workload, such as Deployment/web. kubectl does not send it again."""
+    return c.refused.get(WorkloadId(workload), False)
+
+
+def was_created(c: Cluster, workload: str, identity: str) -> Claims:
+    """The claim about a workload that does not exist. Without it, one that was refused would count as converged."""
+    if was_refused(c, workload):
+        yield claim(False, "kubectl apply creates it: no quota or webhook refuses it", identity)
 
 
 def _stays(p: PodId, c: Cluster) -> bool:
@@ -41,6 +52,7 @@ def deployments_converge(c: Cluster, d: DeploymentId) -> Claims:
     """
     deployment = c.deployments.get(d)
     if deployment is None or deployment.deleting:
+        yield from was_created(c, f"Deployment/{d}", d)
         return
     wanted = deployment.replicas
     up_to_date = deployment_controller.new_replica_set_of(c, d)
@@ -74,6 +86,7 @@ def bare_replica_sets_converge(c: Cluster, r: BareReplicaSetId) -> Claims:
     rs = c.replica_sets.get(r)
     owned = c.scope.replica_sets[r].deployment is not None and not ownership.is_orphaned(c, r)
     if rs is None or owned:
+        yield from was_created(c, f"ReplicaSet/{r}", r)
         return
     pods = c.scope.replica_sets[r].pods
     staying = c.pods.count(_stays, c, among=pods)

@@ -20,7 +20,6 @@ from clusterproof.components import Action, Component, unbounded
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.evaluation import NO_SLOTS, Evaluation, Evaluator, Judgement, Outcome
-from clusterproof.exchanged_ids import ExchangedIds
 from clusterproof.instances import Instance, PropertyInstance, Step, Steps, text_of
 from clusterproof.promises import Fairness, Group, groups_of
 from clusterproof.recall import Recall
@@ -45,10 +44,10 @@ class Compiled:
     characters are blank, and reading one raises CutRead. derived_slots: what a step may change besides the slots that
     it writes: serial numbers and deadlines. next_serial: the next number to issue; with n held numbers, none is above
     2n. action_names: the names of the instances. nameless, unknown: see Recorder. observe: is called after every
-    evaluation, also one that was remembered. recall: evaluations shared with other slices. exchanged: ids under whose
-    names properties are judged, too. evaluate_with, enabled_with, judge_with: how to evaluate one instance, all of
-    them, or a property on a row; a cache may replace them. constraint: what holds in the states from which the search
-    goes on. groups: instances with one promise of fairness together. divisible: actions may be evaluated in parts.
+    evaluation, also one that was remembered. recall: evaluations shared with other slices. evaluate_with, enabled_with,
+    judge_with: how to evaluate one instance, all of them, or a property on a row; a cache may replace them. constraint:
+    what holds in the states from which the search goes on. groups: instances with one promise of fairness together.
+    divisible: actions may be evaluated in parts.
     """
 
     system: System[Any]
@@ -62,7 +61,6 @@ class Compiled:
     unknown: frozenset[int] = field(init=False, default=NO_SLOTS)
     observe: Observer | None = field(init=False, default=None)
     recall: Recall | None = field(init=False, default=None)
-    exchanged: ExchangedIds | None = field(init=False, default=None)
     action_names: frozenset[str] = field(init=False)
     timer_slots: tuple[int, ...] = field(init=False)
     derived_slots: tuple[int, ...] = field(init=False)
@@ -418,8 +416,6 @@ class Compiled:
         if judgement is None:
             self._tell_recorder()
             judgement = self.evaluator.judge(about.judged, about.arguments, row, after, step)
-            if self.exchanged is not None:
-                judgement = self.exchanged.judged(self, about, row, after, step, judgement)
             self._refuse_cut(judgement.reads)
             if self.recall is not None:
                 self.recall.keep_judgement(about, row, after, step, judgement)
@@ -450,7 +446,6 @@ class Compiled:
         part.nameless, part.unknown, part.observe, part.starts = nameless, NO_SLOTS, None, ()
         part.divisible = False
         part.recall, part.constraint, part.groups = self.recall, self.constraint, self.groups
-        part.exchanged = self.exchanged
         part._prepare()
         return part
 

@@ -121,7 +121,7 @@ class System(Generic[S]):
     fire at any time while their cause lasts). deadlock: "forbidden" makes a state without steps a violation; "allowed"
     lets the system stay there forever. symmetric: id types whose ids are interchangeable. alike: id type -> groups of
     ids that may be interchangeable; the search finds out. exchanged: the same for ids of which only one of several
-    initial states is given that exchange them; a property that distinguishes them is not PROVED. assumptions: lines
+    initial states is given that exchange them; a check adds the others, or proves nothing. assumptions: lines
     that are printed with every verdict. sliced: search only the part that a property depends on. symmetry: merge states
     that differ only in interchangeable ids, if the engine can. fair: promises for several actions together, e.g.
     `[weak(send, receive)]`. constraint: an @always property; the search does not go on from states in which one of its

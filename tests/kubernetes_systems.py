@@ -366,7 +366,8 @@ def busy_cluster(*documents: str, **options: Any) -> Cluster:
 def settled(compiled: Compiled, row: str | None = None) -> Cluster:
     """Return the state that is reached when only time can pass, taking the first outcome of every choice."""
     row = row or compiled.initial_rows()[0]
-    while steps := [s for s in canonical_steps(compiled, row) if s.instance is not compiled.clock]:
+    scheduling = {each for each in compiled.instances if each.component == "scheduler"}
+    while steps := [s for s in canonical_steps(compiled, row, scheduling) if s.instance is not compiled.clock]:
         row = steps[0].row
     return compiled.schema.state(row)
 

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 import attrs
 from attrs import field
 
+from clusterproof.checker.checking.exchanged import for_exchanged_states
 from clusterproof.checker.checking.noted import Noted
 from clusterproof.checker.checking.selection import (
     OnRefuted,
@@ -43,11 +44,11 @@ from clusterproof.checker.searching.machines import RemoteSystem
 from clusterproof.checker.searching.options import Options
 from clusterproof.checker.searching.time_left import TimeLeft
 from clusterproof.checker.symmetry.declared import check_symmetry
+from clusterproof.checker.symmetry.exchanged import with_exchanged_states
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.instances import PropertyInstance
-from clusterproof.surroundings import is_built_in
 from clusterproof.system import System
 
 if TYPE_CHECKING:
@@ -97,11 +98,8 @@ class Run:
 
     def __attrs_post_init__(self) -> None:
         self.time = TimeLeft(self.options.bounds.seconds, self.options.more_seconds)
+        self.system = with_exchanged_states(self.system, always=not self.options.reductions)
         self.whole = Compiled(self.system)
-        if self.system.exchanged and not all(is_built_in(judged.function) for judged in self.system.properties):
-            from clusterproof.checker.checking.exchanged import Exchanged  # noqa: PLC0415  (few need numpy)
-
-            self.whole.exchanged = Exchanged(self.whole)
         self.single_faults = SingleFaults(self.whole)
         if self.options.bounds.seconds is not None:
             self.options = attrs.evolve(self.options, until=self.time.started + self.options.bounds.seconds)
@@ -157,6 +155,7 @@ class Run:
                 self._try_single_faults(results)
         if not wanted and self.noted.error:  # with a property, the property reports it
             return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=self.noted.error)]
+        results = for_exchanged_states(self.whole, results)
         said = {about.judged.name for about in wanted if results[about].verdict is not None}
         return [named(results[a], by_name=chosen is not None and a.judged.name not in said) for a in wanted]
 

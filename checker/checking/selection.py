@@ -97,14 +97,6 @@ def named(result: PropertyResult, *, by_name: bool) -> PropertyResult:
     return result
 
 
-def without_exchanged(compiled: Compiled, about: PropertyInstance, result: PropertyResult) -> PropertyResult:
-    """The result if initial states are missing that only exchange equal ids: a property may distinguish these."""
-    why = None if compiled.exchanged is None else compiled.exchanged.depending.get(about.judged)
-    if why is None or not result.rests_on_every_state:
-        return result
-    return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=why)
-
-
 def with_traces(part: Compiled, answer: Answer, states_seen: int, *, fewer_faults: bool = False) -> PropertyResult:
     """The answer with its traces. A counterexample that cannot be replayed is an error.
 
@@ -116,8 +108,7 @@ def with_traces(part: Compiled, answer: Answer, states_seen: int, *, fewer_fault
     except (ReplayError, ImpureError, UserCodeError) as error:
         return attrs.evolve(result, verdict=Verdict.ERROR, reason=f"the counterexample cannot be replayed: {error}")
     used = answer.reductions | _reductions_of(part)
-    result = attrs.evolve(result, needs=answer.needs, vacuous=answer.verdict is None, traces=traces, reductions=used)
-    return without_exchanged(part, answer.about, result)
+    return attrs.evolve(result, needs=answer.needs, vacuous=answer.verdict is None, traces=traces, reductions=used)
 
 
 def _reductions_of(part: Compiled) -> set[Reduction]:

@@ -76,6 +76,7 @@ def cluster_scope(request: Request, inputs: Inputs) -> Scope:
         scheduler=_scheduler(request, inputs.topology),
         startup_seconds=_startup_seconds(request),
         as_in_first_release=request.older,
+        reductions=request.reductions,
         **allowed,
     )
 

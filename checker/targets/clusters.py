@@ -189,6 +189,7 @@ def _why_incomplete(found: Deployed, preparation: Preparation, *, sampled: bool)
         why = preparation.cut or f"{found.looked_at:,} states are too many"
         bound = stopped_by(preparation.cut) or StoppedBy.STATES
         return StopReason(f"{why}, reached during the search for the initial states", bound)
-    if not found.states:
-        return "after kubectl apply the cluster never stops changing; add --start apply to see why"
+    if not found.states or found.endless:
+        never = "may never stop" if found.states else "never stops"
+        return f"after kubectl apply the cluster {never} changing; add --start apply to see why"
     return f"start: sampled, {len(found.states)} placements, which are not all" if sampled else ""

@@ -14,6 +14,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.checking.assumptions import functions_of
+from clusterproof.checker.symmetry.exchanged import with_exchanged_states
 from clusterproof.checker.targets.errors import UsageError, dashed, unknown
 from clusterproof.checker.targets.request import FaultChoice, Request, is_number, times
 from clusterproof.checker.targets.subject import Subject
@@ -30,6 +31,7 @@ def python_subject(title: str, request: Request, make: Any) -> Subject:
     """
     system = _built(title, request, make)
     system = attrs.evolve(system, budgets={**system.budgets, **_budgets(system, request)})
+    system = with_exchanged_states(system, always=not request.reductions)
     _require_properties(system, request)
     if request.actions:
         raise UsageError(f"{request.actions[0].place}: actions work only for clusters; {request.target} has its own")

@@ -66,6 +66,8 @@ class Scope:
     """How long after their start containers listen, unless their PodSpec says otherwise; 0: once they are ready."""
     as_in_first_release: bool = False
     """Whether the check begins in the same states as in the first release, whose traces can be replayed then."""
+    reductions: bool = True
+    """False: the deployed states are searched in every order of steps, on every worker, under all names of pods."""
 
     def fault_budgets(self) -> dict[str, FaultBudget]:
         """The budget of every fault: the defaults, overridden by the given ones."""
@@ -85,6 +87,7 @@ class Scope:
         faults = self.fault_budgets()
         crashes = faults["crash-container"].budget
         return {
+            "reductions": self.reductions,
             "startup_seconds": self.startup_seconds,
             "timed": self.timing == "timed",
             "container_crashes": 1 if crashes is unbounded else crashes,

@@ -134,7 +134,7 @@ def cluster_system(
     constants = attrs.evolve(
         build_scope(applied, topology, scope.user_actions, custom, scope.scheduler),
         **scope.constants(),
-        once_for_equal_pods=not scope.as_in_first_release and not names_matter,
+        once_for_equal_pods=scope.reductions and not scope.as_in_first_release and not names_matter,
     )
     why = why_not_scored(len(constants.nodes), constants.kubernetes_version)
     if scope.scheduler == "highest-score" and why:
@@ -147,7 +147,6 @@ def cluster_system(
         "components": (*COMPONENTS, *components),
         "domains": domains_of(start),
         "alike": {} if components else {NodeId: alike_nodes(constants)},
-        "exchanged": _exchanged(constants) if scope.start == "deployed" else {},
         "timing": scope.timing,
         "assumptions": assumptions(constants, applied, scope.start, scope.deployed),
         "sliced": True,
@@ -163,7 +162,8 @@ def cluster_system(
         search = first_deployed_state if first_only else every
         never = (*FAULTS.values(), *USER_ACTIONS.values(), kubectl.skip_document, *further)
 
-        without_faults = partial(System[Cluster], budgets=dict.fromkeys(never, 0), **common)
+        def without_faults(states: Sequence[Cluster]) -> System[Cluster]:
+            return System(states, budgets=dict.fromkeys(never, 0), **common)
 
         def find(states: Sequence[Cluster]) -> Deployed:
             return search(without_faults(states), keep_going=keep_going, remember=remember)
@@ -171,17 +171,20 @@ def cluster_system(
         initial, found = states_after_apply(start, applied[: scope.deployed], find, first_only=first_only)
         if not scope.as_in_first_release:
             initial = [counted_as_reachable(c) for c in initial]
-        if scope.start == "deployed" and found is not None:
+        if scope.start == "deployed" and scope.reductions and found is not None:
             draw = partial(any_state_after_apply, start, applied[: scope.deployed], without_faults)
             initial = Representatives(initial, draw)
     under_way = any(c.kubectl.applied < c.kubectl.to_apply for c in initial)
     budgets = {**scope.action_budgets(apply_is_under_way=under_way), **further}
-    return System(initial, budgets=budgets, properties=properties, **common), found
+    exchanged = _exchanged(constants, initial) if scope.start == "deployed" else {}
+    return System(initial, budgets=budgets, properties=properties, exchanged=exchanged, **common), found
 
 
-def _exchanged(scope: ClusterScope) -> dict[Any, Sequence[Sequence[Any]]]:
+def _exchanged(scope: ClusterScope, initial: Sequence[Cluster]) -> dict[Any, Sequence[Sequence[Any]]]:
     """The workers and pods that are so many that placements which only exchange them are checked once."""
-    found: dict[Any, Sequence[Sequence[Any]]] = {NodeId: many_alike_nodes(scope), PodId: equal_pods(scope)}
+    existing = (tuple(p for p in pool if any(p in c.pods for c in initial)) for pool in equal_pods(scope))
+    pods = [pool for pool in existing if len(pool) > 1]
+    found: dict[Any, Sequence[Sequence[Any]]] = {NodeId: many_alike_nodes(scope), PodId: pods}
     return {hint: groups for hint, groups in found.items() if groups}
 
 

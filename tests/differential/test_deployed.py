@@ -1,4 +1,4 @@
-"""`start: deployed` takes most steps in one fixed order, and finds the same states as taking them in every order."""
+"""`start: deployed` takes most steps in one order, and finds the same states as taking them in every order."""
 
 from __future__ import annotations
 
@@ -18,8 +18,6 @@ from clusterproof.checker.searching.memo import remember
 from clusterproof.compiled import Compiled
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS
 from clusterproof.models.kubernetes.initial.deployed import (
-    canonical,
-    canonical_steps,
     deployed_states,
     first_deployed_state,
     sampled_states,
@@ -138,20 +136,6 @@ def test_the_first_is_found_alone(documents, workers):
 
     assert list(first_deployed_state(system).states) == list(deployed_states(system).states[:1])
     assert first_deployed_state(system, keep_going=lambda states: states < 3).states == []
-
-
-@CLUSTERS
-def test_canonical_steps_are_found_without_the_others(documents, workers):
-    """The steps of the fixed order are the same, whether all actions are evaluated or only as many as necessary."""
-    compiled = Compiled(fault_free(*documents, workers=workers))
-    remember(compiled)
-    todo = compiled.initial_rows()
-    seen = set(todo)
-    for row in todo:  # grows during the loop
-        steps = canonical_steps(compiled, row)
-        assert steps == canonical(compiled.steps(row).steps)
-        todo += dict.fromkeys(step.row for step in steps if step.row not in seen)
-        seen.update(step.row for step in steps)
 
 
 @CLUSTERS

@@ -65,7 +65,7 @@ class StoryRun:
     def __attrs_post_init__(self) -> None:
         from clusterproof.models.kubernetes.check_scope import HEALS
         from clusterproof.models.kubernetes.initial.calm_run import CalmRun
-        from clusterproof.models.kubernetes.initial.deployed import is_branched_on
+        from clusterproof.models.kubernetes.initial.races import is_branched_on
 
         self.compiled.evaluate_with = Memo(self.compiled).evaluate
         self._differences = Differences(self.compiled)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -11,8 +12,8 @@ import attrs
 
 from clusterproof.checker.cli.command_line import told
 from clusterproof.checker.cli.reports.words import from_here
+from clusterproof.checker.symmetry.exchanged import with_every_place_of
 from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.exchanged_pods import with_exchanged_pods
 from clusterproof.checker.targets.finding import resolve
 from clusterproof.checker.targets.request import Request, with_paths
 from clusterproof.checker.targets.startup import WHEN_READY
@@ -49,11 +50,13 @@ def as_pinned(system: System[Any], steps: Sequence[str] = ()) -> System[Any]:
 
     Without a startup time, containers listen as soon as they are ready. The pods of the steps have every placement.
     """
+    from clusterproof.models.kubernetes.state.names import PodId
+
     words = _WITHOUT_STARTUP.get(system)
     if words is not None:
         asked, seconds, beside = words
         system = built({**asked, "settings": {**asked["settings"], "startup": WHEN_READY}}, seconds, beside)
-    return with_exchanged_pods(system, steps)
+    return with_every_place_of(system, PodId, (word for step in steps for word in re.findall(r"[^\s(),]+", step)))
 
 
 def _in_full(words: Mapping[str, Any]) -> dict[str, Any]:

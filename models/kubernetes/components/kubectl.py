@@ -13,7 +13,13 @@ from typing import NewType
 from clusterproof import Component, Timer, require, weak
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver, deployment_controller, node_objects, quotas
-from clusterproof.models.kubernetes.components.kubectl_apply import change_spec, is_refused, may_be_sent, send
+from clusterproof.models.kubernetes.components.kubectl_apply import (
+    change_spec,
+    is_refused,
+    may_be_sent,
+    refused_workload,
+    send,
+)
 from clusterproof.models.kubernetes.decisions import deployment as deployment_decisions
 from clusterproof.models.kubernetes.decisions import eviction as eviction_decisions
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
@@ -56,6 +62,7 @@ def apply(c: Cluster) -> None:
 @kubectl.action(
     writes=(
         "kubectl.applied",
+        "refused",
         "deployments",
         "rollout_progress.deadline",
         "stateful_sets",
@@ -84,9 +91,11 @@ def apply_document(c: Cluster) -> None:
     require(not is_refused(c, document))
     c.kubectl.applied = c.kubectl.applied + 1
     send(c, document)
+    if (workload := document.workload) is not None and workload in c.refused:
+        c.refused[workload] = False
 
 
-@kubectl.action(writes=("kubectl.applied",))
+@kubectl.action(writes=("kubectl.applied", "refused"))
 def skip_document(c: Cluster) -> None:
     """The next document is refused, or there is no answer: kubectl reports this, and continues with the next one.
 
@@ -95,6 +104,8 @@ def skip_document(c: Cluster) -> None:
     document = require(next_document(c))
     if apiserver.is_serving(c):
         require(quotas.every_status_is_known(c) and is_refused(c, document))
+        if (workload := refused_workload(c, document)) is not None:
+            c.refused[workload] = True
     c.kubectl.applied = c.kubectl.applied + 1
 
 

@@ -26,6 +26,7 @@ from clusterproof.models.kubernetes.state.names import (
     ServiceId,
     StatefulSetId,
     WebhookConfigurationId,
+    WorkloadId,
 )
 from clusterproof.models.kubernetes.state.workload_scopes import Document
 
@@ -48,6 +49,11 @@ def is_refused(c: Cluster, document: Document) -> bool:
         return p not in c.pods and bool(admission.refusals_of_pod(c, p, None))
     found = _new_workload(c, document)
     return found is not None and bool(admission.refusals(c, document.kind, found.namespace, found.labels))
+
+
+def refused_workload(c: Cluster, refused: Document) -> WorkloadId | None:
+    """The workload of a refused document, which will be missing; None if the user has deleted its namespace."""
+    return refused.workload if _is_namespace_active(c, refused) else None
 
 
 def _new_workload(c: Cluster, document: Document) -> objects.ObjectMeta | None:

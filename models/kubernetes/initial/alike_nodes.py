@@ -6,6 +6,7 @@ one, and five placements are left.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 
 import attrs
@@ -13,7 +14,8 @@ from attrs import field
 
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
-from clusterproof.models.kubernetes.objects import NodeSpec
+from clusterproof.instances import Step
+from clusterproof.models.kubernetes.components import scheduler
 from clusterproof.models.kubernetes.objects.topology import HOSTNAME
 from clusterproof.models.kubernetes.state.names import NodeId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
@@ -22,35 +24,37 @@ FEWEST = 4
 """Up to three equal workers are distinguished, so that every placement on them is checked."""
 
 _ABOUT_NODES = ("nodes", "control_planes", "zone_of", "processes")
-_NODES_IN_USE = (".node", ".nominated", ".home", ".attached")
-_COLLECTIONS = ("nodes", "machines", "proxies", "drains")
+"""The fields of the scope that follow from the nodes alone."""
 
 
 def many_alike_nodes(scope: ClusterScope) -> list[tuple[NodeId, ...]]:
     """The classes of so many equal workers that placements which only exchange them are checked once."""
-    return [nodes for nodes in alike_nodes(scope) if len(nodes) >= FEWEST]
+    return [nodes for nodes in alike_nodes(scope) if len(nodes) >= FEWEST and scope.reductions]
 
 
 def alike_nodes(scope: ClusterScope) -> list[tuple[NodeId, ...]]:
-    """The classes of equal workers: equal labels, taints and resources, and nothing refers to them by name.
+    """The classes of workers that can be exchanged without changing the scope, which is all that functions know.
 
-    Pods of DaemonSets, host ports, drains, selectors and user actions refer to names, and a reconcile function may.
+    They are equal except for their names and hostname labels, and neither occurs anywhere else: in a selector, a
+    volume, a mapped port, an action of the user, or the name of a DaemonSet's pod. A reconcile function may know them.
     """
     if scope.custom_objects:
         return []
-    written = [getattr(scope, each.name) for each in attrs.fields(ClusterScope) if each.name not in _ABOUT_NODES]
-    text = repr(written)
+    text = repr([getattr(scope, each.name) for each in attrs.fields(ClusterScope) if each.name not in _ABOUT_NODES])
+    hostnames = Counter(spec.labels.get(HOSTNAME) for spec in scope.nodes.values())
     classes: dict[str, list[NodeId]] = {}
     for n, spec in scope.nodes.items():
+        hostname = spec.labels.get(HOSTNAME)
         if n not in scope.control_planes and n not in text:
-            classes.setdefault(_kind(spec), []).append(n)
+            is_own = hostname is not None and hostnames[hostname] == 1 and _is_unused(hostname, text)
+            labels = {**spec.labels, HOSTNAME: None if is_own else hostname or ()}
+            classes.setdefault(repr((attrs.evolve(spec, name="", labels={}), sorted(labels.items()))), []).append(n)
     return [tuple(nodes) for nodes in classes.values() if len(nodes) > 1]
 
 
-def _kind(spec: NodeSpec) -> str:
-    """Everything about a node except its name."""
-    labels = {key: value for key, value in spec.labels.items() if key != HOSTNAME}
-    return repr(attrs.evolve(spec, name="", labels=dict(sorted(labels.items()))))
+def _is_unused(hostname: str, text: str) -> bool:
+    """Whether no selector in a text can single out a hostname. Gt and Lt compare numbers without naming them."""
+    return hostname not in text and not hostname.isdigit()
 
 
 @define(eq=False)
@@ -59,28 +63,31 @@ class EmptyNodes:
 
     compiled: Compiled
     classes: Sequence[tuple[NodeId, ...]]
-    _placed: list[int] = field(init=False, factory=list)  # the slots that contain a node's id
+    _placed: list[int] = field(init=False, factory=list)  # the slots that may contain a node's id
     _own: dict[NodeId, list[int]] = field(init=False, factory=dict)  # for each node, the slots about it
 
     def __attrs_post_init__(self) -> None:
-        own = {f"{kind}[{n}]": n for nodes in self.classes for n in nodes for kind in _COLLECTIONS}
-        for slot in self.compiled.schema.slots:
-            head, _, rest = slot.path.partition("]")
-            if f"{head}]" in own:
-                self._own.setdefault(own[f"{head}]"], []).append(slot.number)
-            elif head.startswith(("pods[", "containers[", "claims[")) and rest in _NODES_IN_USE:
-                self._placed.append(slot.number)
-
-    def superfluous(self, row: str) -> frozenset[NodeId]:
-        """Of equal and empty nodes, all but the first."""
         schema = self.compiled.schema
-        occupied = {schema.value_at(row, slot) for slot in self._placed}
-        return frozenset(n for nodes in self.classes for n in self._later(row, [n for n in nodes if n not in occupied]))
+        self._placed = [slot for slot, types in schema.ids_in.items() if NodeId in types]
+        for shape in schema.root.walk():
+            for n, kid in shape.kids.items() if shape.key_type is NodeId else ():
+                self._own.setdefault(n, []).extend(each.slot for each in kid.walk() if each.slot >= 0)
 
-    def _later(self, row: str, empty: Sequence[NodeId]) -> Iterator[NodeId]:
-        seen: set[tuple[str, ...]] = set()
-        for n in empty:
-            said = tuple(row[slot] for slot in self._own.get(n, ()))
-            if said in seen:
-                yield n
-            seen.add(said)
+    def without_superfluous(self, row: str, steps: Sequence[Step]) -> Sequence[Step]:
+        """The steps from a row, without bindings to an empty node if the pod is also bound to an earlier, equal one."""
+        if not self.classes or not any(step.instance.action is scheduler.bind for step in steps):
+            return steps
+        earlier = {f"node={n}": f"node={first}" for n, first in self._equal_to_earlier(row)}
+        bound = {(step.instance, step.label) for step in steps if step.instance.action is scheduler.bind}
+        return [step for step in steps if (step.instance, earlier.get(step.label)) not in bound]
+
+    def _equal_to_earlier(self, row: str) -> Iterator[tuple[NodeId, NodeId]]:
+        """The empty nodes that are in the same state as an earlier one of their class, each with the first of these."""
+        value_at = self.compiled.schema.value_at
+        occupied = {value_at(row, slot) for slot in self._placed}
+        for nodes in self.classes:
+            firsts: dict[tuple[object, ...], NodeId] = {}
+            for n in (n for n in nodes if n not in occupied):
+                first = firsts.setdefault(tuple(value_at(row, slot) for slot in self._own[n]), n)
+                if first != n:
+                    yield n, first

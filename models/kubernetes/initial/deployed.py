@@ -1,8 +1,7 @@
 """`start: deployed`: every stable state after apply without faults, and so every placement.
 
-Only choices and the order of scheduling vary. All other steps are taken in one fixed order (that of the components),
-including the binding of pods that influence no other. This is an assumption, which is printed with the verdict and
-tested against all orders on small cases.
+Choices vary, and so does the order of the steps that race (`races.py`). All other steps are taken first, in the order
+of the components. Without reductions, every step is taken in every order.
 """
 
 from __future__ import annotations
@@ -12,16 +11,18 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
 from typing import TypeVar
 
+from attrs import field
+
 from clusterproof import System
 from clusterproof.compiled import Compiled
-from clusterproof.data_classes import frozen
+from clusterproof.data_classes import define, frozen
 from clusterproof.evaluation import Evaluation
 from clusterproof.instances import Instance, Step
 from clusterproof.models.kubernetes.initial.alike_nodes import EmptyNodes, many_alike_nodes
 from clusterproof.models.kubernetes.initial.calm_run import CalmRun
 from clusterproof.models.kubernetes.initial.equal_pods import WithoutNames, equal_pods
+from clusterproof.models.kubernetes.initial.races import Races, in_any_order, is_branched_on
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import PodId
 
 T = TypeVar("T")
 
@@ -31,54 +32,96 @@ SAMPLES = 12
 MOST_LOOKED_AT = 200_000
 """Larger clusters get fewer: this many actions, with their arguments, are evaluated for all of them together."""
 
+MAX_STATES, MAX_UNREDUCED_STATES = 100_000, 1_000_000
+"""The limits of one search for the stable states, with and without reductions."""
+
 
 @frozen
 class Deployed:
-    """The stable states, how many states were evaluated, and whether a bound stopped the search early."""
+    """The stable states, how many states were evaluated, and whether a bound stopped the search early.
+
+    endless: some runs lead to no stable state.
+    """
 
     states: Sequence[Cluster]
     looked_at: int
     complete: bool = True
+    endless: bool = False
 
 
 def deployed_states(
     fault_free: System[Cluster],
     *,
-    most_states: int = 100_000,
     keep_going: Callable[[int], bool] = lambda _: True,
     remember: Callable[[Compiled], object] = lambda _: None,
 ) -> Deployed:
-    """Run a system without faults until nothing changes, with all choices and all orders of scheduling.
+    """Run a system without faults until nothing changes, with all choices and all orders that may matter.
 
     Of equal and empty workers the first one is taken, and of placements that only exchange equal pods one.
-    most_states: the limit for the search. keep_going: is called with the number of states from time to time, and may
-    stop the search. remember: may add a cache for the system's functions (same answers, faster).
+    keep_going: is called with the number of states from time to time, and may stop the search. remember: may add a
+    cache for the system's functions (same answers, faster).
     """
-    compiled = Compiled(fault_free)
+    compiled, scope = Compiled(fault_free), fault_free.initial_states[0].scope
     remember(compiled)
-    in_any_order = _in_any_order(fault_free)
-    empty = EmptyNodes(compiled, many_alike_nodes(fault_free.initial_states[0].scope))
-    names = WithoutNames(compiled, equal_pods(fault_free.initial_states[0].scope))
-    key_of = names.key
-    todo = compiled.initial_rows()
-    seen = {key_of(row) for row in todo}
-    quiescent: list[str] = []
-    while todo:
-        if len(seen) > most_states or not keep_going(len(seen)):
-            return Deployed([compiled.schema.state(row) for row in quiescent], len(seen), complete=False)
-        row = todo.pop()
-        steps = canonical_steps(compiled, row, in_any_order, names)
-        if not steps:
-            quiescent.append(row)
-        if empty.classes and any(step.instance.component == "scheduler" for step in steps):
-            refused = {f"node={n}" for n in empty.superfluous(row)}
-            steps = [step for step in steps if step.label not in refused]
-        for step in reversed(steps):
-            key = key_of(step.row)
-            if key not in seen:
-                seen.add(key)
-                todo.append(step.row)
-    return Deployed([compiled.schema.state(row) for row in quiescent], len(seen))
+    races, empty = Races(compiled), EmptyNodes(compiled, many_alike_nodes(scope))
+    names = WithoutNames(compiled, equal_pods(scope))
+    search = _Search(compiled, keep_going, names.key, MAX_STATES if scope.reductions else MAX_UNREDUCED_STATES)
+
+    def reduced(row: str) -> Sequence[Step]:
+        return empty.without_superfluous(row, canonical_steps(compiled, row, races.racing, names))
+
+    # Few orders come first. They find most states, also if a bound stops the rest, and traces count states in order.
+    search.run(reduced)
+    if not scope.reductions:
+        search.run(lambda row: compiled.steps(row).steps)
+    while scope.reductions and search.complete and not search.endless and races.widen(search.taken, search.ends):
+        search.run(reduced)
+    return Deployed(list(map(compiled.schema.state, search.ends)), search.looked_at, search.complete, search.endless)
+
+
+@define(eq=False)
+class _Search:
+    """Depth-first searches for the rows without steps, and what they have found together.
+
+    key_of: is equal for rows of which one is enough. taken: the instances that took a step.
+    """
+
+    compiled: Compiled
+    keep_going: Callable[[int], bool]
+    key_of: Callable[[str], object]
+    max_states: int
+    taken: set[Instance] = field(init=False, factory=set)
+    looked_at: int = field(init=False, default=0)
+    complete: bool = field(init=False, default=True)
+    endless: bool = field(init=False, default=False)
+    _ends: dict[object, str] = field(init=False, factory=dict)
+
+    @property
+    def ends(self) -> Collection[str]:
+        """The rows without steps, in the order in which they were found."""
+        return self._ends.values()
+
+    def run(self, steps_of: Callable[[str], Sequence[Step]]) -> None:
+        """Follow some steps from the initial rows."""
+        todo = [(self.key_of(row), row) for row in self.compiled.initial_rows()]
+        sources: dict[object, list[object]] = {key: [] for key, _ in todo}
+        while todo and len(sources) <= self.max_states and self.keep_going(self.looked_at + len(sources)):
+            key, row = todo.pop()
+            steps = steps_of(row)
+            if not steps:
+                self._ends.setdefault(key, row)
+            for step in reversed(steps):
+                self.taken.add(step.instance)
+                reached = self.key_of(step.row)
+                if reached not in sources:
+                    todo.append((reached, step.row))
+                sources.setdefault(reached, []).append(key)
+        self.looked_at += len(sources)
+        self.complete = self.complete and not todo
+        ending = list(self._ends)
+        while ending:
+            ending += sources.pop(ending.pop(), ())
+        self.endless = self.complete and bool(sources)
 
 
 def first_deployed_state(
@@ -94,7 +137,7 @@ def first_deployed_state(
     """
     compiled = Compiled(fault_free)
     remember(compiled)
-    run = CalmRun(compiled, compiled.initial_rows()[0], partial(is_branched_on, in_any_order=_in_any_order(fault_free)))
+    run = CalmRun(compiled, compiled.initial_rows()[0], _scheduling(fault_free))
     looked_at = 1
     while run.take_step():
         looked_at += 1
@@ -103,49 +146,30 @@ def first_deployed_state(
     return Deployed([compiled.schema.state(run.row)], looked_at, complete=False)
 
 
-def _in_any_order(fault_free: System[Cluster]) -> Collection[PodId]:
-    """The pods for which it does not matter when they are scheduled.
-
-    They are all, if the scheduler never depends on other pods, and no claim can belong to the pod that comes first.
-    """
-    first = fault_free.initial_states[0]
-    return first.scope.pinned_pods if first.scope.neighbours or first.scope.claims else first.pods.ids
-
-
-def canonical(steps: Sequence[Step], in_any_order: Collection[PodId] = ()) -> list[Step]:
-    """Among the steps from a state: all outcomes of the first one that is not scheduling, else all scheduling steps.
-
-    in_any_order: pods for which it does not matter when they are scheduled.
-    """
-    for step in steps:
-        if not is_branched_on(step.instance, in_any_order):
-            return [other for other in steps if other.instance is step.instance]
-    return list(steps)
-
-
-def is_branched_on(instance: Instance, in_any_order: Collection[PodId]) -> bool:
-    """Whether the order of an instance's steps matters for the placement: for the scheduler, except for some pods."""
-    return instance.component == "scheduler" and instance.arguments[0] not in in_any_order
+def _scheduling(fault_free: System[Cluster]) -> Callable[[Instance], bool]:
+    """Whether an instance schedules a pod whose placement depends on others."""
+    return partial(is_branched_on, in_any_order=in_any_order(fault_free.initial_states[0]))
 
 
 def canonical_steps(
-    compiled: Compiled, row: str, in_any_order: Collection[PodId] = (), names: WithoutNames | None = None
+    compiled: Compiled, row: str, racing: Collection[Instance], names: WithoutNames | None = None
 ) -> list[Step]:
-    """The steps that `canonical` chooses for a row, without evaluating the others.
+    """The steps of the first instance that does not race; if none of these has one, the steps of all others.
 
     names: of steps that only exchange equal pods, one is enough.
     """
-    scheduling: list[Step] = []
-    for instance, evaluation in _enabled(compiled, row, in_any_order, names):
+    found: list[Step] = []
+    for instance, evaluation in _enabled(compiled, row, racing, names):
         steps = [step for outcome in evaluation.outcomes if (step := compiled.step(row, instance, outcome)) is not None]
-        if steps and not is_branched_on(instance, in_any_order):
+        if steps and instance not in racing:
             return steps
-        scheduling += steps
-    return scheduling or compiled.steps(row).steps  # only the clock is left
+        found += steps
+    waited_for = all(step.instance.urgent and not step.instance.last and step.row != row for step in found)
+    return found if found and waited_for else compiled.steps(row).steps  # the clock may have its turn
 
 
 def _enabled(
-    compiled: Compiled, row: str, in_any_order: Collection[PodId], names: WithoutNames | None
+    compiled: Compiled, row: str, racing: Collection[Instance], names: WithoutNames | None
 ) -> Iterable[tuple[Instance, Evaluation]]:
     """The enabled instances in order, without those about a pod that is in the same state as another one."""
     if names is None or not names.classes:
@@ -153,7 +177,7 @@ def _enabled(
         return
     earlier, later = names.repeated(row)
     for instance in compiled.instances:
-        repeated = later if is_branched_on(instance, in_any_order) else earlier
+        repeated = later if instance in racing else earlier
         if repeated.isdisjoint(instance.arguments):
             evaluation = compiled.evaluate_with(row, instance)
             if evaluation.outcomes or evaluation.exhausted:
@@ -186,7 +210,7 @@ def sampled_states(
         run = CalmRun(
             compiled,
             starts[number % len(starts)],
-            partial(is_branched_on, in_any_order=_in_any_order(fault_free)),
+            _scheduling(fault_free),
             ordered=partial(_shuffled, chance),
         )
         while run.take_step():

@@ -86,6 +86,7 @@ def empty_cluster(scope: ClusterScope) -> Cluster:
         cpu_demands=cpu_demands,
         quotas=first_quotas(scope.quotas),
         webhook_configurations=first_configurations(scope.webhooks),
+        refused=Map({w: False for d in scope.documents if (w := d.workload) and (scope.quotas or scope.webhooks)}),
         namespaces=Map((n, Namespace()) for n in scope.namespaces),
         jobs=Table(scope.jobs),
         cron_jobs=Table(scope.cron_jobs),

@@ -30,6 +30,7 @@ from clusterproof.models.kubernetes.state.names import (
     StatefulSetId,
     StaticPodId,
     WebhookConfigurationId,
+    WorkloadId,
     ZoneId,
 )
 from clusterproof.models.kubernetes.state.nodes import (
@@ -101,3 +102,4 @@ class Cluster:
     deployment_finalizers: Map[DeploymentId, DeploymentFinalizers] = field(default=Map({}), display="Deployment")
     owned_replica_sets: Map[ReplicaSetId, OwnedReplicaSet] = field(default=Map({}), display="ReplicaSet")
     claims: Map[ClaimId, Claim] = field(default=Map({}), display="PersistentVolumeClaim")
+    refused: Map[WorkloadId, bool] = field(default=Map({}), display="refusal of")

@@ -24,6 +24,8 @@ WebhookConfigurationId = NewType("WebhookConfigurationId", str)
 
 NamespaceId = NewType("NamespaceId", str)
 QuotaId = NewType("QuotaId", str)
+WorkloadId = NewType("WorkloadId", str)
+"""A workload of any kind in the manifests, such as Deployment/web."""
 ConfigMapId = NewType("ConfigMapId", str)
 NodeId = NewType("NodeId", str)
 RemovableNodeId = NewType("RemovableNodeId", NodeId)

@@ -126,6 +126,8 @@ class ClusterScope:
     preempting_pods: tuple[PodId, ...] = ()
     """The pods that may preempt others, because they have a higher priority."""
     scheduler: SchedulerChoice = "any-feasible-node"
+    reductions: bool = True
+    """Whether the search for the initial states leaves out orders and placements that make no difference."""
     once_for_equal_pods: bool = True
     """Whether placements that only exchange equal pods are checked once."""
     neighbours: Mapping[PodId, tuple[PodId, ...]] = Factory(dict)

@@ -22,6 +22,7 @@ from clusterproof.models.kubernetes.state.names import (
     NodeId,
     Ordinal,
     PodId,
+    WorkloadId,
 )
 
 DocumentKind = Literal[
@@ -52,6 +53,12 @@ class Document:
     kind: DocumentKind
     name: str
     version: int = 0
+
+    @property
+    def workload(self) -> WorkloadId | None:
+        """The workload that it describes; None for other kinds."""
+        is_workload = self.kind in ("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob")
+        return WorkloadId(f"{self.kind}/{self.name}") if is_workload else None
 
 
 @frozen(kw_only=True, eq=False)

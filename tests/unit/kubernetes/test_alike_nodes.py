@@ -9,9 +9,11 @@ import attrs
 import pytest
 from kubernetes_systems import daemon_set, manifests, pod
 
-from clusterproof import Claims, always, claim, eventually_always, step
+from clusterproof import Claims, Component, System, always, claim, eventually_always, require, step
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.symmetry import exchanged
+from clusterproof.checker.testing import replay
 from clusterproof.models.kubernetes.building.cluster_scope import build_scope
 from clusterproof.models.kubernetes.building.user_actions import UserActions
 from clusterproof.models.kubernetes.check_scope import Scope
@@ -23,6 +25,8 @@ from clusterproof.models.kubernetes.objects import NodeSpec, PortMapping, Topolo
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.scope import SchedulerChoice
+from clusterproof.properties.catalogue import CATALOGUE
+from clusterproof.properties.nodes import no_double_binding
 
 SELECTS = "nodeSelector: {kubernetes.io/hostname: w2}"
 
@@ -36,6 +40,12 @@ def workers(number: int, *, labels: dict[str, dict[str, str]] | None = None, map
         nodes.append(NodeSpec(name=name, role="worker", labels=own, taints=(), allocatable=room))
     mappings = (PortMapping(node=mapped, container_port=30000, host_port=30000),) if mapped else ()
     return Topology(name="t", nodes=tuple(nodes), port_mappings=mappings)
+
+
+def hosts(*hostnames: str) -> Topology:
+    """Return workers with these labels kubernetes.io/hostname."""
+    labels = {f"w{k}": {"kubernetes.io/hostname": name} for k, name in enumerate(hostnames, start=1)}
+    return workers(len(hostnames), labels=labels)
 
 
 def alike(topology: Topology, *documents: str, **actions: Any) -> list[tuple[NodeId, ...]]:
@@ -66,8 +76,25 @@ def placements(
         (workers(5), (pod(),), {"drains": (NodeId("w3"),)}, [("w1", "w2", "w4", "w5")]),
         (workers(5), (pod(),), {"targets": {"cordon": ("w1",)}}, [("w2", "w3", "w4", "w5")]),
         (workers(5), (daemon_set(),), {}, []),
+        (workers(3), (pod(spec="nodeName: w2"),), {}, [("w1", "w3")]),
+        (hosts("h1", "h2", "h3"), (pod(spec=SELECTS.replace("w2", "h2")),), {}, [("w1", "w3")]),
+        (hosts("h1", "h1", "h3", "h4"), (pod(),), {}, [("w1", "w2"), ("w3", "w4")]),
+        (hosts("7", "8"), (pod(),), {}, []),
     ],
-    ids=["all", "two", "a mapped port", "a selector", "a label", "a drain", "a target", "a DaemonSet"],
+    ids=[
+        "all",
+        "two",
+        "a mapped port",
+        "a selector",
+        "a label",
+        "a drain",
+        "a target",
+        "a DaemonSet",
+        "nodeName",
+        "a hostname that is not the name",
+        "one hostname twice",
+        "numbers for Gt",
+    ],
 )
 def test_who_is_alike(
     topology: Topology, documents: tuple[str, ...], actions: dict[str, Any], names: list[tuple[str, ...]]
@@ -81,14 +108,14 @@ def test_every_placement_is_there_under_other_names(number: int, pods: int) -> N
     """Exchanging equal workers in the placements that are found gives every possible placement."""
     names = [f"w{k}" for k in range(1, number + 1)]
     found = placements(workers(number), *(pod(name=f"p{k}") for k in range(pods)))
-    exchanged = {
+    renamed = {
         tuple(dict(zip(names, order, strict=True))[n] for n in placement)
         for placement in found
         for order in permutations(names)
     }
 
-    assert exchanged == set(product(names, repeat=pods))
-    assert len(found) < len(exchanged)
+    assert renamed == set(product(names, repeat=pods))
+    assert len(found) < len(renamed)
 
 
 def test_every_placement_on_three_workers_is_there() -> None:
@@ -132,15 +159,15 @@ def test_scores_do_not_tell_alike_workers_apart(specs: tuple[str, ...], monkeypa
     names = ["w1", "w2", "w3", "w4"]
     documents = [pod(spec, name=f"p{k}") for k, spec in enumerate(specs)]
     found = placements(workers(4), *documents, scheduler="highest-score")
-    exchanged = {
+    renamed = {
         tuple(dict(zip(names, order, strict=True))[n] for n in placement)
         for placement in found
         for order in permutations(names)
     }
     monkeypatch.setattr(alike_nodes_module, "FEWEST", 5)
 
-    assert exchanged == placements(workers(4), *documents, scheduler="highest-score")
-    assert len(found) < len(exchanged)
+    assert renamed == placements(workers(4), *documents, scheduler="highest-score")
+    assert len(found) < len(renamed)
 
 
 def test_a_preferred_node_is_not_alike() -> None:
@@ -169,14 +196,12 @@ def never_anywhere(c: Cluster, p: PodId) -> Claims:
         yield claim(c.pods[p].node is not None, "every pod runs", p)
 
 
-def test_no_property_that_names_one_of_many_workers_is_proved() -> None:
-    """If placements on equal workers were left out, a property that names one of these workers stays open."""
+def test_a_property_that_names_one_of_many_workers_gets_every_placement() -> None:
+    """A property of the user is also judged in the placements that only exchange workers."""
     system, _ = cluster_system([manifests(pod())], workers(4), Scope(default_faults=False))
     own = attrs.evolve(system, properties=[never_on_the_fourth, never_anywhere])
-    named, other = check_system(own).properties
 
-    assert (named.verdict, other.verdict) == (Verdict.UNDETERMINED, Verdict.PROVED)
-    assert named.reason == "it names w4, but initial states that only exchange it with equal ones were left out"
+    assert [one.verdict for one in check_system(own).properties] == [Verdict.REFUTED, Verdict.PROVED]
 
 
 @always
@@ -202,29 +227,64 @@ def stays_on_the_first(_before: Cluster, after: Cluster) -> Claims:
 
 @pytest.mark.parametrize(
     "options",
-    [{"engine": "reference"}, {"engine": "learned"}, {"orders": "merged"}, {"sliced": True, "whole_first": 0}],
+    [{"engine": "reference"}, {"engine": "learned"}, {"sliced": True, "whole_first": 0}],
 )
-def test_no_property_that_knows_the_order_of_many_workers_is_proved(options: dict[str, Any]) -> None:
-    """Nor is one that depends on their order, by any way to search."""
+def test_a_property_that_knows_the_order_of_many_workers_is_refuted(options: dict[str, Any]) -> None:
+    """So is one that depends on their order, by any way to search."""
     system, _ = cluster_system([manifests(pod())], workers(4), Scope())
     own = attrs.evolve(system, properties=[never_on_the_last, on_the_first, stays_on_the_first, never_anywhere])
     *ordered, other = check_system(own, **options).properties
 
-    assert {one.verdict for one in ordered} == {Verdict.UNDETERMINED}
+    assert {one.verdict for one in ordered} == {Verdict.REFUTED}
     assert other.verdict is Verdict.PROVED
 
 
-@always
-def not_all_on_one(c: Cluster) -> Claims:
-    """A property that looks at the workers of all pods at once."""
-    yield claim(len({one.node for one in c.pods.values()}) > 0, "they run somewhere")
+maintenance = Component("maintenance", urgent=False)
 
 
-def test_a_property_about_too_many_workers_at_once_is_not_proved() -> None:
-    """If there are too many names to try, the answer says how to write the property instead."""
-    names = [pod(name=f"p{number}") for number in range(3)]
-    system, _ = cluster_system([manifests(*names)], workers(12), Scope(default_faults=False))
-    (found,) = check_system(attrs.evolve(system, properties=[not_all_on_one])).properties
+@maintenance.action
+def unbind(c: Cluster, p: PodId) -> None:
+    """An action of a user, who treats the last worker differently."""
+    pod = require(c.pods.get(p))
+    require(pod.node == max(c.nodes))
+    pod.node = None
 
-    assert found.verdict is Verdict.UNDETERMINED
-    assert found.reason.endswith("let it be about one of them")
+
+def with_maintenance(system: System[Cluster]) -> System[Cluster]:
+    """Return a system in which this action happens once."""
+    components, budgets = [*system.components, maintenance], {**system.budgets, unbind: 1}
+    return attrs.evolve(system, components=components, budgets=budgets, properties=CATALOGUE["no-double-binding"])
+
+
+def test_an_action_of_the_user_gets_every_placement() -> None:
+    """An action that treats one of the equal workers differently meets a pod there, and its trace can be replayed."""
+    system = with_maintenance(cluster_system([manifests(pod())], workers(4), Scope(default_faults=False))[0])
+    (trace,) = check_system(system).traces
+
+    states = replay(system, [f"maintenance.unbind({PodId('bare')})"], start=trace.run["initial"])
+    assert states[0].pods[PodId("bare")].node == "w4"
+
+
+def test_nothing_of_the_user_is_proved_if_placements_are_too_many(monkeypatch: pytest.MonkeyPatch) -> None:
+    """If the exchanged placements cannot be added, neither a user's property nor one with a user's action is proved."""
+    monkeypatch.setattr(exchanged, "MAX_STATES", 3)
+    system, _ = cluster_system([manifests(pod())], workers(4), Scope(default_faults=False))
+    own, built_in = check_system(attrs.evolve(system, properties=[never_anywhere, no_double_binding])).properties
+    (acted_on,) = check_system(with_maintenance(system)).properties
+
+    assert [one.verdict for one in (own, acted_on)] == [Verdict.UNDETERMINED] * 2
+    assert acted_on.reason.startswith("the action maintenance.unbind may tell equal objects apart")
+    assert built_in.verdict is not Verdict.UNDETERMINED
+
+
+def test_a_worker_is_not_proved_if_an_equal_one_is_refuted() -> None:
+    """Pods take the first worker, so what is refuted for it is not proved for the others."""
+    system, _ = cluster_system([manifests(pod())], workers(4), Scope(default_faults=False))
+
+    def stays_empty(c: Cluster, n: NodeId) -> Claims:
+        yield claim(all(one.node != n for one in c.pods.values()), "no pod runs there", n)
+
+    stays_empty.__module__ = no_double_binding.function.__module__  # as if it were built in
+    found = check_system(attrs.evolve(system, properties=[always(stays_empty)])).properties
+
+    assert [one.verdict for one in found] == [Verdict.PROVED, Verdict.REFUTED, *[Verdict.UNDETERMINED] * 3]

@@ -56,7 +56,7 @@ class Division:
 
 def is_whole(compiled: Compiled, options: Options) -> bool:
     """Whether nobody but this search uses its evaluations, so that they need not be complete."""
-    others = compiled.observe, compiled.recall, compiled.exchanged, options.checkpoints
+    others = compiled.observe, compiled.recall, options.checkpoints
     shared = any(other is not None for other in others)
     return options.reductions and compiled.divisible and not (compiled.system.sliced or shared)
 

@@ -344,9 +344,8 @@ def _named(part: Any, to: dict[Any, Any]) -> Any:
 @contextmanager
 def _unobserved(compiled: Compiled) -> Iterator[None]:
     """Evaluations inside this context are not reported, because their rows may never occur."""
-    before = compiled.observe, compiled.exchanged
-    compiled.observe = compiled.exchanged = None
+    before, compiled.observe = compiled.observe, None
     try:
         yield
     finally:
-        compiled.observe, compiled.exchanged = before
+        compiled.observe = before

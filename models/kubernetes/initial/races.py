@@ -1,0 +1,183 @@
+"""Which steps of a deployment must be tried in every order, because the order may decide how it ends.
+
+While a cluster only grows, a step enables others and takes nothing from them, so it may be taken first. The exceptions
+are steps that take something of which there may be too little: room on a node, a quota, a volume. Once anything else
+happens, such as the deletion of a pod, no order is left out. See docs/reductions.md.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable
+
+from attrs import field
+
+from clusterproof import Action
+from clusterproof.compiled import Compiled
+from clusterproof.data_classes import define
+from clusterproof.evaluation import Evaluation, Judgement
+from clusterproof.instances import Instance, PropertyInstance
+from clusterproof.models.kubernetes.components import (
+    application,
+    autoscaler_controller,
+    daemonset_controller,
+    deployment_controller,
+    deployment_status_controller,
+    disruption_controller,
+    endpointslice_controller,
+    kube_proxy,
+    kubectl,
+    kubelet,
+    quota_controller,
+    replicaset_controller,
+    scheduler,
+    statefulset_controller,
+    volume_controllers,
+)
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+
+CREATING: frozenset[Action[...]] = frozenset(
+    {
+        kubectl.apply_document,
+        deployment_controller.create_new_replica_set,
+        replicaset_controller.create_pod,
+        statefulset_controller.create_pod,
+        daemonset_controller.create_pod,
+    }
+)
+"""They create quotas, or what quotas count. A pod that names its node takes room there at once."""
+
+MOUNTING: frozenset[Action[...]] = frozenset(
+    {volume_controllers.provision, kubelet.start_container, kubelet.reject_pod}
+)
+"""They take a volume, or room that the scheduler has not reserved."""
+
+GROWING: frozenset[Action[...]] = frozenset(
+    {
+        *CREATING,
+        *MOUNTING,
+        application.listen,
+        autoscaler_controller.forget,
+        autoscaler_controller.scale,
+        autoscaler_controller.update_status,
+        daemonset_controller.create_revision,
+        daemonset_controller.update_status,
+        deployment_controller.scale_replica_set,
+        deployment_status_controller.report_progress,
+        deployment_status_controller.update_status,
+        disruption_controller.sync,
+        endpointslice_controller.sync,
+        kube_proxy.program_rules,
+        kubelet.become_available,
+        kubelet.become_ready,
+        kubelet.finish_init_container,
+        kubelet.pass_startup_probe,
+        kubelet.report_status,
+        quota_controller.sync,
+        replicaset_controller.update_status,
+        scheduler.bind,
+        scheduler.report_unschedulable,
+        statefulset_controller.create_revision,
+        statefulset_controller.update_status,
+    }
+)
+"""What happens in a cluster that only grows. A step of any other action, also of a new one, needs all orders."""
+
+
+def in_any_order(first: Cluster) -> Collection[PodId]:
+    """The pods for which it does not matter when they are scheduled.
+
+    They are all, if the scheduler never depends on other pods, and no claim can belong to the pod that comes first.
+    """
+    return first.scope.pinned_pods if first.scope.neighbours or first.scope.claims else first.pods.ids
+
+
+def is_branched_on(instance: Instance, in_any_order: Collection[PodId]) -> bool:
+    """Whether the order of an instance's steps matters for the placement: for the scheduler, except for some pods."""
+    return instance.component == "scheduler" and instance.arguments[0] not in in_any_order
+
+
+@define(eq=False)
+class Races:
+    """The instances of a system without faults that are tried in every order.
+
+    racing: these instances; at first those that schedule pods which influence each other.
+    """
+
+    compiled: Compiled
+    racing: frozenset[Instance] = field(init=False)
+    _first: Cluster = field(init=False)
+    _read: dict[Instance, set[int]] = field(init=False, factory=dict)
+    _written: dict[Instance, set[int]] = field(init=False, factory=dict)
+
+    def __attrs_post_init__(self) -> None:
+        self._first = self.compiled.system.initial_states[0]
+        free = in_any_order(self._first)
+        self.racing = frozenset(each for each in self.compiled.instances if is_branched_on(each, free))
+        self.compiled.observe = self._note
+
+    def _note(self, _row: str, instance: Instance | PropertyInstance, evaluation: Evaluation | Judgement) -> None:
+        if isinstance(instance, Instance) and isinstance(evaluation, Evaluation):
+            # Soft reads only decide which of several generated names a new pod gets.
+            self._read.setdefault(instance, set()).update(set(evaluation.reads) - evaluation.soft_reads)
+            for outcome in evaluation.outcomes:
+                self._written.setdefault(instance, set()).update(dict(outcome.writes), outcome.issues)
+
+    def widen(self, taken: Collection[Instance], ends: Collection[str]) -> bool:
+        """Add the races that a search has shown. Returns whether there are any, so that it must be repeated.
+
+        taken: the instances that took a step in it. ends: the rows in which nothing more happens.
+        """
+        before, instances = self.racing, self.compiled.instances
+        if self._changes_objects() or any(each.action not in GROWING for each in taken if each.action is not None):
+            self.racing |= self._with_their_reports(each for each in instances if not _is_report(each))
+        elif self._competes(ends):
+            scope = self._first.scope
+            actions = CREATING | MOUNTING if scope.claims or _names_nodes(scope) else CREATING
+            self.racing |= {each for each in instances if each.action in actions}
+        return self.racing != before
+
+    def _changes_objects(self) -> bool:
+        """Whether kubectl sends an object twice, so that others may see either version."""
+        sent = self._first.scope.documents[: self._first.kubectl.to_apply]
+        return len({(each.kind, each.name) for each in sent}) < len(sent)
+
+    def _competes(self, ends: Collection[str]) -> bool:
+        """Whether steps other than scheduling may compete for something."""
+        scope = self._first.scope
+        wanted = Counter(v for claim in scope.claims.values() for v in claim.volumes if scope.volumes[v].given)
+        if any(claims > 1 for claims in wanted.values()) or (scope.neighbours and _names_nodes(scope)):
+            return True
+        slots = self.compiled.schema.slots
+        scarce = {slot.number for slot in slots if slot.path.startswith(("quotas[", "claims["))}
+        takers = [each for each in self.compiled.instances if each.action in (*CREATING, kubelet.start_container)]
+        # These look at a quota or a claim only if they want something. So whoever does so in the end was refused.
+        left = (self.compiled.evaluate_with(row, each) for row in ends for each in takers)
+        return bool(scarce) and any(not scarce.isdisjoint(evaluation.reads) for evaluation in left)
+
+    def _with_their_reports(self, instances: Iterable[Instance]) -> set[Instance]:
+        """Some instances, and all that write what they have read, directly or through others."""
+        found, size = set(instances), 0
+        while size < len(found):
+            size = len(found)
+            read = set[int]().union(*(self._read.get(each, ()) for each in found))
+            found |= {each for each, written in self._written.items() if not read.isdisjoint(written)}
+        return found
+
+
+def _is_report(instance: Instance) -> bool:
+    """Whether an instance only writes what follows from other fields, so that its last step decides.
+
+    An application that begins to listen reads the rules of kube-proxy only to note that its Service has answered.
+    """
+    return instance.action is application.listen or bool(instance.action and instance.action.recomputes)
+
+
+def _names_nodes(scope: ClusterScope) -> bool:
+    """Whether a pod may bypass the scheduler with spec.nodeName."""
+    specs = [pod.spec for pod in scope.bare_pods.values()]
+    specs += [each.template.spec for each in scope.replica_sets.values()]
+    specs += [each.template.spec for each in scope.controller_revisions.values()]
+    return any(spec.node_name for spec in specs)

@@ -1,0 +1,128 @@
+"""Where steps of a deployment race, a check begins in the same states as with `--reductions off`."""
+
+from __future__ import annotations
+
+from itertools import permutations
+from typing import Any
+
+import attrs
+import pytest
+from kubernetes_systems import (
+    CPU,
+    EARLY,
+    USED,
+    autoscaler,
+    claim,
+    daemon_set,
+    deployment,
+    manifests,
+    pod,
+    quota,
+    replica_set,
+    service,
+    stateful_set,
+    topology,
+    webhook,
+)
+
+from clusterproof import System
+from clusterproof.checker.searching.memo import remember
+from clusterproof.checker.symmetry.exchanged import with_exchanged_states
+from clusterproof.models.kubernetes.check_scope import Scope
+from clusterproof.models.kubernetes.cluster import cluster_system
+from clusterproof.models.kubernetes.initial.deployed import Deployed
+from clusterproof.models.kubernetes.state import Cluster
+
+NAMED = "nodeName: kind-worker"
+IMPORTANT = "{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 10}"
+BY_HAND = EARLY.replace("ebs.csi.aws.com", "kubernetes.io/no-provisioner")
+PORT = "ports: [{containerPort: 80, hostPort: 80}]"
+NEAR_WEB = (
+    "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
+    "[{topologyKey: kubernetes.io/os, labelSelector: {matchLabels: {app: web}}}]}}"
+)
+
+
+def volume(name: str) -> str:
+    """Return a PersistentVolume that any claim of the class `fast` may get."""
+    spec = "capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], storageClassName: fast, nfs: {server: a, path: /}"
+    return f"{{apiVersion: v1, kind: PersistentVolume, metadata: {{name: {name}}}, spec: {{{spec}}}}}"
+
+
+def user_of(name: str) -> tuple[str, str]:
+    """Return a claim of the class `fast`, and a pod that uses it."""
+    return claim("storageClassName: fast", name=name), pod(USED.replace("Name: data", f"Name: {name}"), name=name)
+
+
+def deploy(*documents: str, reductions: bool = True, **nodes: Any) -> tuple[System[Cluster], Deployed]:
+    """Return a system without faults, and what the search for its initial states found."""
+    scope = Scope(default_faults=False, reductions=reductions)
+    system, found = cluster_system([manifests(*documents)], topology(mapped=False, **nodes), scope, remember=remember)
+    assert found is not None
+    assert found.complete
+    return system, found
+
+
+def starts(*documents: str, **options: Any) -> set[Cluster]:
+    """Return the initial states with those that only exchange ids, in a form that can be compared."""
+    system = with_exchanged_states(deploy(*documents, **options)[0], always=True)
+    return {attrs.evolve(c, scope=None) for c in system.initial_states}
+
+
+RACES: dict[str, tuple[tuple[str, ...], dict[str, int], int]] = {
+    "a quota for one of two pods": ((quota("pods: '1'"), deployment(), replica_set()), {}, 2),
+    "a quota after its pods": ((deployment(2), quota("pods: '1'")), {}, 2),
+    "a quota and a bare pod": ((quota("pods: '1'"), replica_set(), pod()), {}, 2),
+    "a quota of ReplicaSets": ((quota("count/replicasets.apps: '1'"), deployment(), replica_set()), {}, 2),
+    "a quota that wants requests": ((replica_set(), quota("requests.cpu: '1'")), {}, 2),
+    "a quota and ordinals": ((quota("pods: '2'"), stateful_set(2), daemon_set()), {}, 2),
+    "a named node without room": ((replica_set(), pod(NAMED)), {"pods": 1}, 2),
+    "a named node and a host port": (
+        (deployment(container=PORT, spec=NAMED), pod().replace("image: web", f"image: web, {PORT}")),
+        {},
+        2,
+    ),
+    "two pods that name one node": ((pod(NAMED, name="a"), pod(NAMED, name="b")), {"pods": 1}, 2),
+    "one volume for two claims": ((BY_HAND, volume("only"), *user_of("a"), *user_of("b")), {}, 2),
+    "one disk for two nodes": (
+        (claim(), pod(USED, name="a"), pod(f"{USED}, {NEAR_WEB}", name="b", app="b")),
+        {"workers": 2},
+        2,
+    ),
+    "preemption": ((IMPORTANT, deployment(), service(), pod("priorityClassName: high", app="b")), {"pods": 1}, 2),
+    "an autoscaler that adds a pod": ((deployment(container=CPU), autoscaler(2, 3)), {}, 1),
+    "a webhook": ((webhook(), deployment(), service(), replica_set()), {}, 1),
+    "four equal workers": ((replica_set(2),), {"workers": 4}, 16),
+}
+
+
+@pytest.mark.parametrize(("documents", "nodes", "least"), RACES.values(), ids=RACES)
+def test_the_same_states_as_without_reductions(documents: tuple[str, ...], nodes: dict[str, int], least: int) -> None:
+    """Whoever wins a race for a quota, for room or for a volume, the result is an initial state."""
+    found = starts(*documents, **nodes)
+
+    assert found == starts(*documents, reductions=False, **nodes)
+    assert len(found) >= least
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "documents", list(permutations((quota("pods: '2'"), stateful_set(2), replica_set(), pod(NAMED))))[::3]
+)
+def test_the_order_of_the_documents_hides_nothing(documents: tuple[str, ...]) -> None:
+    """With a quota and a full node at once, each order of the documents has the same states as without reductions."""
+    assert starts(*documents, pods=2) == starts(*documents, reductions=False, pods=2)
+
+
+def test_a_quota_with_room_for_all_costs_no_orders() -> None:
+    """If a quota refuses nothing in the end, it has refused nothing before, so one order is enough."""
+    _, found = deploy(quota("pods: '4'"), deployment(3), replica_set())
+
+    assert found.looked_at < 50
+
+
+def test_without_reductions_no_placement_is_left_out() -> None:
+    """Without reductions, a pod begins on each of four equal workers, and the system exchanges nothing."""
+    system, _ = deploy(pod(), workers=4, reductions=False)
+
+    assert (len(system.initial_states), system.exchanged) == (4, {})
