@@ -124,6 +124,7 @@ def _result_of(
             m for m in declared_marks(run.whole) if m not in run.noted.marks | run.noted.possible_marks
         ),
         diagnostics=tuple(dict.fromkeys(run.noted.diagnostics)),
+        warnings=tuple(dict.fromkeys((*run.noted.warnings, *run.whole.schema.types.warnings))),
         statistics=joined_statistics(run.noted.statistics),
         unmerged=tuple(dict.fromkeys(run.unmerged)),
         peak_mib=max(run.noted.peak_mib, peak_mib()),

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import enum
+import sys
 from collections.abc import Iterable, Sized
 from typing import Any, TypeVar, overload
 
 from clusterproof.errors import SpecError
+from clusterproof.optional_arguments import is_optional
 from clusterproof.ordered_sets import has_no_order, ordered
 from clusterproof.recorder import FUNCTIONS_AND_ITERATORS, Disabled, current_recorder
 
@@ -20,16 +22,19 @@ def require(condition: T | None, /) -> T: ...
 def require(condition: Any, /) -> Any:
     """The action is possible only if this holds. Returns the argument, without None in its type.
 
-    Only False and None mean "not possible". Raises SpecError for 0, "" and empty collections, which are ambiguous, and
-    for functions that were not called.
+    Only False and None mean "not possible". Raises SpecError for 0, "" and empty collections, which are ambiguous
+    unless the argument is declared as optional, and for functions that were not called.
     """
     if condition is True:
         return True
     if condition is None or condition is False:
         raise Disabled
     if isinstance(condition, (int, float, Sized)) and not condition:
+        recorder = current_recorder()
+        if recorder is not None and is_optional(sys._getframe(1), recorder.state_class):  # noqa: SLF001  (documented)
+            return condition
         message = f"require({condition!r}) is ambiguous: only False and None mean that an action is not possible.\n"
-        raise SpecError(message + "  write the comparison, e.g. require(n > 0) or require(len(xs) > 0)")
+        raise SpecError(message + "  write the comparison, e.g. require(n > 0) or require(x is not None)")
     if isinstance(condition, FUNCTIONS_AND_ITERATORS):
         message = f"require() was given a {type(condition).__name__}, which is always true.\n"
         raise SpecError(message + "  call it, e.g. require(c.serving()), or write require(any(...))")

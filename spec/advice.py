@@ -36,7 +36,7 @@ def advice_for(error: BaseException) -> str:
     if isinstance(error, AssertionError):
         return "write require(...) if the action is not possible then, or yield a claim in a property"
     if isinstance(error, FrozenInstanceError):
-        return "this object is stored as one value: write s.message = evolve(s.message, field=...)"
+        return "a message or a new object is a value: write x = evolve(x, field=...)"
     if isinstance(error, AttributeError):
         return _about_attribute(error.obj, error.name or str(error))
     return next((advice for pattern, advice in _BY_TEXT if re.search(pattern, str(error))), "")

@@ -26,6 +26,7 @@ from clusterproof.recall import Recall
 from clusterproof.recorder import CutRead
 from clusterproof.renumbering import Renumbering
 from clusterproof.schema import Schema
+from clusterproof.surroundings import is_built_in
 from clusterproof.system import System
 from clusterproof.values import Timer
 
@@ -224,6 +225,8 @@ class Compiled:
         rows: dict[str, None] = {}
         for state in self.system.initial_states:
             row = self._untimed(self.schema.row(state))
+            if not is_built_in(type(state)):
+                self.schema.check_types(enumerate(row), {}, "the initial state")
             for slot in extra:
                 value = budgets[slot.field_path[1:]] if slot.role == "budget" else None
                 row += self.schema.encode(slot.number, value)

@@ -7,42 +7,33 @@ cannot fulfil the condition, whatever the state is, nobody asks whether it is th
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from types import FunctionType
 from typing import Any
 
-from clusterproof.parts import is_fixed, remembers
+from clusterproof.parts import uses_fixed_values
 from clusterproof.rewriting import Rewriter
 
 _AMONG = "__among"
 _TRUE = ast.Constant(value=True)
-_PURE = {"abs", "all", "any", "bool", "enumerate", "float", "frozenset", "int", "isinstance", "len", "max", "min"}
-_PURE |= {"range", "reversed", "round", "set", "sorted", "str", "sum", "tuple", "zip"}
-"""Functions of Python that change nothing."""
+_BUILT_IN = {"all", "any"}
 
 
 def asking_less(function: Callable[..., Any]) -> Callable[..., Any]:
     """The function, with the functions of its module that it calls, so that it reads fewer members."""
-    if not isinstance(function, FunctionType) or _PURE & {*function.__globals__, *function.__code__.co_freevars}:
+    if not isinstance(function, FunctionType) or _BUILT_IN & {*function.__globals__, *function.__code__.co_freevars}:
         return function  # `any` may mean something else there
     return Rewriter(_Conditions, {_AMONG: among}, function.__module__).function(function)
 
 
-def among(members: Any, condition: Callable[[Any], object], *, pure: bool = True) -> Any:
+def among(members: Any, condition: Callable[[Any], object]) -> Any:
     """The members of a set that may fulfil a condition; all of them if nobody cares what is read.
 
-    pure: the condition calls only functions that change nothing.
+    The condition is also asked about what is no member. So it may only use values that cannot change: a defaultdict,
+    for example, would keep the key.
     """
     found = getattr(type(members), "among", None)
-    return found(members, condition) if found is not None and _keeps_nothing(condition, pure=pure) else members
-
-
-def _keeps_nothing(condition: Any, *, pure: bool) -> bool:
-    """Whether a condition cannot remember the members that it has seen."""
-    known = [cell.cell_contents for cell in condition.__closure__ or () if cell != type(cell)()]
-    if pure:
-        return not any(isinstance(value, (Iterator, FunctionType)) for value in known)
-    return not remembers(condition.__code__) and all(map(is_fixed, known))
+    return found(members, condition) if found is not None and uses_fixed_values(condition) else members
 
 
 class _Conditions(ast.NodeTransformer):
@@ -80,7 +71,7 @@ class _Conditions(ast.NodeTransformer):
         own = {each.id for each in inside if isinstance(each, ast.Name) and isinstance(each.ctx, ast.Store)}
         own |= {each.arg for each in inside if isinstance(each, ast.arg)}
         own |= {each.name for each in inside if isinstance(each, ast.FunctionDef)}
-        if own & _PURE:
+        if own & _BUILT_IN:
             return node
         for loop in (each for each in inside if isinstance(each, ast.For)):
             only, name = loop.body[0], getattr(loop.target, "id", "")
@@ -114,7 +105,5 @@ def _asked(members: ast.expr, name: str, condition: ast.expr) -> ast.expr:
     inside = list(ast.walk(condition))
     if any(isinstance(node, (ast.NamedExpr, ast.Await, ast.Yield, ast.YieldFrom)) for node in inside):
         return members
-    calls = [getattr(node.func, "id", "") for node in inside if isinstance(node, ast.Call)]
-    pure = ast.keyword("pure", ast.Constant(set(calls) <= {*_PURE, _AMONG}))
     arguments = ast.arguments([], [ast.arg(name)], None, [], [], None, [])
-    return ast.Call(ast.Name(_AMONG, ast.Load()), [members, ast.Lambda(arguments, condition)], [pure])
+    return ast.Call(ast.Name(_AMONG, ast.Load()), [members, ast.Lambda(arguments, condition)], [])

@@ -180,7 +180,7 @@ class _Scan:
         Functions of users are called each time, so that it is noticed when they depend on more than the state.
         """
         reader = self.reader
-        if reader is None or reader.row is None or reader.offset or recorder.writes or not is_built_in(self.where):
+        if reader is None or reader.row is None or reader.offset or recorder.changes or not is_built_in(self.where):
             return None, ""
         key = self.name, self.place, self.where.__module__, written(self.where), self.shown
         if key not in recorder.known:

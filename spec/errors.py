@@ -22,8 +22,8 @@ def impure(who: str, does: str = "gave another result the second time") -> Impur
 class UserCodeError(Exception):
     """A function of the specification raised an exception; the message names the step or property."""
 
-    def __init__(self, who: str, cause: BaseException) -> None:
+    def __init__(self, who: str, cause: BaseException, where: str = "") -> None:
         advice = advice_for(cause)
         said = ": ".join(filter(None, (type(cause).__name__, str(cause))))
-        super().__init__(f"{who} raised {said}" + (f"\n  {advice}" if advice else ""))
+        super().__init__(f"{who} raised {said}" + (f"\n  {advice}" if advice else "") + where)
         self.who = who

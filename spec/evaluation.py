@@ -18,15 +18,18 @@ from clusterproof.conditions import asking_less
 from clusterproof.data_classes import define, frozen
 from clusterproof.declared_writes import DeclaredWrites
 from clusterproof.doubts import Doubts
+from clusterproof.drafts import Drafts
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.folds import Folds
 from clusterproof.parts import Indivisible
 from clusterproof.recorder import Disabled, PoolExhausted, Reader, Recorder, recording
 from clusterproof.schema import Schema
 from clusterproof.serial_numbers import SerialNumber
+from clusterproof.source_lines import at, line_of
 from clusterproof.split_sets import SplitReader
+from clusterproof.surroundings import is_built_in
 from clusterproof.values import Timer, is_fresh
-from clusterproof.views import make_view
+from clusterproof.views import make_node
 
 NO_SLOTS: frozenset[int] = frozenset()
 
@@ -133,22 +136,24 @@ class Evaluator:
     declared_writes: DeclaredWrites = field(init=False)
     _before: Reader = field(init=False)
     _after: Reader = field(init=False)
+    _drafts: Drafts = field(init=False)
     _view: Any = field(init=False)
     _after_view: Any = field(init=False, default=None)
     _asking_less: dict[Callable[..., Any], Callable[..., Any]] = field(init=False, factory=dict)
 
     def __attrs_post_init__(self) -> None:
-        self.recorder = Recorder(timed=self.timed)
+        self.recorder = Recorder(timed=self.timed, state_class=self.schema.root.cls)
         self.declared_writes = DeclaredWrites(self.schema)
         self._before = self._reader(offset=0)
         self._after = self._reader(offset=len(self.schema.slots))
-        self._view = make_view(self.schema.root, self._before)
+        self._drafts = Drafts(self._before, make_node)
+        self._view = make_node(self.schema.root, self._before, self._drafts).view
 
     def _reader(self, offset: int) -> Reader:
         schema = self.schema
         if self.asks_less:
-            return SplitReader(self.recorder, offset, None, schema.seen, schema.entries, schema.split, self.new)
-        return Reader(self.recorder, offset, None, schema.seen, schema.entries)
+            return SplitReader(self.recorder, offset, None, schema.seen, schema.split, self.new)
+        return Reader(self.recorder, offset, None, schema.seen)
 
     def run_action(
         self, action: Action[Any], arguments: tuple[Any, ...], row: str, who: str, budget_slot: int = -1
@@ -172,13 +177,15 @@ class Evaluator:
                 if not self._runs(action, arguments):
                     return self._evaluation(outcomes, exhausted)
                 recorder.begin_action()
-                recorder.may_write = True
+                recorder.may_write, recorder.notes_lines = True, not is_built_in(action.function)
                 while True:
                     self._run_branch(action, arguments, outcomes, exhausted)
                     if not recorder.next_branch():
                         return self._evaluation(outcomes, exhausted)
+                    self._drafts.reset()
                     recorder.begin_branch()
         finally:
+            self._drafts.reset()
             self._before.row = None
 
     def gate(self, action: Action[Any], arguments: tuple[Any, ...], row: str) -> tuple[bool, tuple[int, ...]]:
@@ -200,6 +207,8 @@ class Evaluator:
             return bool(self._call(runs_when, lane))
         except Disabled:
             return False
+        finally:
+            self._drafts.reset()
 
     def _run_branch(
         self, action: Action[Any], arguments: tuple[Any, ...], outcomes: list[Outcome], exhausted: list[str]
@@ -209,6 +218,7 @@ class Evaluator:
             returned = self._call(action.function, arguments)
         except (Disabled, PoolExhausted):
             enabled = False
+        self._checked(self._drafts.refuse_mistakes)
         went_on = enabled and recorder.emptied  # the function swallowed it, for example with a bare `except:`
         if recorder.part is not None and (recorder.indivisible or went_on):
             raise Indivisible(recorder.who)
@@ -224,10 +234,13 @@ class Evaluator:
             message = f"{recorder.who} returned {returned!r}: an action changes the state it was given and returns "
             instead = "require(...) for 'not enabled'" if isinstance(returned, bool) else "e.g. s.n = 1, without return"
             raise SpecError(f"{message}nothing.\n  write {instead}")
+        self._checked(self._drafts.commit)
         self._refuse_writes_to_deleted()
         self._refuse_open_latches()
         self.declared_writes.refuse_others(recorder.writes, action, arguments, recorder.who)
         outcomes.append(self._outcome())
+        if recorder.notes_lines:
+            self.schema.check_types(outcomes[-1].writes, recorder.lines, recorder.who)
 
     def _call(self, function: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
         try:
@@ -235,7 +248,13 @@ class Evaluator:
         except SpecError as error:
             raise self._named(error) from error
         except Exception as error:
-            raise UserCodeError(self.recorder.who, error) from error
+            raise UserCodeError(self.recorder.who, error, at(line_of(error))) from error
+
+    def _checked(self, check: Callable[[], None]) -> None:
+        try:
+            check()
+        except SpecError as error:
+            raise self._named(error) from error
 
     def _called(self, function: Callable[..., Any]) -> Callable[..., Any]:
         """What is called in place of a function."""
@@ -245,9 +264,10 @@ class Evaluator:
         return turned or function
 
     def _named(self, error: SpecError) -> SpecError:
-        """The error with the step or property in front, unless it is already there."""
-        who = self.recorder.who
-        return error if str(error).startswith(who) else type(error)(f"{who}: {error}")
+        """The error with the step or property in front and the line behind, unless they are already there."""
+        who, text = self.recorder.who, str(error)
+        where = "" if "\n  at " in text else at(line_of(error))
+        return type(error)((text if text.startswith(who) else f"{who}: {text}") + where)
 
     def _refuse_writes_to_deleted(self) -> None:
         """A missing object has only one encoding, so that equal states are equal rows. Writing to one is refused."""
@@ -258,7 +278,7 @@ class Evaluator:
                 continue
             if not (writes[entry] if entry in writes else self._before.read(entry, slots[entry].path)):
                 message = f"{self.recorder.who} assigns {slots[slot].path}, of an object that does not exist.\n"
-                raise SpecError(message + f"  create {slots[entry].path} first, and assign nothing after `del`")
+                raise SpecError(message + f"  create {slots[entry].path} first, and keep no view between steps")
 
     def _refuse_open_latches(self) -> None:
         """A Latch may only become True, unless its object is created or deleted."""
@@ -325,7 +345,7 @@ class Evaluator:
         views: tuple[Any, ...] = (self._view,)
         if judged.kind == "step":
             if self._after_view is None:
-                self._after_view = make_view(self.schema.root, self._after)
+                self._after_view = make_node(self.schema.root, self._after, self._drafts).view
             views = (self._view, self._after_view, step) if judged.wants_step else (self._view, self._after_view)
         try:
             with recording(recorder):
@@ -339,8 +359,9 @@ class Evaluator:
                 f"{judged.name} calls require(), which only actions may do.\n  write `if`, and yield no claim"
             ) from None
         except Exception as error:
-            raise UserCodeError(judged.name, error) from error
+            raise UserCodeError(judged.name, error, at(line_of(error))) from error
         finally:
+            self._drafts.reset()
             self._before.row = self._after.row = None
 
     def _response(self, judged: Property[Any], views: tuple[Any, ...], arguments: tuple[Any, ...]) -> Judgement:

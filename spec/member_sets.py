@@ -10,10 +10,15 @@ from clusterproof.counting import Countable, is_there
 from clusterproof.ordered_sets import OrderedSet, place
 from clusterproof.parts import Members
 from clusterproof.recorder import Reader
+from clusterproof.records import without_views
 from clusterproof.set_algebra import SetAlgebra
 
 Slots = Mapping[Any, int]
 """The slot of each possible member of a set."""
+
+
+class NotSplitError(BaseException):
+    """A function needs a set as one value."""
 
 
 class MemberSet(SetAlgebra[Any], AbstractSet[Any]):
@@ -68,7 +73,7 @@ class MemberSet(SetAlgebra[Any], AbstractSet[Any]):
         if self.known is not None:
             return self.known.union(members) if there else self.known.difference(members)
         changed = self.changed.copy()
-        for member in members:
+        for member in map(without_views, members):
             if changed.get(member) is not there:
                 changed.pop(member, None)  # it may be equal and not the same, as 1 and True
                 changed[member] = there
@@ -126,7 +131,10 @@ class MemberSet(SetAlgebra[Any], AbstractSet[Any]):
     def __sub__(self, other: object) -> Any:
         return self.but(other, there=False) if isinstance(other, AbstractSet) else NotImplemented
 
-    __ror__ = __or__
+    def _reflected(self, left: Any, combine: Callable[[Any], Any]) -> Any:
+        if isinstance(left, set):  # with a true frozenset, the result is a set, and `-=` works in place
+            raise NotSplitError
+        return combine(left)
 
     def union(self, *others: Iterable[Any]) -> MemberSet | OrderedSet[Any]:
         """All members of the sets."""

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator
 from collections.abc import Set as AbstractSet
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from clusterproof.records import parts_of, rebuilt
-from clusterproof.state_class import is_state_class
+from clusterproof.records import parts_of, rebuilt, without_views
+from clusterproof.state_class import View, is_state_class
 
 T_co = TypeVar("T_co", covariant=True)
 
@@ -110,4 +110,6 @@ def place(value: Any) -> Any:
         return ("frozenset", tuple(sorted(map(place, value))))
     if is_state_class(type(value)):
         return (type(value).__qualname__, tuple(map(place, parts_of(value) or ())))
+    if isinstance(value, View):
+        return place(without_views(value))
     return (type(value).__qualname__, repr(value))

@@ -15,7 +15,8 @@ from inspect import GEN_CREATED, getgeneratorstate
 from types import CodeType, FunctionType, GeneratorType
 from typing import Any, NamedTuple
 
-from clusterproof.state_class import is_state_class
+from clusterproof.records import parts_of
+from clusterproof.state_class import View
 
 _STORES = {"STORE_DEREF", "STORE_GLOBAL", "STORE_NAME", "STORE_ATTR", "STORE_SUBSCR"}
 _FIXED = (str, bytes, int, float, Enum, type)
@@ -65,22 +66,30 @@ def members_behind(options: Iterable[Any]) -> Members | None:
         frame = options.gi_frame if getgeneratorstate(options) == GEN_CREATED else None
         known = {} if frame is None else dict(frame.f_locals)
         found = known.pop(".0", None)
-        if remembers(options.gi_code) or not all(map(is_fixed, known.values())):
+        if _remembers(options.gi_code) or not all(map(_is_fixed, known.values())):
             return None
     return found if isinstance(found, Members) and found.is_new else None
 
 
-def is_fixed(value: Any) -> bool:
+def uses_fixed_values(function: Any) -> bool:
+    """Whether a function stores nothing, and cannot change the variables around it."""
+    around = [cell.cell_contents for cell in function.__closure__ or () if cell != type(cell)()]
+    return not _remembers(function.__code__) and all(map(_is_fixed, around))
+
+
+def _is_fixed(value: Any) -> bool:
     """Whether a value that a generator uses cannot tell it which members it has seen. False if this is unknown."""
     if isinstance(value, FunctionType):
         holds = value.__closure__ or value.__defaults__ or value.__kwdefaults__
-        return not holds and not remembers(value.__code__)
-    if isinstance(value, (tuple, frozenset)):
-        return all(map(is_fixed, value))
-    return value is None or isinstance(value, _FIXED) or is_state_class(type(value)) or hasattr(value, "_place")
+        return not holds and not _remembers(value.__code__)
+    if value is None or isinstance(value, (*_FIXED, View, frozenset)):  # members are hashable; a MemberSet is not read
+        return True
+    parts = parts_of(value)
+    return parts is not None and all(map(_is_fixed, parts))
 
 
 @lru_cache(maxsize=4096)
-def remembers(code: CodeType) -> bool:
+def _remembers(code: CodeType) -> bool:
     """Whether a generator might treat a member differently after it has seen others."""
-    return any(instruction.opname in _STORES for instruction in dis.get_instructions(code))
+    inner = (each for each in code.co_consts if isinstance(each, CodeType))
+    return any(each.opname in _STORES for each in dis.get_instructions(code)) or any(map(_remembers, inner))

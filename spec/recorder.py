@@ -20,7 +20,8 @@ from clusterproof.folds import Fold, Folds, folds_of
 from clusterproof.known_parts import KnownParts
 from clusterproof.ordered_sets import ordered
 from clusterproof.parts import Part, members_behind
-from clusterproof.records import SIMPLE, parts_of
+from clusterproof.records import SIMPLE, parts_of, without_views
+from clusterproof.state_class import View
 
 T = TypeVar("T")
 
@@ -63,7 +64,6 @@ class Reader:
     offset: int = 0
     row: str | None = None
     decode: Sequence[Sequence[Any]] = ()
-    entries: Sequence[int] = ()
 
     def read(self, slot: int, path: str) -> Any:
         """The value of a slot: a previous write, or else the value in the row, which is recorded as a read."""
@@ -72,11 +72,7 @@ class Reader:
             self.refuse_guess()
         writes = recorder.writes
         if slot in writes and self.offset == 0:
-            value = writes[slot]
-            if value is None and writes.get(self.entries[slot]) is False:
-                message = f"{recorder.who} reads {path} of an object it has deleted.\n"
-                raise SpecError(message + "  read what you need before `del`")
-            return value
+            return writes[slot]
         if row is None:
             message = f"{path} is read outside an evaluation: a global or closure has kept a view of the state.\n"
             raise SpecError(message + "  keep its id instead, and look it up in the state you are given")
@@ -114,7 +110,7 @@ class Reader:
 
     def write(self, slot: int, value: Any) -> None:
         """Assign a value to a slot."""
-        self.recorder.write(slot, ordered(value))
+        self.recorder.write(slot, value)
 
 
 SOFT = "soft"
@@ -143,10 +139,12 @@ class Recorder:
     set, where parts differ. widest: the largest universe of such a set. indivisible: the action has no parts after all.
     emptied: this part had no options, which ends its run.
 
-    explaining: the objects to blame for a false claim are wanted.
+    explaining: the objects to blame for a false claim are wanted. changes: how often this run has changed something.
+    lines: where each slot was assigned last, if `notes_lines`.
     """
 
     who: str = "?"
+    state_class: Any = None
     may_write: bool = False
     explaining: bool = False
     timed: bool = True
@@ -174,6 +172,9 @@ class Recorder:
     widest: int = 0
     indivisible: bool = False
     emptied: bool = False
+    changes: int = 0
+    notes_lines: bool = False
+    lines: dict[int, str] = Factory(dict)
     _in_folds: set[int] = Factory(set)
 
     def begin(self, who: str, *, may_write: bool) -> None:
@@ -199,7 +200,7 @@ class Recorder:
         self.labels = []
         self.widths = []
         self.exhausted = ""
-        self.folds_begun = 0
+        self.folds_begun = self.changes = 0
         self.parted = self.emptied = False
 
     def listed(self, options: Iterable[T]) -> tuple[T, ...]:
@@ -210,13 +211,13 @@ class Recorder:
         self.parted, self.widest = True, max(self.widest, len(members.ids))
         if self.part is not None:
             members.ids = members.ids[self.part.number :: self.part.of]
-        before = self.writes.copy(), len(self.widths), len(self.marks), self.drew
+        before = self.changes, len(self.widths), len(self.marks), self.drew
         try:
             found = tuple(options)
         except BaseException:  # the function may catch it, and then the other members do not count
             self.indivisible = True
             raise
-        self.indivisible |= before != (self.writes, len(self.widths), len(self.marks), self.drew)
+        self.indivisible |= before != (self.changes, len(self.widths), len(self.marks), self.drew)
         return found
 
     @property
@@ -292,17 +293,23 @@ class Recorder:
         return PoolExhausted(pool)
 
     def write(self, slot: int, value: Any) -> None:
-        """Record a write. Raises SpecError for something that is not a value, or if nothing may be written."""
-        self.refuse_to_write()
+        """Record a write. Raises SpecError for something that is not a value."""
+        self.writes[slot] = self.storable(value)
+
+    def storable(self, value: Any) -> Any:
+        """A value as a slot holds it. Raises SpecError for something that is not a value."""
+        if value.__class__ in SIMPLE:
+            return value
+        value = ordered(value)
         try:
             hash(value)
         except TypeError:
             self._refuse_value(_changing_part(value))
-        self._refuse_passing(value)
-        self.writes[slot] = value
+        return ordered(without_views(value)) if self._holds_views(value) else value
 
-    def refuse_to_write(self) -> None:
-        """Raise SpecError unless an action is being evaluated."""
+    def begin_change(self) -> None:
+        """Count a change of the state. Raises SpecError unless an action is being evaluated."""
+        self.changes += 1
         if self.counting:
             message = f"{self.who} assigns to the state inside {self.counting}(), which may only read it.\n"
             raise SpecError(message + "  assign to what `matching` returns: for p in matching(...): ...")
@@ -310,13 +317,14 @@ class Recorder:
             message = f"{self.who} assigns to the state, but may only read it.\n"
             raise SpecError(message + "  only actions (@component.action, @component.fault) change the state")
 
-    def _refuse_passing(self, value: object) -> None:
+    def _holds_views(self, value: object) -> bool:
+        """Whether a record of the state is in a value. Raises SpecError for parts that are no values."""
         if value.__class__ in SIMPLE:
-            return
+            return False
         if isinstance(value, _PASSING):
             self._refuse_value(value)
-        for part in parts_of(value) or ():
-            self._refuse_passing(part)
+        parts = parts_of(value)
+        return isinstance(value, View) if parts is None else sum(map(self._holds_views, parts)) > 0
 
     def _refuse_value(self, value: object) -> NoReturn:
         message = f"{self.who} stores a {type(value).__name__}, which could change later.\n"

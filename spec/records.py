@@ -5,15 +5,17 @@ A record is an @state object that is stored as one value, such as a message in a
 
 from __future__ import annotations
 
+import copy
 import enum
 import functools
+import operator
 import typing
 from collections.abc import Iterable, Iterator
 from itertools import combinations
 from typing import Any
 
 from clusterproof.errors import SpecError
-from clusterproof.state_class import is_state_class
+from clusterproof.state_class import View, is_state_class
 
 _DIFFERENT = (str, bytes, int, type(None))
 """Values of these types never equal each other; True is an int."""
@@ -57,6 +59,16 @@ def rebuilt(value: Any, parts: Iterable[Any]) -> Any:
     if names is not None:
         return cls(**dict(zip(names, parts, strict=True)))
     return getattr(cls, "_make", cls)(parts)
+
+
+def without_views(value: Any) -> Any:
+    """The value with a copy of each record of the state in it, for a message."""
+    if isinstance(value, View):
+        hash(value)  # it may not change from now on
+        return copy.deepcopy(value)
+    parts = list(parts_of(value) or ())
+    inner = list(map(without_views, parts))
+    return value if all(map(operator.is_, inner, parts)) else rebuilt(value, inner)
 
 
 def identity_of(value: Any) -> Any:

@@ -7,7 +7,6 @@ import ast
 import copy
 import dis
 import inspect
-import textwrap
 from collections.abc import Callable, Iterator, Mapping
 from functools import cache
 from types import CellType, CodeType, FunctionType
@@ -115,10 +114,12 @@ def _is_of(value: Any, module: str) -> bool:
 def definition(function: FunctionType) -> ast.FunctionDef | None:
     """The syntax tree of a function; None for lambdas, and if its source is unknown or that of another function."""
     try:
-        tree = ast.parse(textwrap.dedent(inspect.getsource(function)))
+        lines, number = inspect.getsourcelines(function)
+        indented = lines[0][0].isspace()  # lines and columns stay as in the file
+        tree: Any = ast.parse("\n" * (number - 1 - indented) + "if True:\n" * indented + "".join(lines))
     except (OSError, TypeError, SyntaxError, ValueError):
         return None
-    first = tree.body[0]
+    first = tree.body[0].body[0] if indented else tree.body[0]
     if not isinstance(first, ast.FunctionDef) or "__class__" in function.__code__.co_freevars:
         return None
     return first if _are_alike(_compiled(copy.deepcopy(first), function), function.__code__) else None

@@ -18,6 +18,7 @@ import attrs
 
 from clusterproof.containers import Map, SetOf, Table
 from clusterproof.data_classes import frozen
+from clusterproof.declared_types import DeclaredTypes
 from clusterproof.errors import SpecError
 from clusterproof.ordered_sets import OrderedSet, ordered, place
 from clusterproof.records import hints_of_fields, identity_of, parts_of, refuse_lookalikes, types_in
@@ -58,6 +59,7 @@ class Schema:
         self.universes: dict[Any, tuple[Any, ...]] = {}
         self.ambiguous: set[Any] = set()
         self.latches: set[int] = set()
+        self.types = DeclaredTypes()
         self._entry_slot = -1
         self.ids_in: dict[int, set[Any]] = {}  # for each slot with values: the id types in its type hint
         self.split: dict[int, dict[Any, int]] = {}  # for the slot of each split set the slots of its members
@@ -91,6 +93,18 @@ class Schema:
             if self.seen[slot] is not self.decode[slot]:
                 self.seen[slot].append(None if value is None else SerialNumber(value))
         return code
+
+    def check_types(self, writes: Iterable[tuple[int, str]], lines: Mapping[int, str], otherwise: str) -> None:
+        """Note the values outside the type of their field. lines, otherwise: where they were assigned."""
+        written = dict(writes)
+        for slot, character in written.items():
+            if (slot, character) in self.types.checked:
+                continue
+            entry = self.entries[slot]
+            if entry not in written or self.decode[entry][ord(written[entry])]:  # else its object does not exist
+                self.types.checked.add((slot, character))
+                value = self.decode[slot][ord(character)]
+                self.types.check(slot, self.slots[slot].path, value, lines.get(slot) or otherwise)
 
     def reserve(self, slot: int, value: Any) -> str:
         """A character for a value that need not be hashable or comparable."""
@@ -189,6 +203,7 @@ class Schema:
         slot = self.add_slot(
             path=path, object_name=object_name, field_path=field_path + shown, role=role, id_type=id_type_of(hint)
         )
+        self.types.hints[slot] = hint
         if hint == Latch:
             self.latches.add(slot)
         if role == "value":

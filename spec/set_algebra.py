@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import dis
+import sys
+from collections.abc import Callable, Iterable
 from collections.abc import Set as AbstractSet
+from functools import lru_cache
+from types import CodeType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
+from clusterproof.errors import SpecError
 from clusterproof.ordered_sets import OrderedSet
 from clusterproof.recorder import refuse_comparison
 
@@ -67,7 +72,23 @@ class SetAlgebra(Generic[K]):
         those = _as_set(other)
         return OrderedSet((*(k for k in self.universe if (k in those) != (k in self)), *_beyond(self, those)))
 
-    if TYPE_CHECKING:  # `s.votes |= {a}` means `s.votes = s.votes | {a}`, which assigns a set of the same ids
+    def _subtracted_from(self, other: AbstractSet[Any]) -> OrderedSet[Any]:
+        those = _as_set(other)
+        return OrderedSet(k for k in _ids_of(those) if k in those and k not in self)
+
+    def _reflected(self, left: Any, combine: Callable[[Any], Any]) -> Any:
+        """The result of `left - self` and the like.
+
+        Python's sets only know their own kind, so `team -= s.down` also ends here. It has to change `team`.
+        """
+        result, caller = combine(left), sys._getframe(2)  # noqa: SLF001  (documented)
+        if not isinstance(left, set) or not _is_in_place(caller.f_code, caller.f_lasti):
+            return result
+        left.intersection_update(result)
+        left.update(result)
+        return left
+
+    if TYPE_CHECKING:  # in an action they change the set
 
         def __iand__(self, other: AbstractSet[Any]) -> Self: ...
         def __ior__(self, other: AbstractSet[K]) -> Self: ...  # type: ignore[misc]
@@ -75,11 +96,30 @@ class SetAlgebra(Generic[K]):
         def __ixor__(self, other: AbstractSet[K]) -> Self: ...  # type: ignore[misc]
 
     else:
-        __rand__, __ror__, __rxor__ = __and__, __or__, __xor__
 
-        def __rsub__(self, other: AbstractSet[Any]) -> OrderedSet[Any]:
-            those = _as_set(other)
-            return OrderedSet(k for k in _ids_of(those) if k in those and k not in self)
+        def __rand__(self, other: AbstractSet[Any]) -> Any:
+            return self._reflected(other, self.__and__)
+
+        def __ror__(self, other: AbstractSet[Any]) -> Any:
+            return self._reflected(other, self.__or__)
+
+        def __rxor__(self, other: AbstractSet[Any]) -> Any:
+            return self._reflected(other, self.__xor__)
+
+        def __rsub__(self, other: AbstractSet[Any]) -> Any:
+            return self._reflected(other, self._subtracted_from)
+
+
+@lru_cache(maxsize=4096)
+def _is_in_place(code: CodeType, offset: int) -> bool:
+    """Whether an instruction is an operator such as `-=`. Raises SpecError for a call that may be one."""
+    running = [each for each in dis.get_instructions(code) if each.offset <= offset][-1]
+    if running.opname == "BINARY_OP":
+        return running.argrepr.endswith("=")
+    for name in ("iand", "ior", "isub", "ixor"):
+        if name in code.co_names or f"__{name}__" in code.co_names:
+            raise SpecError(f"{name}() cannot change a set by a SetOf.\n  write the operator, e.g. team -= s.down")
+    return False
 
 
 def _is_set(ours: object, other: object) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from typing import Any, Literal
 
@@ -15,6 +15,11 @@ from clusterproof.ordered_sets import ordered
 from clusterproof.records import parts_of
 
 Kind = Literal["scalar", "object", "map", "table", "set"]
+
+ABSENT = object()
+"""The value of an object of a Table that does not exist."""
+
+_NAMES = {"map": "Map", "table": "Table", "set": "SetOf"}
 
 
 @define(eq=False, kw_only=True)
@@ -65,51 +70,58 @@ def refers(value: Any, identity: Any, *, holds_id: bool) -> bool:
 
 def assign(shape: Shape, value: Any, out: dict[int, Any]) -> None:
     """Write a value to all slots below a shape, into {slot: value}."""
-    place = getattr(value, "_place", None)
-    if isinstance(place, Shape):
-        message = f"{shape.path or 'the state'} = {place.path}: an object of the state cannot be assigned as a value.\n"
-        raise SpecError(message + "  write copy.copy(...) to copy it, or change its fields")
-    if shape.kind == "scalar":
-        out[shape.slot] = value
-    elif shape.kind == "object":
+    if shape.slot >= 0:
+        out[shape.slot] = True
+    for _, kid, part in parts_for(shape, value):
+        if kid.kind == "scalar":
+            out[kid.slot] = part
+        elif part is ABSENT:
+            erase(kid, out)
+        else:
+            assign(kid, part, out)
+
+
+def parts_for(shape: Shape, value: Any) -> Iterator[tuple[Any, Shape, Any]]:
+    """For each part of a record or a collection: its key, its shape and its value. Raises SpecError for a misfit."""
+    if shape.kind == "object":
         if value.__class__ is not shape.cls:
             raise SpecError(f"{shape.path or 'the state'} must be a {shape.cls.__name__}, not {short_text(value)}")
-        if shape.slot >= 0:
-            out[shape.slot] = True
-        for name, kid in shape.kids.items():
-            assign(kid, getattr(value, name), out)
-    else:
-        _assign_collection(shape, value, out)
-
-
-def _assign_collection(shape: Shape, value: Any, out: dict[int, Any]) -> None:
-    if shape.kind == "set" and isinstance(value, AbstractSet) and not isinstance(value, SetOf):
-        _assign_members(shape, value, out)
-        return
-    if not isinstance(value, (SetOf,) if shape.kind == "set" else (Mapping,)):
-        name = {"map": "Map", "table": "Table", "set": "SetOf"}[shape.kind]
+        return ((name, kid, getattr(value, name)) for name, kid in shape.kids.items())
+    if not isinstance(value, AbstractSet if shape.kind == "set" else Mapping):
+        name = _NAMES[shape.kind]
         message = f"{shape.path} must be a {name}, not {short_text(value)}.\n"
         raise SpecError(message + f"  write a {name} with the same ids, or change the entries one by one")
-    given = tuple(getattr(value, "universe", None) or getattr(value, "ids", None) or value)
+    if shape.kind == "set" and not isinstance(value, SetOf):
+        _refuse_strangers(shape, frozenset(value))
+    else:
+        _refuse_other_ids(shape, tuple(getattr(value, "universe", None) or getattr(value, "ids", None) or value))
+    if shape.kind == "set":
+        return ((key, kid, key in value) for key, kid in shape.kids.items())
+    entries: Any = value
+    is_table = shape.kind == "table"
+    return ((key, kid, ABSENT if is_table and key not in value else entries[key]) for key, kid in shape.kids.items())
+
+
+def refuse_other_shape(shape: Shape, other: Shape) -> None:
+    """Raise SpecError unless what is in another place of the state fits this one."""
+    if shape.kind != other.kind or shape.cls is not other.cls:
+        wanted = shape.cls.__name__ if shape.kind == "object" else _NAMES.get(shape.kind, "plain value")
+        raise SpecError(f"{shape.path} must be a {wanted}, which {other.path or 'the state'} is not")
+    _refuse_other_ids(shape, other.kids)
+    for key, kid in shape.kids.items():
+        refuse_other_shape(kid, other.kids[key])
+
+
+def _refuse_other_ids(shape: Shape, given: Collection[Any]) -> None:
     if set(given) != set(shape.kids):
         message = f"{shape.path}: the ids are fixed when the system is built ({listed(shape.kids)}), "
         raise SpecError(message + f"not {listed(given) or 'none'}.\n  change the entries one by one")
-    for key, kid in shape.kids.items():
-        if shape.kind == "set":
-            out[kid.slot] = key in value
-        elif shape.kind == "table" and key not in value:
-            erase(kid, out)
-        else:
-            assign(kid, value[key], out)  # type: ignore[index]  # a Mapping, here
 
 
-def _assign_members(shape: Shape, members: AbstractSet[Any], out: dict[int, Any]) -> None:
-    """Write a set of Python to the slots of a SetOf."""
-    for member in ordered(frozenset(members)):
-        if member not in shape.kids:
-            message = f"{shape.path}: {member!r} is not in its universe ({listed(shape.kids)}).\n"
-            raise SpecError(message + "  assign a set of these ids, or begin with a larger SetOf(universe)")
-    out.update((kid.slot, key in members) for key, kid in shape.kids.items())
+def _refuse_strangers(shape: Shape, members: frozenset[Any]) -> None:
+    for member in ordered(members.difference(shape.kids)):
+        message = f"{shape.path}: {member!r} is not in its universe ({listed(shape.kids)}).\n"
+        raise SpecError(message + "  assign a set of these ids, or begin with a larger SetOf(universe)")
 
 
 def erase(shape: Shape, out: dict[int, Any]) -> None:

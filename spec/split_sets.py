@@ -15,7 +15,7 @@ from typing import Any
 from attrs import Factory
 
 from clusterproof.data_classes import define
-from clusterproof.member_sets import MemberSet, Slots
+from clusterproof.member_sets import MemberSet, NotSplitError, Slots
 from clusterproof.ordered_sets import ordered
 from clusterproof.recorder import Reader
 from clusterproof.records import identity_of
@@ -27,10 +27,6 @@ class NewMembers(BaseException):
     def __init__(self, members: dict[int, set[Any]]) -> None:
         super().__init__()
         self.members = members
-
-
-class NotSplitError(BaseException):
-    """A function needs a set as one value."""
 
 
 @define(eq=False)
@@ -54,11 +50,12 @@ class SplitReader(Reader):
         if slot not in self.split:
             super().write(slot, value)
             return
-        self.recorder.refuse_to_write()
         slots, is_changed = self.split[slot], type(value) is MemberSet and value.known is None
         given: Any = value
         if not is_changed and not isinstance(value, frozenset):
             raise NotSplitError
+        if not is_changed:
+            value = self.recorder.storable(value)
         self._refuse_lookalikes(slot, given.changed if is_changed else value)
         if is_changed and given.write_to(slots):
             return

@@ -1,17 +1,26 @@
-"""A system in which some frozensets are split, so that functions read single members; see `split_sets`."""
+"""A system in which some frozensets are split, so that functions read single members; see `split_sets`.
+
+Its functions are rewritten, and get objects that only resemble frozensets. So every evaluation is compared with that of
+the original function on the state without split sets, and one difference ends the splitting.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Callable, Iterable, Mapping
+from functools import lru_cache, partial
+from typing import Any, TypeVar
+
+from attrs import evolve, field
 
 from clusterproof.claims import StepInfo
-from clusterproof.compiled import Compiled
+from clusterproof.compiled import Compiled, patch
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError, UserCodeError
-from clusterproof.evaluation import Evaluation, Evaluator, Judgement
+from clusterproof.evaluation import Evaluation, Evaluator, Judgement, Outcome
 from clusterproof.instances import Instance, PropertyInstance
-from clusterproof.split_sets import NotSplitError
+from clusterproof.member_sets import NotSplitError
+
+T = TypeVar("T")
 
 
 @define(eq=False)
@@ -23,6 +32,7 @@ class SplitSystem(Compiled):
 
     whole: Compiled
     members: Mapping[int, Iterable[Any]]
+    _confirmed: Callable[[str, Instance], Evaluation] = field(init=False)
 
     def __attrs_post_init__(self) -> None:
         whole = self.whole
@@ -36,26 +46,58 @@ class SplitSystem(Compiled):
             whole.constraint,
         )
         self.starts = [self.schema.split_row(row) for row in whole.initial_rows()]
+        self._confirmed = lru_cache(maxsize=4096)(self._confirm)  # the parts of an action meet the same rows
         self._prepare()
 
     def evaluate(self, row: str, instance: Instance) -> Evaluation:
         """What an instance reads on a row, and its outcomes.
 
-        Raises NotSplitError if its function fails only because a set is split.
+        Raises NotSplitError if its function does something else because a set is split.
         """
-        try:
-            return super().evaluate(row, instance)
-        except (SpecError, UserCodeError):
-            self.whole.evaluate(self.schema.joined_row(row), instance)
-            raise NotSplitError from None
+        if instance.part is None:
+            return self._confirm(row, instance)
+        found = _attempt(partial(Compiled.evaluate, self, row, instance))
+        undivided = self._confirmed(row, evolve(instance, part=None))
+        if found is None or not set(found.outcomes) <= set(undivided.outcomes):
+            raise NotSplitError
+        return found
+
+    def _confirm(self, row: str, instance: Instance) -> Evaluation:
+        """The evaluation of an undivided instance, if the original function has the same outcomes in the same order."""
+        joined = self.schema.joined_row(row)
+        original = self.whole.evaluate(joined, instance)
+        found = _attempt(partial(Compiled.evaluate, self, row, instance))
+        if found is None or found.exhausted != original.exhausted:
+            raise NotSplitError
+        if not self.evaluator.new:  # otherwise members are missing, and the search starts again with them
+            ours = [_effect(each, self.schema.joined_row(patch(row, each.writes))) for each in found.outcomes]
+            if ours != [_effect(each, patch(joined, each.writes)) for each in original.outcomes]:
+                raise NotSplitError
+        return found
 
     def judge(
         self, about: PropertyInstance, row: str, after: str | None = None, step: StepInfo | None = None
     ) -> Judgement:
         """What a property says about a row, or about a step. Raises NotSplitError, as `evaluate` does."""
-        try:
-            return super().judge(about, row, after, step)
-        except (SpecError, UserCodeError):
-            joined = self.schema.joined_row
-            self.whole.judge(about, joined(row), None if after is None else joined(after), step)
-            raise NotSplitError from None
+        joined = self.schema.joined_row
+        original = self.whole.judge(about, joined(row), None if after is None else joined(after), step)
+        found = _attempt(partial(Compiled.judge, self, about, row, after, step))
+        if found is None or _said(found) != _said(original):
+            raise NotSplitError
+        return found
+
+
+def _attempt(evaluate: Callable[[], T]) -> T | None:
+    """The result; None for an error, which only counts if the original function raises it."""
+    try:
+        return evaluate()
+    except (SpecError, UserCodeError):
+        return None
+
+
+def _effect(outcome: Outcome, row: str) -> object:
+    return outcome.label, row, outcome.issues, outcome.marks
+
+
+def _said(judgement: Judgement) -> object:
+    return judgement.response, [(made.holds, made.says) for made, _ in judgement.claims]

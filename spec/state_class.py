@@ -73,6 +73,18 @@ def _refuse_field(where: str, attribute: attrs.Attribute[Any]) -> None:
         raise SpecError(f"{where} cannot be given to the constructor.\n  write a plain field, without init or alias")
 
 
+class View:
+    """The base of what functions get in place of the records and collections of a state; see `views`."""
+
+    __slots__ = ()
+    _node: Any
+
+
+def node_of(view: View) -> Any:
+    """The `drafts.Node` behind a view."""
+    return view._node  # noqa: SLF001  (the other names belong to the user's class)
+
+
 def is_state_class(hint: object) -> bool:
     """Whether `state` made this type; any other type is the value of one slot."""
     return isinstance(hint, type) and getattr(hint, _MARK, None) is hint

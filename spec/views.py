@@ -1,68 +1,46 @@
 """Views: the state as functions see it during an evaluation. They record every read and write.
 
-A view is a place and not a value: `pod = c.pods[p]` is the place of pod p, and assigning `pod.node` writes there. A
-view cannot be hashed or kept, and printing it reads nothing.
+A view stands for one record or collection: after `pod = c.pods[p]`, assigning `pod.node` changes that pod, wherever it
+is moved; see `drafts`. A view cannot be kept after the evaluation, and printing it reads nothing.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, NoReturn
+from typing import Any, NoReturn, Self
 
 import attrs
 
 from clusterproof.containers import Map, SetOf, Table
 from clusterproof.counting import is_there
+from clusterproof.drafts import Drafts, Node
 from clusterproof.errors import SpecError
-from clusterproof.member_sets import MemberSet
-from clusterproof.ordered_sets import has_no_order
+from clusterproof.ordered_sets import OrderedSet, has_no_order
 from clusterproof.parts import Members
 from clusterproof.recorder import SOFT, Reader, refuse_comparison
-from clusterproof.shapes import Shape, assign, erase, listed, refers
+from clusterproof.shapes import ABSENT, Shape, listed, refers
+from clusterproof.state_class import View
 
 
-def make_view(shape: Shape, reader: Reader) -> Any:
-    """The view of everything below a shape; `reader` performs the reads."""
-    if shape.kind == "map":
-        return _MapView(shape, reader)
-    if shape.kind == "table":
-        return _TableView(shape, reader)
-    if shape.kind == "set":
-        return _SetView(shape, reader)
-    return _object_view(shape, reader)
+def make_node(shape: Shape, reader: Reader, drafts: Drafts) -> Node:
+    """The node of everything below a shape, with its view; `reader` performs the reads."""
+    node = Node(shape, reader, drafts)
+    for key, kid in shape.kids.items():
+        if kid.kind != "scalar":
+            inner = make_node(kid, reader, drafts)
+            node.kids[key], inner.home = inner.view, (node.kids, key)
+    node.view = _VIEWS[shape.kind](node)
+    return node
 
 
-def _no_hash(_self: object) -> NoReturn:
-    message = "a view of the state cannot go into a set, a dict key or an lru_cache: it changes with the state.\n"
-    raise SpecError(message + "  keep its id, e.g. `for p, pod in c.pods.items()` and keep p")
+def _no_hash(self: Any) -> NoReturn:
+    message = f"{self._place.path or 'the state'} cannot go into a message, a set, a dict key or an lru_cache.\n"
+    raise SpecError(message + "  use its id, or a value such as frozenset(s.members) or tuple(s.owners.items())")
 
 
 def _no_pickle(_self: object, _protocol: object = None) -> NoReturn:
     message = "a view of the state cannot be pickled, or read with vars(): these reads would not be recorded.\n"
-    raise SpecError(message + "  write copy.copy(...) to copy its current value")
-
-
-def _write(reader: Reader, shape: Shape, value: Any) -> None:
-    if type(value) is MemberSet and value.write_to(shape.members):
-        return
-    written: dict[int, Any] = {}
-    assign(shape, value, written)
-    for slot, inner in written.items():
-        reader.write(slot, inner)
-
-
-def _value(shape: Shape, reader: Reader) -> Any:
-    """The current value of a place. Reads all of it."""
-    if shape.kind == "scalar":
-        return reader.read(shape.slot, shape.path)
-    if shape.kind == "object":
-        return shape.cls(**{name: _value(kid, reader) for name, kid in shape.kids.items()})
-    if shape.kind == "map":
-        return Map({key: _value(kid, reader) for key, kid in shape.kids.items()})
-    there = [key for key, kid in shape.kids.items() if reader.read(kid.slot, kid.path)]
-    if shape.kind == "table":
-        return Table(shape.kids, {key: _value(shape.kids[key], reader) for key in there})
-    return SetOf(shape.kids, there)
+    raise SpecError(message + "  write copy.deepcopy(...) to copy its current value")
 
 
 def _compare(shape: Shape, reader: Reader, other: object, are_equal: Callable[[], bool]) -> bool:
@@ -71,14 +49,15 @@ def _compare(shape: Shape, reader: Reader, other: object, are_equal: Callable[[]
     return reader.recorder.compare(are_equal) if is_same_place else are_equal()
 
 
-def _object_view(shape: Shape, reader: Reader) -> Any:
-    cls = shape.cls
+def _object_view(node: Node) -> Any:
+    shape, reader, cls = node.shape, node.reader, node.shape.cls
     names = tuple(shape.kids)
+    is_record = bool(shape.path) and all(kid.kind in ("scalar", "object") for kid in shape.walk())
 
     def equal(self: Any, other: object) -> bool:
         if self is other:
             return True
-        if not isinstance(other, cls):
+        if other.__class__ is not cls:
             refuse_comparison(self, other, f"compare one of its fields, or compare it with another {cls.__name__}")
             return False
         pairs = ((getattr(self, name), getattr(other, name)) for name in names)
@@ -93,35 +72,34 @@ def _object_view(shape: Shape, reader: Reader) -> Any:
 
     members: dict[str, Any] = {
         "__slots__": (),
+        "_node": node,
         "_place": shape,
         "_offset": reader.offset,
         "__class__": property(lambda _self: cls),  # isinstance, match and attrs.evolve see the user's class
+        "__new__": lambda _own, **fields: cls(**fields),  # type(self)(...) in a method
         "__setattr__": refuse_unknown,
-        "__hash__": _no_hash,
+        "__hash__": (lambda _self: hash(node.drafts.hashed(node))) if is_record else _no_hash,
         "__reduce_ex__": _no_pickle,
         "__eq__": equal,
         "__ne__": lambda self, other: not equal(self, other),
         "__repr__": lambda _self: shape.path or cls.__name__,
-        "__copy__": lambda _self: _value(shape, reader),
-        "__deepcopy__": lambda _self, _memo: _value(shape, reader),
+        "__copy__": lambda _self: node.drafts.shallow_copy(node),
+        "__deepcopy__": lambda _self, _memo: node.value(),
     }
     for name, kid in shape.kids.items():
-        members[name] = _field(name, kid, reader, cls)
-    return object.__new__(type(cls.__name__, (cls,), members))
+        members[name] = _field(node, name, kid)
+    return object.__new__(type(cls.__name__, (cls, View), members))
 
 
-def _field(name: str, kid: Shape, reader: Reader, cls: Any) -> property:
-    attribute = getattr(attrs.fields(cls), name)
+def _field(node: Node, name: str, kid: Shape) -> property:
+    attribute, kids = getattr(attrs.fields(node.shape.cls), name), node.kids
 
     def store(self: Any, value: Any) -> None:
         if attribute.validator is not None:
             attribute.validator(self, attribute, value)
-        _write(reader, kid, value)
+        node.drafts.assign(node, name, value)
 
-    if kid.kind != "scalar":
-        view = make_view(kid, reader)
-        return property(lambda _self: view, store)
-    return property(_load(kid, reader), store)
+    return property(_load(kid, node.reader) if kid.kind == "scalar" else lambda _self: kids[name], store)
 
 
 def _load(kid: Shape, reader: Reader) -> Callable[[Any], Any]:
@@ -141,15 +119,17 @@ def _load(kid: Shape, reader: Reader) -> Callable[[Any], Any]:
     return load
 
 
-class _Place:
+class _Place(View):
     """The base of all views of collections: what they refuse, and how they are copied and printed."""
 
-    _place: Shape
-    _reader: Reader
+    _node: Node
 
     __hash__ = _no_hash
     __reduce_ex__ = _no_pickle
     __getstate__ = _no_pickle
+
+    def __init__(self, node: Node) -> None:
+        self._node, self._place, self._reader, self._views = node, node.shape, node.reader, node.kids
 
     @property
     def _offset(self) -> int:
@@ -159,10 +139,10 @@ class _Place:
         return _compare(self._place, self._reader, other, lambda: bool(super(_Place, self).__eq__(other)))
 
     def __copy__(self) -> Any:
-        return _value(self._place, self._reader)
+        return self._node.drafts.shallow_copy(self._node)
 
     def __deepcopy__(self, _memo: object) -> Any:
-        return _value(self._place, self._reader)
+        return self._node.value()
 
     def __repr__(self) -> str:
         return self._place.path
@@ -170,11 +150,6 @@ class _Place:
 
 class _MapView(_Place, Map[Any, Any]):
     __dict__ = property(_no_pickle)  # not inherited: each class creates its own
-
-    def __init__(self, shape: Shape, reader: Reader) -> None:
-        self._place = shape
-        self._reader = reader
-        self._views = {k: make_view(kid, reader) for k, kid in shape.kids.items() if kid.kind != "scalar"}
 
     def _kid(self, key: Any) -> Shape:
         kid = self._place.kids.get(key)
@@ -189,7 +164,8 @@ class _MapView(_Place, Map[Any, Any]):
         return self._reader.read(kid.slot, kid.path) if kid.kind == "scalar" else self._views[key]
 
     def __setitem__(self, key: Any, value: Any) -> None:
-        _write(self._reader, self._kid(key), value)
+        self._kid(key)
+        self._node.drafts.assign(self._node, key, value)
 
     def __iter__(self) -> Iterator[Any]:
         return iter(self._place.kids)
@@ -237,26 +213,28 @@ class _TableView(_MapView, Table[Any, Any]):
         return self.count(is_there)
 
     def __delitem__(self, key: Any) -> None:
-        erased: dict[int, Any] = {}
-        erase(self._kid(key), erased)
-        for slot, value in erased.items():
-            self._reader.recorder.write(slot, value)
+        self[key] = ABSENT
 
     def add(self, value: Any, *, among: Iterable[Any] | None = None) -> Any:
         recorder = self._reader.recorder
-        recorder.refuse_to_write()
+        recorder.begin_change()
         if has_no_order(among):
             message = f"{self._place.path}.add(among=...): the order of a set changes from run to run.\n"
             raise SpecError(message + "  write a tuple, or sorted(...)")
         pool = tuple(self._place.kids if among is None else among)
         recorder.drew = True
         recorder.pools.add((self._place.path, self._place.key_type, pool))
-        for key in pool if recorder.pool_order is None else recorder.pool_order(self._place.key_type, pool):
-            kid = self._kid(key)
-            if not self._exists(kid) and not self._is_referred_to(key, kid):
-                self[key] = value
-                return key
-        raise recorder.out_of_ids(f"{self._place.path} ({', '.join(map(str, pool))})")
+        in_order = pool if recorder.pool_order is None else recorder.pool_order(self._place.key_type, pool)
+        with self._node.drafts.committed(self._node):
+            free = next((key for key in in_order if self._is_free(key)), ABSENT)
+        if free is ABSENT:
+            raise recorder.out_of_ids(f"{self._place.path} ({', '.join(map(str, pool))})")
+        self[free] = value
+        return free
+
+    def _is_free(self, key: Any) -> bool:
+        kid = self._kid(key)
+        return not self._exists(kid) and not self._is_referred_to(key, kid)
 
     def _is_referred_to(self, key: Any, kid: Shape) -> bool:
         """Whether anything in the state still refers to the id.
@@ -276,7 +254,7 @@ class _TableView(_MapView, Table[Any, Any]):
             if recorder.writes.get(slot, slot) is None:  # deleted in this step, or empty
                 continue
             wanted = recorder.was_wanted(slot)
-            value = self._reader.read(slot, kid.path)
+            value = self._node.drafts.reader.read(slot, kid.path)
             if not wanted and slot in recorder.reads:  # and not written before
                 recorder.reads[slot] = SOFT
             if refers(value, key, holds_id=holds_id):
@@ -286,10 +264,6 @@ class _TableView(_MapView, Table[Any, Any]):
 
 class _SetView(_Place, SetOf[Any]):
     __dict__ = property(_no_pickle)
-
-    def __init__(self, shape: Shape, reader: Reader) -> None:
-        self._place = shape
-        self._reader = reader
 
     @property
     def universe(self) -> tuple[Any, ...]:
@@ -317,13 +291,34 @@ class _SetView(_Place, SetOf[Any]):
         return self.count(is_there)
 
     def __ior__(self, other: Iterable[Any]) -> Any:  # `s.members |= {a}` reads nothing
-        return MemberSet.now(self._reader, self._place.members).but(other, there=True)
+        return self._update(dict.fromkeys(OrderedSet(other), True))
 
     def __isub__(self, other: Iterable[Any]) -> Any:
-        return MemberSet.now(self._reader, self._place.members).but(other, there=False)
+        return self._update({key: False for key in other if key in self._place.kids})
+
+    def __iand__(self, other: Iterable[Any]) -> Any:
+        kept = frozenset(other)
+        return self._update({key: False for key in self._place.kids if key not in kept})
+
+    def __ixor__(self, other: Iterable[Any]) -> Any:
+        return self._update({key: key not in self for key in OrderedSet(other)})
 
     def add(self, key: Any) -> None:
-        self._reader.recorder.write(self._kid(key).slot, True)
+        self._update({key: True})
 
     def discard(self, key: Any) -> None:
-        self._reader.recorder.write(self._kid(key).slot, False)
+        self._update({key: False})
+
+    def _update(self, there: dict[Any, bool]) -> Self:
+        self._node.drafts.before_change(self._node)
+        for key, is_member in there.items():
+            self._reader.write(self._kid(key).slot, is_member)
+        return self
+
+
+_VIEWS: dict[str, Callable[[Node], Any]] = {
+    "object": _object_view,
+    "map": _MapView,
+    "table": _TableView,
+    "set": _SetView,
+}

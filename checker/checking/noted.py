@@ -29,6 +29,7 @@ class Noted:
 
     explorations: list[Exploration] = field(factory=list)
     diagnostics: list[str] = field(factory=list)
+    warnings: list[str] = field(factory=list)
     fired: set[str] = field(factory=set)
     marks: set[str] = field(factory=set)
     possible_marks: set[str] = field(factory=set)
@@ -75,6 +76,7 @@ class Noted:
         return cls(
             explorations=explorations,
             diagnostics=list(run.diagnostics),
+            warnings=part.schema.types.warnings,
             fired={f"{instance.component}.{instance.name}" for instance in run.fired},
             marks=set(run.marks),
             possible_marks=set(run.possible_marks),
@@ -90,6 +92,7 @@ class Noted:
         """Add what later searches found out."""
         self.explorations += later.explorations
         self.diagnostics += later.diagnostics
+        self.warnings += later.warnings
         self.fired |= later.fired
         self.marks |= later.marks
         self.possible_marks |= later.possible_marks

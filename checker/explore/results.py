@@ -52,6 +52,7 @@ def result_of(exploration: Exploration, *, profile_name: str) -> CheckResult:
         never_fired=tuple(name for name, fault in names.items() if not fault and name not in taken),
         never_struck=tuple(name for name, fault in names.items() if fault and name not in taken),
         marks=tuple(sorted(marks)),
+        warnings=tuple(dict.fromkeys(line for one in terrains for line in one.compiled.schema.types.warnings)),
         marks_missing=tuple(mark for mark in declared_marks(first.compiled) if mark not in marks),
         seconds=time.monotonic() - exploration.stop.started,
         peak_mib=peak_mib(),

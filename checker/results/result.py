@@ -106,7 +106,7 @@ class CheckResult:
     never_fired: actions that changed nothing anywhere; never_struck: the same for faults. marks_missing: `cover` marks
     that were never reached. diagnostics: findings that influence no verdict. coverage: of a random search. verified:
     the result of a verification, if one was requested. statistics: how often each function was called. unmerged: the
-    actions that prevented orders of steps from being merged.
+    actions that prevented orders of steps from being merged. warnings: values outside the type of their field.
     """
 
     engine: str
@@ -119,6 +119,7 @@ class CheckResult:
     marks: tuple[str, ...] = ()
     marks_missing: tuple[str, ...] = ()
     diagnostics: tuple[str, ...] = ()
+    warnings: tuple[str, ...] = ()
     seconds: float = 0.0
     peak_mib: float = 0.0
     coverage: Coverage | None = None
@@ -261,6 +262,7 @@ class CheckResult:
             ],
             **covered,
             **verified,
+            **({"warnings": list(self.warnings)} if self.warnings else {}),
         }
 
 

@@ -181,7 +181,8 @@ def _arguments(
     for key, text in settings.items():
         if key not in parameters:
             raise unknown("setting", key, [*parameters, "timing"], request.place("scope", key))
-        if isinstance(parameters[key].default, bool) and not is_number(text):
+        is_declared = parameters[key].annotation in (bool, "bool", bool | None, "bool | None")
+        if (is_declared or isinstance(parameters[key].default, bool)) and not is_number(text):
             arguments[key] = checked_choice(request, key, text, ("true", "false")) == "true"
             continue
         number = isinstance(parameters[key].default, int)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import re
 from collections.abc import Callable
 from typing import Any, Literal, NewType
 
@@ -128,22 +129,6 @@ def compare(before: House, after: House) -> Any:
     yield claim(before == after, "nothing changes")
 
 
-def write_to_deleted(c: House) -> None:
-    lamp = c.lamps[A]
-    del c.lamps[A]
-    lamp.size = 1
-
-
-def read_deleted(c: House) -> None:
-    lamp = c.lamps[A]
-    del c.lamps[A]
-    require(lamp.size > 1)
-
-
-def swap(c: House) -> None:
-    c.lamps[A], c.lamps[B] = c.lamps[B], c.lamps[A]
-
-
 def lane_second() -> object:
     """Make a component with a lane for each id, whose action has the id as its second parameter."""
     keeper = Component("keeper", each=Id)
@@ -192,17 +177,16 @@ MISUSES: dict[str, Callable[[], object]] = {
     "a list in a slot": acting(lambda c: setattr(c, "notes", [1])),
     "a generator in a slot": acting(lambda c: setattr(c, "notes", (i for i in c.lit))),
     "a list in the first state": compiled(knock, start=evolve(HOUSE, notes=[1])),
-    "an object hidden in a tuple": acting(lambda c: setattr(c, "notes", (c.hall,))),
-    "two objects swapped": acting(swap),
+    "a Map hidden in a tuple": acting(lambda c: setattr(c, "notes", (c.rooms,))),
     "an object assigned to another place": acting(lambda c: setattr(c, "hall", c.lamps[A])),
     "an object of another class": acting(lambda c: setattr(c, "hall", HOUSE)),
     "a Map with other ids": acting(lambda c: setattr(c, "rooms", Map({A: 1}))),
     "a dict for a SetOf": acting(lambda c: setattr(c, "lit", {A: True})),
-    "writing to what was deleted": acting(write_to_deleted),
-    "reading what was deleted": acting(read_deleted),
+    "an object of the state that does not fit": acting(lambda c: setattr(c, "hall", c.rooms)),
     "assigning outside an action": lambda: HOUSE.rooms.__setitem__(A, 1),
-    "hashing an object": acting(lambda c: hash(c.hall)),
-    "lru_cache over an object": acting(lambda c: functools.lru_cache(bool)(c.hall)),
+    "changing a message": acting(lambda c: ({c.hall}, setattr(c.hall, "size", 1))),
+    "changing a new object": acting(lambda c: setattr(Lamp(), "size", 1)),
+    "lru_cache over the state": acting(functools.lru_cache(bool)),
     "a view kept in a global": read_late,
     "an id of another pool": acting(lambda c: c.lamps.add(Lamp(), among=("zz",))),
     "part of a pool as a set": acting(lambda c: c.lamps.add(Lamp(), among={A})),
@@ -259,10 +243,10 @@ MISUSES: dict[str, Callable[[], object]] = {
 
 
 def message(misuse: Callable[[], object]) -> str:
-    """Return the error message."""
+    """Return the error message, without the number of its line."""
     with pytest.raises((SpecError, UserCodeError)) as caught:
         misuse()
-    return str(caught.value)
+    return re.sub(r"\.py:\d+$", ".py:N", str(caught.value))
 
 
 def test_every_misuse_is_taught(snapshot: Callable[[str, str], None]):

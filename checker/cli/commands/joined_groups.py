@@ -116,6 +116,7 @@ def _together(results: Sequence[CheckResult]) -> CheckResult:
         marks=tuple(sorted({mark for one in results for mark in one.marks})),
         marks_missing=_in_all(one.marks_missing for one in searched),
         diagnostics=tuple(dict.fromkeys(line for one in results for line in one.diagnostics)),
+        warnings=tuple(dict.fromkeys(line for one in results for line in one.warnings)),
         statistics=joined_statistics([each for one in results for each in one.statistics]),
         unmerged=tuple(dict.fromkeys(line for one in results for line in one.unmerged)),
         verified="; ".join(dict.fromkeys(one.verified for one in results if one.verified)),

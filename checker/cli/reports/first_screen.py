@@ -126,6 +126,7 @@ def _scope(outcome: Outcome) -> Iterator[tuple[str, list[str]]]:
     special = [line for line in general if _IMPORTANT.match(line)]
     yield "assumed", [printable(line) for line in special[:MOST_ASSUMED]]
     warnings = [
+        *result.warnings,
         *subject.about_files,
         *outcome.idle,
         *(subject.warnings if outcome.strict and outcome.exit_code == 3 else ()),

@@ -63,8 +63,8 @@ class Outcome:
 
     @property
     def warnings(self) -> list[str]:
-        """What `--strict` counts as undetermined: requested faults and actions without effect, and ignored fields."""
-        return [*self.subject.about_files, *self.subject.warnings, *self.idle]
+        """What `--strict` counts as undetermined: values outside their type, actions without effect, ignored fields."""
+        return [*self.result.warnings, *self.subject.about_files, *self.subject.warnings, *self.idle]
 
     @property
     def cut(self) -> str:

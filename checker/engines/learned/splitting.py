@@ -20,8 +20,9 @@ from clusterproof.checker.symmetry.declared import sampled_rows
 from clusterproof.compiled import Compiled
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.instances import PropertyInstance
+from clusterproof.member_sets import NotSplitError
 from clusterproof.schema import Schema
-from clusterproof.split_sets import NewMembers, NotSplitError
+from clusterproof.split_sets import NewMembers
 from clusterproof.split_system import SplitSystem
 
 SAMPLED = 100

@@ -148,29 +148,18 @@ def test_absent_objects_have_one_encoding():
     assert set(absent_fields(compiled, absent.pop()).values()) == {None}
 
 
-@pytest.mark.parametrize("late", [3, 0])
-def test_nothing_is_written_to_what_was_deleted(late: int):
-    """Writing to a deleted object is refused."""
+def test_a_deleted_object_lives_on_outside_the_state():
+    """A name still reads and changes a deleted object, and the state has nothing of it."""
 
     def act(c: House) -> None:
-        lamp = c.lamps[A]
-        del c.lamps[A]
-        lamp.size = late
+        lamp = c.lamps[B]
+        del c.lamps[B]
+        lamp.size += 1
+        c.hall.size = lamp.size
 
-    with pytest.raises(SpecError, match=r"lamps\[a\]\.size, of an object that does not exist"):
-        footprint(act)
+    writes = footprint(act).writes
 
-
-def test_nothing_is_read_from_what_was_deleted():
-    """Reading from a deleted object is refused."""
-
-    def act(c: House) -> None:
-        lamp = c.lamps[A]
-        del c.lamps[A]
-        c.door = lamp.size is None
-
-    with pytest.raises(SpecError, match=r"reads lamps\[a\]\.size of an object it has deleted"):
-        footprint(act)
+    assert (writes["hall.size"], writes["lamps[b]"], writes["lamps[b].size"]) == (3, False, None)
 
 
 def test_deleting_what_is_absent_changes_nothing():
@@ -186,18 +175,6 @@ def test_deleting_what_is_absent_changes_nothing():
     assert steps(row).stuttering == 1
 
 
-def swap_objects(c: House) -> None:
-    c.lamps[A], c.lamps[B] = c.lamps[B], c.lamps[A]
-
-
-def swap_maps(c: TwoMaps) -> None:
-    c.one, c.other = c.other, c.one
-
-
-def alias_an_object(c: House) -> None:
-    c.lamps[A] = c.hall
-
-
 @state
 class TwoMaps:
     """Two collections with the same ids and types."""
@@ -206,19 +183,8 @@ class TwoMaps:
     other: Map[Id, int] = Map({A: 2})
 
 
-@pytest.mark.parametrize(
-    ("act", "start"),
-    [(swap_objects, HOUSE), (alias_an_object, HOUSE), (swap_maps, TwoMaps())],
-    ids=["swap", "alias", "maps"],
-)
-def test_places_are_not_assigned(act: Any, start: Any):
-    """An object of the state cannot be assigned to another place, because swapping two would lose a write."""
-    with pytest.raises(SpecError, match=r"cannot be assigned as a value\.\n  write copy\.copy"):
-        footprint(act, start)
-
-
 def test_copies_are_swapped():
-    """Copies can be assigned, as the message advises."""
+    """Copies can be assigned."""
 
     def act(c: House) -> None:
         c.lamps[A], c.lamps[B] = copy.copy(c.lamps[B]), copy.copy(c.lamps[A])

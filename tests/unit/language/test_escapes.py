@@ -162,7 +162,7 @@ REFUSED: dict[str, tuple[Callable[[Any], object], str]] = {
     "vars of a Map": (lambda c: vars(c.rooms), "read with vars"),
     "vars of a Table": (lambda c: vars(c.lamps), "read with vars"),
     "__dict__ of a SetOf": (lambda c: c.lit.__dict__, "read with vars"),
-    "functools.cache": (lambda c: functools.cache(lambda rooms: rooms[A])(c.rooms), "keep its id"),
+    "functools.cache": (lambda c: functools.cache(lambda rooms: rooms[A])(c.rooms), "use its id"),
     "another action, on this state": (
         system_of(lambda c: None).components[0].actions[0].outcomes, "is no state class"
     ),

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import copy
-import functools
 from collections.abc import Callable
 from typing import Any
 
@@ -150,22 +149,17 @@ def test_a_copy_of_a_table_reads_all_that_exists():
 
 
 REFUSED: dict[str, Callable[[Any], object]] = {
-    "hash(object)": lambda c: hash(c.hall),
     "hash(state)": hash,
     "hash(Map)": lambda c: hash(c.rooms),
     "hash(Table)": lambda c: hash(c.lamps),
     "hash(SetOf)": lambda c: hash(c.lit),
-    "a set of objects": lambda c: set(c.lamps.values()),
-    "an object as a key": lambda c: {c.hall: 1},
-    "lru_cache": lambda c: functools.lru_cache(lambda lamp: lamp.size)(c.hall),
-    "in a frozenset": lambda c: c.hall in frozenset({1, 2}),
 }
 
 
 @pytest.mark.parametrize("way", REFUSED)
 def test_views_refuse_hashing(way: str):
-    """A view of an object cannot be hashed, so it cannot be a key, a member of a set, or an argument of a cache."""
-    with pytest.raises(SpecError, match="keep its id"):
+    """The state or a collection cannot be hashed, so it cannot be a key or an argument of a cache."""
+    with pytest.raises(SpecError, match="use its id"):
         reads(REFUSED[way])
 
 
@@ -243,23 +237,14 @@ def test_only_values_go_into_slots(stored: Callable[[Any], object]):
         footprint(act)
 
 
-@pytest.mark.parametrize(
-    ("stored", "text"),
-    [
-        (lambda c: c.hall, "cannot be assigned as a value"),
-        (lambda c: c.rooms, "cannot be assigned as a value"),
-        (lambda c: (c.hall,), "keep its id"),
-        (lambda c: frozenset([c.rooms]), "keep its id"),
-    ],
-    ids=["object", "Map", "object in a tuple", "Map in a frozenset"],
-)
-def test_places_do_not_go_into_slots(stored: Callable[[Any], object], text: str):
-    """A view cannot be stored in a slot, not even inside a tuple."""
+@pytest.mark.parametrize("stored", [lambda c: c.rooms, lambda c: frozenset([c.rooms])], ids=["alone", "in a frozenset"])
+def test_collections_do_not_go_into_slots(stored: Callable[[Any], object]):
+    """A Map cannot be stored in a slot, not even inside a value."""
 
     def act(c: House) -> None:
         c.notes = stored(c)
 
-    with pytest.raises(SpecError, match=text):
+    with pytest.raises(SpecError, match="rooms cannot go into a message"):
         footprint(act)
 
 

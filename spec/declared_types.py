@@ -1,0 +1,106 @@
+"""Finds values outside the declared type of their field, as `TypeOK` does in TLA+.
+
+Python stores them without a word, and a property that looks for "critical" is then true of "critcal".
+"""
+
+from __future__ import annotations
+
+import enum
+import types
+import typing
+from collections.abc import Iterable, Iterator
+from typing import Any, Literal
+
+from attrs import Factory
+
+from clusterproof.data_classes import define
+from clusterproof.records import hints_of_fields, is_named_tuple
+from clusterproof.state_class import is_state_class
+
+_ALSO = {float: (float, int), complex: (complex, float, int)}
+"""What a type of numbers accepts, as in PEP 484."""
+
+
+@define(eq=False)
+class DeclaredTypes:
+    """The types of the slots, and the values that did not fit.
+
+    hints: for each slot its type. checked: (slot, character) of the values that were checked.
+    """
+
+    hints: dict[int, Any] = Factory(dict)
+    _said: dict[tuple[str, str], str] = Factory(dict)
+    checked: set[tuple[int, str]] = Factory(set)
+
+    @property
+    def warnings(self) -> list[str]:
+        """One sentence for each line and type."""
+        return list(self._said.values())
+
+    def check(self, slot: int, path: str, value: Any, where: str) -> None:
+        """Note a warning if a value does not fit its slot. where: the line that assigned it."""
+        for inner, part, hint in _misfits(value, self.hints.get(slot, Any), ""):
+            said = f"{where}: {path} gets {part!r}{f' in {inner}' if inner else ''}, outside its type {_text(hint)}"
+            self._said.setdefault((where, _text(hint)), said)
+
+
+def alternatives(hint: Any) -> Iterator[Any]:
+    """The types that a union consists of, without NewType and Annotated."""
+    if isinstance(hint, typing.NewType):
+        yield from alternatives(hint.__supertype__)
+    elif typing.get_origin(hint) is typing.Annotated:
+        yield from alternatives(typing.get_args(hint)[0])
+    elif typing.get_origin(hint) in (typing.Union, types.UnionType):
+        for each in typing.get_args(hint):
+            yield from alternatives(each)
+    else:
+        yield type(None) if hint is None else hint
+
+
+def _misfits(value: Any, hint: Any, field: str) -> list[tuple[str, Any, Any]]:
+    """The innermost parts of a value that do not fit: the field of a message that each is in, the part, its type."""
+    found = [
+        [each for part, inner, name in _parts(value, one) for each in _misfits(part, inner, name or field)]
+        for one in alternatives(hint)
+        if _is_instance(value, one)
+    ]
+    return min(found, key=len, default=[(field, value, hint)])
+
+
+def _is_instance(value: Any, hint: Any) -> bool:
+    """Whether a value fits, apart from what is inside it. True for types that cannot be tested."""
+    origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
+    if origin is Literal:
+        return value in arguments
+    if origin is tuple and arguments and arguments[-1] is not ...:
+        return isinstance(value, tuple) and len(value) == len(arguments)
+    try:
+        return isinstance(value, _ALSO.get(origin, origin))
+    except TypeError:  # Any, a type variable or a protocol
+        return True
+
+
+def _parts(value: Any, hint: Any) -> Iterable[tuple[Any, Any, str]]:
+    """The values inside one that `_is_instance`, each with its type, and the name of its field if it has one."""
+    origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
+    if is_state_class(origin) or is_named_tuple(origin):
+        cls: Any = type(value)
+        hints = hints_of_fields(cls).items()
+        return [(getattr(value, name), each, f"{cls.__name__}.{name}") for name, each in hints if hasattr(value, name)]
+    if origin is tuple and arguments and arguments[-1] is not ...:
+        return [(part, inner, "") for part, inner in zip(value, arguments, strict=True)]
+    return [(part, arguments[0], "") for part in value] if arguments and origin in (tuple, frozenset) else []
+
+
+def _text(hint: Any) -> str:
+    """A type as it is written."""
+    origin, arguments = typing.get_origin(hint), typing.get_args(hint)
+    if origin in (typing.Union, types.UnionType):
+        return " | ".join(map(_text, arguments))
+    if origin is typing.Annotated:
+        return _text(arguments[0])
+    if origin is Literal:
+        return f"Literal[{', '.join(str(each) if isinstance(each, enum.Enum) else repr(each) for each in arguments)}]"
+    if origin is not None:
+        return f"{_text(origin)}[{', '.join(map(_text, arguments))}]"
+    return "None" if hint is type(None) else "..." if hint is ... else getattr(hint, "__name__", str(hint))

@@ -1,0 +1,310 @@
+"""Keeps Python's meaning when an action replaces, moves or deletes a record or a collection of the state.
+
+A view always shows the same object. `s.lease = other` only makes `s.lease` return another view, so `old = s.lease`
+still shows the old object. A new value gets a view with slots of its own: a *draft*. When the action ends, each view
+is written to the slots of the place where it is then.
+
+A value cannot change, and a row cannot hold one object twice. Where Python would need either, the action is an error.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Set as AbstractSet
+from contextlib import contextmanager
+from typing import Any, NoReturn
+
+import attrs
+from attrs import Factory
+
+from clusterproof.containers import Map, SetOf, Table
+from clusterproof.data_classes import define
+from clusterproof.errors import SpecError
+from clusterproof.local_names import name_of
+from clusterproof.member_sets import MemberSet
+from clusterproof.recorder import Reader
+from clusterproof.shapes import ABSENT, Shape, erase, parts_for, refuse_other_shape
+from clusterproof.source_lines import at, current_line
+from clusterproof.state_class import View, node_of
+
+_set_class = vars(object)["__class__"].__set__  # views have a property of this name
+
+
+@define(eq=False)
+class Node:
+    """A record or a collection behind a view.
+
+    shape: the place that it comes from. reader: has its scalars. kids: the views of the records and collections in it
+    now; None for one that was deleted. home: the `kids` in which each run finds it, and its key there.
+    """
+
+    shape: Shape
+    reader: Reader
+    drafts: Drafts
+    kids: dict[Any, Any] = Factory(dict)
+    view: Any = None
+    home: tuple[dict[Any, Any], Any] | None = None
+
+    def present(self) -> Iterator[tuple[Any, Shape]]:
+        """The keys and places of its parts; of a Table only those that exist."""
+        for key, kid in self.shape.kids.items():
+            if self.shape.kind != "table" or self.reader.read(kid.slot, kid.path):
+                yield key, kid
+
+    def value(self, copied: dict[Node, Any] | None = None) -> Any:
+        """Its current value, which reads all of it. copied: gets the value of each node in it."""
+        shape, parts = self.shape, {}
+        for key, kid in self.present():
+            is_scalar = kid.kind == "scalar"
+            parts[key] = self.reader.read(kid.slot, kid.path) if is_scalar else node_of(self.kids[key]).value(copied)
+        if shape.kind == "set":
+            value: Any = SetOf(shape.kids, [key for key, there in parts.items() if there])
+        elif shape.kind == "object":
+            value = shape.cls(**parts)
+        else:
+            value = Map(parts) if shape.kind == "map" else Table(shape.kids, parts)
+        if copied is not None:
+            copied[self] = value
+        return value
+
+
+@define(eq=False)
+class _DraftReader(Reader):
+    """Has the scalars of a draft. They are not in the row, so nothing is recorded."""
+
+    values: dict[int, Any] = Factory(dict)
+    before_read: Callable[[], None] = lambda: None
+
+    def read(self, slot: int, path: str) -> Any:
+        self.before_read()
+        return self.values[slot] if slot in self.values else super().read(slot, path)
+
+    def write(self, slot: int, value: Any) -> None:
+        self.values[slot] = value if type(value) is MemberSet else self.recorder.storable(value)
+
+
+@define(eq=False)
+class Drafts:
+    """What one run of a function has done to the records and collections of the state.
+
+    reader: that of the state. build: makes a node and its view. moved: for each replaced part its first view, and the
+    line. fixed: the nodes that may not change any more, and why. hashed: their values, if they were hashed. sources:
+    the values that drafts were made from. stored: the first node of each of them, by its identity. changeable: sets and
+    dicts among them, with their content and the line. refused: an error, which the function may have caught. used,
+    spare: the drafts of this run, and of earlier ones.
+    """
+
+    reader: Reader
+    build: Callable[[Shape, Reader, Drafts], Node]
+    _moved: dict[tuple[Node, Any], tuple[Any, str]] = Factory(dict)
+    _fixed: dict[Node, str] = Factory(dict)
+    _hashed: dict[Node, Any] = Factory(dict)
+    _sources: dict[Node, Any] = Factory(dict)
+    _stored: dict[object, tuple[Node, Any]] = Factory(dict)
+    _changeable: list[tuple[Node, Any, object, str]] = Factory(list)
+    _refused: SpecError | None = None
+    _used: list[tuple[Node, _DraftReader]] = Factory(list)
+    _spare: dict[Shape, list[tuple[Node, _DraftReader]]] = Factory(dict)
+
+    # ---------------------------------------------------------------- changes
+    def before_change(self, node: Node) -> None:
+        """Raise SpecError unless a node may change: in Python, the change would also show in a value."""
+        self.reader.recorder.begin_change()
+        if node in self._fixed:
+            self._refuse(f"{node.shape.path} is changed {self._fixed[node]}")
+        if node in self._sources and (name := name_of(self._sources.pop(node))):
+            message = f"{node.shape.path} is changed while `{name}` holds the value that was assigned to it. "
+            self._refuse(message + "Python would change both.\n  assign copy.deepcopy(...), or use only the field")
+
+    def assign(self, node: Node, key: Any, value: Any) -> None:
+        """Assign to a field or an entry of a node; ABSENT deletes an entry of a Table."""
+        kid = node.shape.kids[key]
+        self.before_change(node)
+        recorder = self.reader.recorder
+        if recorder.notes_lines and value is not node.kids.get(key, ABSENT):
+            recorder.lines.update(dict.fromkeys((each.slot for each in kid.walk()), current_line()))
+        if kid.kind == "scalar":
+            node.reader.write(kid.slot, value)
+            return
+        if value is not ABSENT and not isinstance(value, View):
+            value = self._draft(kid, value).view
+        self._put(node, key, value)
+
+    def _put(self, node: Node, key: Any, view: Any) -> None:
+        kid = node.shape.kids[key]
+        if view is not ABSENT and node_of(view).shape is not kid:
+            refuse_other_shape(kid, node_of(view).shape)
+        if node.shape.kind == "table":
+            node.reader.write(kid.slot, view is not ABSENT)
+        if view is not node.kids[key]:
+            first, _ = self._moved.get((node, key), (node.kids[key], ""))
+            self._moved[node, key] = first, current_line()
+            node.kids[key] = None if view is ABSENT else view
+
+    def _draft(self, shape: Shape, value: Any) -> Node:
+        """A node with this value. Building a view takes long, so later runs use it again."""
+        if self._spare.get(shape):
+            node, reader = self._spare[shape].pop()
+        else:
+            reader = _DraftReader(self.reader.recorder, before_read=self._refuse_changed_sources)
+            node = self.build(shape, reader, self)
+        self._used.append((node, reader))
+        self._fill(node, value, id(value))
+        return node
+
+    def _fill(self, node: Node, value: Any, identity: object) -> None:
+        """identity: tells whether a value is stored twice. A default counts as a new value each time."""
+        for key, kid, part in parts_for(node.shape, value):
+            if kid.kind == "scalar":
+                node.reader.write(kid.slot, part)
+            elif part is ABSENT or isinstance(part, View):
+                self._put(node, key, part)
+            else:
+                if node.shape.kind == "table":
+                    node.reader.write(kid.slot, True)
+                is_default = isinstance(identity, tuple) or _is_default(node.shape, key, part)
+                self._fill(node_of(node.kids[key]), part, (identity, key) if is_default else id(part))
+        if not isinstance(value, frozenset):
+            self._note_source(node, value, identity)
+
+    def _note_source(self, node: Node, value: Any, identity: object) -> None:
+        self._sources[node] = value
+        first, _ = self._stored.setdefault(identity, (node, value))
+        if first is not node:
+            why = f"after {first.shape.path} and {node.shape.path} got one object. Python would change both.\n"
+            self._fixed[first] = self._fixed[node] = why + "  give each its own, e.g. with copy.deepcopy(...)"
+        if node.shape.kind != "object" and not isinstance(value, (Map, SetOf)):
+            self._changeable.append((node, value, _content(value), current_line()))
+
+    # ---------------------------------------------------------------- values
+    def hashed(self, node: Node) -> Any:
+        """The value of a record that goes into a set or a message."""
+        copied: dict[Node, Any] = {}
+        value = node.value(copied)
+        why = "after it went into a message, a set or a dict. Python would change it there, too.\n"
+        self._fixed |= dict.fromkeys(copied, why + "  put copy.deepcopy(...) there, or assign a new object")
+        self._hashed |= copied
+        return value
+
+    def shallow_copy(self, node: Node) -> Any:
+        """The value for `copy.copy`, which in Python shares the records and collections inside."""
+        copied: dict[Node, Any] = {}
+        node.value(copied)
+        value = copied.pop(node)
+        why = "after copy.copy(...) of what contains it. Python would change the copy, too.\n"
+        self._fixed |= dict.fromkeys(copied, why + "  write copy.deepcopy(...)")
+        self._stored |= {id(part): (inner, part) for inner, part in copied.items()}
+        return value
+
+    # ---------------------------------------------------------------- the end of a run
+    def refuse_mistakes(self) -> None:
+        """Raise SpecError if the run has lost Python's meaning, however it has ended."""
+        if self._refused is not None:
+            raise self._refused
+        self._refuse_changed_sources()
+
+    def commit(self) -> None:
+        """Write each moved view to its place. Raises SpecError if one is in two places."""
+        if not self._moved:
+            return
+        placed, replaced = self._write_moved()
+        seen: dict[Node, Shape] = {}
+        for node, shape, line in placed:
+            stays = node.reader is self.reader and node.shape not in replaced
+            other = seen.setdefault(node, node.shape if stays else shape)
+            if other is not shape:
+                message = f"{shape.path} and {other.path} are one object when the action ends, and would change "
+                raise SpecError(message + f"together.\n  assign copy.deepcopy(...), or replace one of them{at(line)}")
+
+    @contextmanager
+    def committed(self, table: Node) -> Iterator[None]:
+        """A context in which the slots are as if the action ended now, for a Table that looks for a free id."""
+        recorder = self.reader.recorder
+        writes, recorder.writes = recorder.writes, recorder.writes.copy()
+        try:
+            placed, replaced = self._write_moved()
+            stays = table.reader is self.reader and table.shape not in replaced
+            if not stays and not any(node is table and shape is table.shape for node, shape, _ in placed):
+                message = f"{table.shape.path}.add() after this Table was moved or replaced: its free ids are unknown."
+                self._refuse(message + "\n  add the object first, or assign it to an id")
+            yield
+        finally:
+            recorder.writes = writes
+
+    def _write_moved(self) -> tuple[list[tuple[Node, Shape, str]], set[Shape]]:
+        """Returns each node that was written, with its place and the line, and all places that were written."""
+        written: dict[int, Any] = {}
+        placed: list[tuple[Node, Shape, str]] = []
+        replaced: set[Shape] = set()
+
+        def place(view: Any, shape: Shape, line: str) -> None:
+            node = node_of(view)
+            placed.append((node, shape, line))
+            if node.shape.kind == "table":
+                erase(shape, written)
+            for key, own in node.present():
+                kid = shape.kids[key]
+                if kid.slot >= 0:
+                    written[kid.slot] = node.reader.read(own.slot, own.path)
+                if kid.kind != "scalar":
+                    place(node.kids[key], kid, line)
+
+        moved = [(node.shape.kids[key], node, key) for node, key in self._moved if node.reader is self.reader]
+        for shape, node, key in sorted(moved, key=lambda each: len(each[0].path)):  # the outer places first
+            first, line = self._moved[node, key]
+            if shape not in replaced and node.kids[key] is not first:
+                replaced.update(shape.walk())
+                if node.kids[key] is None:
+                    erase(shape, written)
+                else:
+                    place(node.kids[key], shape, line)
+        for slot, value in written.items():
+            self.reader.write(slot, value)
+        return placed, replaced
+
+    def reset(self) -> None:
+        """Put every view back, for the next run."""
+        if not (self._moved or self._used or self._fixed or self._refused):
+            return
+        for (node, key), (first, _) in self._moved.items():
+            node.kids[key] = first
+        for node, value in self._hashed.items():
+            _retire(node, value)
+        for node, reader in self._used:
+            reader.values.clear()
+            self._spare.setdefault(node.shape, []).append((node, reader))
+        for each in (self._moved, self._fixed, self._hashed, self._sources, self._stored, self._changeable, self._used):
+            each.clear()
+        self._refused = None
+
+    def _refuse_changed_sources(self) -> None:
+        for node, value, content, line in self._changeable:
+            if _content(value) != content:
+                message = f"a {type(value).__name__} is changed after it was assigned to {node.shape.path}. Python "
+                self._refuse(message + "would change both.\n  assign a copy, or change only the field", line)
+
+    def _refuse(self, message: str, line: str = "") -> NoReturn:
+        self._refused = SpecError(message + at(line or current_line()))
+        raise self._refused
+
+
+def _retire(node: Node, value: Any) -> None:
+    """Turn a hashed view into the value that it had, because a cache may keep it. The node gets a new view."""
+    old, node.view = node.view, object.__new__(type(node.view))
+    if node.home is not None:
+        kids, key = node.home
+        kids[key] = node.view
+    _set_class(old, node.shape.cls)
+    for name in node.shape.kids:
+        object.__setattr__(old, name, getattr(value, name))
+
+
+def _is_default(shape: Shape, key: Any, part: Any) -> bool:
+    return shape.kind == "object" and part is getattr(attrs.fields(shape.cls), key).default
+
+
+def _content(value: Mapping[Any, Any] | AbstractSet[Any]) -> object:
+    """What a set or a dict holds, without reading the views in it."""
+    if isinstance(value, Mapping):
+        return {key: (id(part),) if isinstance(part, View) else (None, part) for key, part in value.items()}
+    return frozenset(value)

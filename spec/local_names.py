@@ -1,0 +1,56 @@
+"""Finds out whether a running action may still use an object under one of its local names."""
+
+from __future__ import annotations
+
+import dis
+import gc
+from collections.abc import Iterator
+from functools import lru_cache
+from types import CodeType, FunctionType, ModuleType
+from typing import Any
+
+from clusterproof.source_lines import user_frames
+from clusterproof.state_class import View
+
+
+def name_of(wanted: object) -> str:
+    """A variable of the user's running functions that holds an object and may be used again; empty if there is none.
+
+    The variables around the action are constants, as globals are.
+    """
+    frames, seen = list(user_frames()), set[int]()
+    for frame in frames:
+        constants = frame.f_code.co_freevars if frame is frames[-1] else ()
+        for name, value in frame.f_locals.items():
+            used = name not in constants and name in _used_after(frame.f_code, frame.f_lasti)
+            if used and any(part is wanted for part in _reachable(value, seen)):
+                return name
+    return ""
+
+
+@lru_cache(maxsize=4096)
+def _used_after(code: CodeType, offset: int) -> frozenset[str]:
+    """The variables that may be used after an instruction: later, in a loop around it, or by an inner function."""
+    instructions = list(dis.get_instructions(code))
+    jumps = [each for each in instructions if each.opcode in dis.hasjrel and each.argval <= each.offset]
+    for jump in reversed(jumps):
+        if jump.offset >= offset:
+            offset = min(offset, jump.argval)
+    loaded = [each.argval for each in instructions if each.offset >= offset and "LOAD_FAST" in each.opname]
+    names = [name for each in loaded for name in (each if isinstance(each, tuple) else (each,))]
+    return frozenset((*names, *code.co_cellvars, *code.co_freevars))
+
+
+def _reachable(value: Any, seen: set[int]) -> Iterator[Any]:
+    """An object and all that it holds, without the state and without globals."""
+    pending = [value]
+    while pending:
+        one = pending.pop()
+        if id(one) in seen or issubclass(type(one), (View, type, ModuleType)):
+            continue
+        seen.add(id(one))
+        yield one
+        if type(one) is FunctionType:
+            pending += (one.__closure__, one.__defaults__, one.__kwdefaults__)
+        else:
+            pending += gc.get_referents(one)

@@ -1,0 +1,50 @@
+"""Finds the line of the specification that is running, or that raised an exception, for messages."""
+
+from __future__ import annotations
+
+import inspect
+import os
+import traceback
+from collections.abc import Iterator
+from types import FrameType
+
+from clusterproof.surroundings import BUILT_IN
+
+_ENTRY = "clusterproof.evaluation"
+"""The module that calls the functions of a specification."""
+
+_LIBRARIES = (BUILT_IN, "attr.", "collections.", "copy.", "functools.", "contextlib.")
+
+
+def user_frames() -> Iterator[FrameType]:
+    """The running functions that the user wrote, from the innermost one to the action or property."""
+    frame = inspect.currentframe()
+    while frame is not None and frame.f_globals.get("__name__") != _ENTRY:
+        if _is_of_user(frame):
+            yield frame
+        frame = frame.f_back
+
+
+def current_line() -> str:
+    """The running line of the user, e.g. "lock.py:23"; empty in a built-in model."""
+    return next((_shown(frame, frame.f_lineno) for frame in user_frames()), "")
+
+
+def line_of(error: BaseException) -> str:
+    """The last line of the user before an exception; empty if there is none."""
+    lines = [_shown(frame, line) for frame, line in traceback.walk_tb(error.__traceback__) if _is_of_user(frame)]
+    return lines[-1] if lines else ""
+
+
+def at(line: str) -> str:
+    """The end of a message that names a line."""
+    return f"\n  at {line}" if line else ""
+
+
+def _is_of_user(frame: FrameType) -> bool:
+    is_library = f"{frame.f_globals.get('__name__')}.".startswith(_LIBRARIES)
+    return not is_library and not frame.f_code.co_filename.startswith("<attrs")
+
+
+def _shown(frame: FrameType, line: int) -> str:
+    return f"{os.path.basename(frame.f_code.co_filename)}:{line}"  # noqa: PTH119  (a Path is slow for every write)
