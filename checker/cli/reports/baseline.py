@@ -35,9 +35,13 @@ def _findings_in(path: str) -> list[Answer]:
         return [_finding(each) for each in found]
     except OSError as error:
         raise UsageError(f"--baseline {path}: {error.strerror}") from None
-    except (ValueError, RecursionError) as error:  # UnicodeDecodeError and JSONDecodeError, too
-        why = str(error) if isinstance(error, TraceFileError) else "this is not JSON"
-        raise UsageError(f"--baseline {path}: {why}; write the file with --json {path}") from None
+    except TraceFileError as error:  # it begins with the path
+        problem = str(error)
+    except json.JSONDecodeError as error:
+        problem = f"{path}:{error.lineno}: this is not JSON"
+    except (ValueError, RecursionError):  # UnicodeDecodeError, too
+        problem = f"{path}: this is not JSON"
+    raise UsageError(f"--baseline {problem}; write the file with --json {path}")
 
 
 def _finding(item: Reader) -> Answer:

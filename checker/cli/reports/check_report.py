@@ -12,7 +12,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.cli.reports.answers import is_expected
-from clusterproof.checker.cli.reports.destinations import inputs_of
+from clusterproof.checker.cli.reports.destinations import destinations_of, inputs_of
 from clusterproof.checker.cli.reports.details import details
 from clusterproof.checker.cli.reports.evidence_files import Evidence, write_evidence
 from clusterproof.checker.cli.reports.expected import Expected
@@ -49,10 +49,12 @@ def check_report(
     fail_on = "undetermined" if is_interrupted else fail_on
     answers = expected.marked(verdict_answers(result.properties, subject, fail_on))
     judged = zip(result.properties, answers, strict=True)
+    inputs = inputs_of(subject.request)
+    others = [*inputs, *map(Path, [*options.baseline, *destinations_of(options).values()])]
     outcome = Outcome(
         subject=subject,
         result=result,
-        evidence=write_evidence(result, Path(options.out)) if options.out else Evidence(),
+        evidence=write_evidence(result, Path(options.out), others) if options.out else Evidence(),
         exit_code=exit_code([Verdict.PROVED if is_expected(each) else one.verdict for one, each in judged], fail_on),
         terminal=Terminal.of(sys.stdout),
         answers=answers,
@@ -79,7 +81,7 @@ def check_report(
         text=text,
         data=partial(_json, outcome, Path(options.json or "").parent),
         gaps=[*_gaps(outcome, is_interrupted)],
-        inputs=inputs_of(subject.request),
+        inputs=inputs,
     )
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 
@@ -29,13 +30,17 @@ class Evidence:
     has_failed: bool = False
 
 
-def write_evidence(result: CheckResult, directory: Path) -> Evidence:
-    """Write every trace of a result into a folder, as JSON, Markdown, DOT and, if possible, SVG and PNG."""
+def write_evidence(result: CheckResult, directory: Path, others: Iterable[Path] = ()) -> Evidence:
+    """Write every trace of a result into a folder, as JSON, Markdown, DOT and, if possible, SVG and PNG.
+
+    others: inputs and other results, whose names no trace may take.
+    """
+    taken = [each.stem for each in others if os.path.realpath(each.parent) == os.path.realpath(directory)]
     traces: dict[int, Path] = {}
     files: list[Path] = []
     message = ""
     try:
-        traces = trace_files(result.traces, directory)
+        traces = trace_files(result.traces, directory, taken)
         for trace in result.traces:
             path, shared = traces[id(trace)], as_file(trace, directory)
             files.append(path)
@@ -50,22 +55,22 @@ def write_evidence(result: CheckResult, directory: Path) -> Evidence:
     return Evidence(traces=traces, files=tuple(files), message=message)
 
 
-def trace_files(traces: Iterable[Trace], directory: Path) -> dict[int, Path]:
+def trace_files(traces: Iterable[Trace], directory: Path, taken: Iterable[str] = ()) -> dict[int, Path]:
     """Write every trace into a folder as JSON. Returns the files by the identity of the trace. Raises OSError."""
     from clusterproof.checker.render.itf import write_trace
 
     directory.mkdir(parents=True, exist_ok=True)
     written: dict[int, Path] = {}
-    for trace, name in trace_names(traces):
+    for trace, name in trace_names(traces, taken):
         path = directory / name
         write_trace(as_file(trace, directory), path)
         written[id(trace)] = path
     return written
 
 
-def trace_names(traces: Iterable[Trace]) -> Iterator[tuple[Trace, str]]:
-    """Every trace with the name of its file."""
-    taken: set[str] = set()
+def trace_names(traces: Iterable[Trace], taken: Iterable[str] = ()) -> Iterator[tuple[Trace, str]]:
+    """Every trace with the name of its file. taken: the names of other files, without their extensions."""
+    taken = set(taken)
     for trace in traces:
         stem = _stem(trace, taken)
         taken.add(stem)

@@ -109,6 +109,15 @@ def test_an_earlier_result_is_replaced(command: Command) -> None:
     assert json.loads(Path("k8s/reports/drill.json").read_text())["exit_code"] == 0
 
 
+@pytest.mark.usefixtures("bridge")
+def test_a_trace_leaves_its_name_to_another_result(command: Command) -> None:
+    """If --json names the file that a trace would get, the trace gets another one."""
+    command("check", "bridge.py:system", "--property=calm", "--out=out", "--json=out/calm.json")
+
+    assert "exit_code" in json.loads(Path("out/calm.json").read_text())
+    assert "#meta" in json.loads(Path("out/calm-2.json").read_text())
+
+
 @pytest.mark.parametrize(("kind", "start"), [("json", "{"), ("sarif", "{"), ("junit", "<?xml"), ("html", "<!doctype")])
 @pytest.mark.usefixtures("bridge")
 def test_every_format_goes_to_standard_output(command: Command, kind: str, start: str) -> None:
