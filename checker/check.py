@@ -4,15 +4,20 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from typing import Any
+
+import attrs
 
 from clusterproof.checker.checking.assumptions import assumptions_of, declared_marks
 from clusterproof.checker.checking.run import Run
 from clusterproof.checker.checking.selection import OnRefuted
 from clusterproof.checker.engines.choice import AUTO, engine_named
 from clusterproof.checker.engines.verification import Verification
+from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import joined_statistics
+from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.checkpoints import Checkpoints
 from clusterproof.checker.searching.machines import RemoteSystem
@@ -51,6 +56,7 @@ def check_system(
     fewer_faults: bool = False,
     remote: RemoteSystem | None = None,
     reductions: bool = True,
+    audit: bool = True,
 ) -> CheckResult:
     """Check a system and answer each property.
 
@@ -66,7 +72,8 @@ def check_system(
     system act last; what this does not prove is checked in all orders. workers: how many cores to use, which changes no
     result. on_refuted: is called with refuted properties as soon as they are known; the result may have more objects
     for them. fewer_faults: leave out faults that only make a counterexample shorter. remote: other machines for slices.
-    reductions: False searches every state in every order, whatever the other arguments say.
+    reductions: False searches every state in every order, whatever the other arguments say. audit: follow
+    proofs that used a reduction by random runs without any.
     Raises CheckpointError if a check cannot be resumed, and SpecError for a wrong specification or an unknown name.
     """
     _reject_contradictions(engine, orders, checkpoints)
@@ -102,7 +109,21 @@ def check_system(
     results = run.check(chosen, sliced=slices, merged=orders == MERGED_ORDERS)
     taken = (run.noted.engine or engine) if engine == AUTO else engine
     verified = run.verified(chosen, verify, taken) if verify and not run.noted.interrupted else None
-    return _result_of(run, results, verified, engine=run.noted.engine or engine, seconds=time.monotonic() - started)
+    result = _result_of(run, results, verified, engine=run.noted.engine or engine, seconds=time.monotonic() - started)
+    return with_audit(result, system, attrs.evolve(options.bounds, seconds=run.time.left())) if audit else result
+
+
+def with_audit(result: CheckResult, system: System[Any], bounds: Bounds) -> CheckResult:
+    """The result after an audit, if a proof needs one. bounds: the memory, and the seconds that are left."""
+    if not any(one.needs_audit for one in result.properties):
+        return result
+    reasons = [*(one.cut for one in result.explorations), *(one.reason for one in result.properties)]
+    if StoppedBy.USER not in map(stopped_by, reasons):
+        with suppress(KeyboardInterrupt):
+            from clusterproof.checker.audit import audited  # noqa: PLC0415  (small systems use no reduction)
+
+            return audited(result, system, bounds)
+    return attrs.evolve(result, audit=Audit(cut=INTERRUPTED))
 
 
 def _result_of(

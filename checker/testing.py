@@ -19,7 +19,14 @@ from typing import Any
 
 from clusterproof.checker.check import AUTO_ORDERS, check_system
 from clusterproof.checker.evidence.pinned import broken_along, properties_named
-from clusterproof.checker.evidence.replay import ReplayError, replay_steps, step_text, steps_written
+from clusterproof.checker.evidence.replay import (
+    START_SEED,
+    ReplayError,
+    replay_steps,
+    start_of,
+    step_text,
+    steps_written,
+)
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
@@ -126,17 +133,15 @@ def assert_fixed(
         raise PropertyFailed(f"{error}; if that is meant, delete this test") from None
 
 
-def replay(system: System[Any], steps: Sequence[str], *, start: int = 0) -> list[Any]:
+def replay(system: System[Any], steps: Sequence[str], *, start: int = 0, start_seed: int | None = None) -> list[Any]:
     """The states that the steps lead through, beginning with an initial one.
 
-    steps: as traces write them, e.g. `scheduler.bind(web-0) -> node=n1`. start: the number of the initial state. Raises
-    ReplayError if a step is not possible.
+    steps: as traces write them, e.g. `scheduler.bind(web-0) -> node=n1`. start: the number of the initial state.
+    start_seed: instead, the seed with which the audit drew it. Raises ReplayError if a step is not possible.
     """
-    compiled = Compiled(with_exchanged_states(system))
-    rows = compiled.initial_rows()
-    if not 0 <= start < len(rows):
-        raise ReplayError(f"initial state {start} does not exist, there are {len(rows)}")
-    taken = replay_steps(compiled, rows[start], steps_written(compiled, steps))
+    compiled = Compiled(with_exchanged_states(system) if start_seed is None else system)
+    first = start_of(compiled, {"initial": start, START_SEED: start_seed})
+    taken = replay_steps(compiled, first, steps_written(compiled, steps))
     return [compiled.schema.state(row) for row in taken]
 
 
@@ -190,6 +195,7 @@ def replay_line(trace: Trace) -> str:
     """A line of Python that repeats the steps of a trace, if `system` is the system."""
     steps = [step_text(name, label) for name, label in trace.run["steps"]]
     start = f", start={trace.run['initial']}" if trace.run["initial"] else ""
+    start += f", start_seed={trace.run[START_SEED]}" if START_SEED in trace.run else ""
     return f"from clusterproof.checker.testing import replay; replay(system, {steps!r}{start})"
 
 

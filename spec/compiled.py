@@ -216,14 +216,15 @@ class Compiled:
     def initial_rows(self) -> list[str]:
         """The rows to start from, in order and without duplicates."""
         if not self.starts:
-            self.starts = self._first_rows()
+            self.starts = self.rows_of(self.system.initial_states)
         return list(self.starts)
 
-    def _first_rows(self) -> list[str]:
+    def rows_of(self, states: Iterable[Any]) -> list[str]:
+        """The rows with which runs from these states begin."""
         extra = [slot for slot in self.schema.slots if slot.role in ("budget", "deadline")]
         budgets = {str(action): budget for action, budget in self.system.budgets.items()}
         rows: dict[str, None] = {}
-        for state in self.system.initial_states:
+        for state in states:
             row = self._untimed(self.schema.row(state))
             if not is_built_in(type(state)):
                 self.schema.check_types(enumerate(row), {}, "the initial state")

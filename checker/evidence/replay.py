@@ -2,16 +2,37 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from itertools import zip_longest
+from typing import Any
 
 from clusterproof.checker.searching.search import Stepped
 from clusterproof.compiled import Compiled
 from clusterproof.instances import Instance, Step
 
+START_SEED = "start_seed"
+"""The key of a trace that begins in an initial state which the audit drew."""
+
 
 class ReplayError(Exception):
     """A step is not enabled, or leads to another state."""
+
+
+def start_of(compiled: Compiled, run: Mapping[str, Any]) -> str:
+    """The row in which a trace begins. Raises ReplayError if there is none."""
+    number, seed = run.get("initial", 0), run.get(START_SEED)
+    if seed is not None:
+        from clusterproof.checker.walks.starts import Starts  # noqa: PLC0415  (few traces need it)
+
+        row = Starts(compiled).drawn(seed) if isinstance(seed, int) else None
+        if row is None:
+            raise ReplayError(f"the seed {seed!r} gives no initial state; check again")
+        compiled.starts = [row, *compiled.initial_rows()]
+        return row
+    starts = compiled.initial_rows()
+    if not isinstance(number, int) or not 0 <= number < len(starts):
+        raise ReplayError(f"initial state {number} does not exist, there are {len(starts)}; check again")
+    return starts[number]
 
 
 def replay_steps(

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from clusterproof.checker.evidence.building import shown_steps
-from clusterproof.checker.evidence.replay import ReplayError, replay_steps, steps_named
+from clusterproof.checker.evidence.replay import ReplayError, replay_steps, start_of, steps_named
 from clusterproof.checker.searching.memo import remember
 from clusterproof.checker.searching.search import Stepped
 from clusterproof.compiled import Compiled
@@ -31,7 +31,7 @@ class Run:
 def run_of(compiled: Compiled, run: Mapping[str, Any]) -> Run:
     """The run of a trace in the system or slice where it was found. Raises ReplayError if it does not replay."""
     steps = steps_named(compiled, run["steps"])
-    rows = replay_steps(compiled, compiled.initial_rows()[run.get("initial", 0)], steps)
+    rows = replay_steps(compiled, start_of(compiled, run), steps)
     return Run(
         compiled=compiled, steps=steps, rows=rows, shown=[0, *shown_steps(compiled, steps, run.get("loop_from"))]
     )

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from hypothesis import strategies as st
 
-from clusterproof.checker.walks.mix import Mix
+from clusterproof.checker.walks.mix import MANNERS, Mix
 
 MOST_CHANGES = 4
 DISTURBANCE_RATES = (0.3, 0.1, 0.03, 0.01)
@@ -24,7 +24,7 @@ def mixes(draw: st.DrawFn, actions_of_scopes: Sequence[Sequence[str]]) -> Mix:
         scope=scope,
         off=draw(st.frozensets(names, max_size=len(actions_of_scopes[scope]) // 2)) if some else frozenset(),
         weights=draw(st.dictionaries(names, st.sampled_from(WEIGHTS), max_size=4)) if some else {},
-        manner=draw(st.sampled_from(("uniform", "rare", "priority"))),
+        manner=draw(st.sampled_from(MANNERS)),
         changes=draw(st.integers(0, MOST_CHANGES)),
         disturbance_rate=draw(st.sampled_from(DISTURBANCE_RATES)),
         restart_rate=draw(st.sampled_from(RESTART_RATES)),

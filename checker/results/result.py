@@ -7,6 +7,7 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
 from clusterproof.checker.results.statistics import FunctionStatistics
@@ -59,6 +60,11 @@ class PropertyResult:
         """The reductions that have to be sound for the verdict to be right. A trace that replays needs none."""
         return self.reductions if self.verdict is not None and self.rests_on_every_state else frozenset()
 
+    @property
+    def needs_audit(self) -> bool:
+        """Whether it is PROVED by a search that left something out."""
+        return self.verdict is Verdict.PROVED and is_reduced(self.rests_on)
+
 
 @frozen(kw_only=True)
 class Exploration:
@@ -106,7 +112,8 @@ class CheckResult:
     never_fired: actions that changed nothing anywhere; never_struck: the same for faults. marks_missing: `cover` marks
     that were never reached. diagnostics: findings that influence no verdict. coverage: of a random search. verified:
     the result of a verification, if one was requested. statistics: how often each function was called. unmerged: the
-    actions that prevented orders of steps from being merged. warnings: values outside the type of their field.
+    actions that prevented orders of steps from being merged. warnings: values outside the type of their field. audit:
+    None if no proof needed one.
     """
 
     engine: str
@@ -126,6 +133,7 @@ class CheckResult:
     verified: str = ""
     statistics: tuple[FunctionStatistics, ...] = ()
     unmerged: tuple[str, ...] = ()
+    audit: Audit | None = None
 
     @property
     def states(self) -> int:
@@ -231,6 +239,7 @@ class CheckResult:
             "chance_missed": self.chance_missed,
             "assumptions": list(self.assumptions),
             "reductions": reductions_json(self.reductions),
+            "audit": self.audit and self.audit.to_json(),
             "explorations": [
                 {
                     "slice": one.part,

@@ -23,7 +23,7 @@ from clusterproof.checker.targets.inputs import (
 from clusterproof.checker.targets.request import Request
 from clusterproof.checker.targets.subject import Group, Preparation, Subject
 from clusterproof.data_classes import frozen
-from clusterproof.system import System
+from clusterproof.system import Bounds, System
 
 if TYPE_CHECKING:
     from clusterproof.claims import Property
@@ -114,8 +114,10 @@ class _Cluster:
         return attrs.evolve(self._described(system, start), incomplete=incomplete, unstarted=not found.states)
 
     def divided(self, groups: Sequence[ObjectGroup]) -> Subject:
-        """A subject with a part for each independent group of objects. Its own system only provides information."""
-        from clusterproof.models.kubernetes.cluster import cluster_system
+        """A subject with a part for each independent group of objects.
+
+        Its own system has all objects, for the audit. Nobody searches for its initial states.
+        """
         from clusterproof.models.kubernetes.initial.groups import without_services
         from clusterproof.properties.room import is_about_services
 
@@ -129,10 +131,7 @@ class _Cluster:
             room = partial(prepare, without_services(group)) if group.shares and not group.only_services else None
             size = len(group.objects) + group.pods
             apart.append(Group(request=asked, prepare=partial(prepare, group), prepare_room=room, size=size))
-        scope = attrs.evolve(self.scope, start="apply")
-        system, _ = cluster_system(
-            self.inputs.applied, self.inputs.topology, scope, properties=self.properties, name=self.title
-        )
+        system = self.subject(Preparation(bounds=Bounds(states=0))).system
         return attrs.evolve(self._described(system, start_text(self.scope.start, 0), len(apart)), apart=tuple(apart))
 
     def restricted(self, objects: Collection[str]) -> _Cluster:

@@ -28,7 +28,7 @@ class Subject:
     known, or Ctrl-C ended the search for them, so nothing is searched. about_files: what users should know about their
     files. warnings: what the model ignores. asked: the request. applied: the Manifests of a cluster, one after the
     other. most_seconds: the time limit of the whole check; the system has the rest of it. apart: the independent groups
-    of objects, if there are several; the system then only provides information. rooms: the property that verifies the
+    of objects, if there are several; the system then serves only the audit. rooms: the property that verifies the
     independence of a group. part: what other machines leave to this one, if the check is divided. build: makes the
     system again in another process; None if that is not possible.
     """

@@ -10,6 +10,7 @@ from attrs import Factory
 from clusterproof.data_classes import frozen
 
 Manner = Literal["uniform", "rare", "priority"]
+MANNERS: tuple[Manner, ...] = ("uniform", "rare", "priority")
 
 
 @frozen(kw_only=True)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import random
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 
 from attrs import field
 
@@ -32,12 +32,13 @@ MOST_NAMED = 5_000
 class Terrain:
     """A compiled system with everything that random runs need, and their findings.
 
-    instances: those of the system by number, followed by the clock. taken: how often each was taken. idle: how often
-    this changed only numbers that nobody compares.
+    pause: is called before each step, and may raise to end the run. instances: those of the system by number, followed
+    by the clock. taken: how often each was taken. idle: how often this changed only numbers that nobody compares.
     """
 
     compiled: Compiled
     abouts: Sequence[PropertyInstance]
+    pause: Callable[[], object] = lambda: None
     memo: Memo = field(init=False)
     readers: Readers = field(init=False)
     judges: Judges = field(init=False)
@@ -76,6 +77,7 @@ class Terrain:
     def taken_by(self, row: str, possible: Possible, chance: random.Random) -> tuple[Step, list[int]] | None:
         """A step of an enabled instance that changes something, and the slots in which the rows may differ."""
         instance, evaluation = possible
+        self.pause()
         if self._has_to_wait(row, instance):
             return None
         outcomes = evaluation.outcomes
@@ -125,7 +127,7 @@ class Terrain:
     def is_stuck(self, row: str) -> bool:
         """Whether nothing at all is possible, not even a step that needs an id from an exhausted pool."""
         found = self.compiled.steps(row)
-        return not found.exhausted and all(step.row == row for step in found.steps)
+        return not (found.exhausted or found.beyond) and all(step.row == row for step in found.steps)
 
     def forget_much(self) -> None:
         """Limit the memory for functions and properties; results that are needed again are calculated again."""
@@ -162,6 +164,8 @@ class Terrain:
 
     def next_step(self, row: str, enabled: Enabled, schedule: Schedule) -> tuple[Step, list[int]] | None:
         """The step that a schedule takes from a row; None if there is none."""
+        if self.compiled.is_beyond(row):
+            return None
         possible = enabled.all()
         for _, evaluation in possible:
             if evaluation.exhausted:

@@ -48,6 +48,7 @@ LAYERS = {
         evidence remote slicing
         engines
         checking
+        audit
         check
         explore targets testing
         cli state_machine

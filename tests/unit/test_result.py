@@ -23,6 +23,7 @@ RUN = {
     "peak_mib",
     "chance_missed",
     "reductions",
+    "audit",
     "assumptions",
     "explorations",
     "not_checked",

@@ -11,6 +11,7 @@ import attrs
 from clusterproof.checker.checking.selection import named
 from clusterproof.checker.cli.commands.incomplete import without_promise
 from clusterproof.checker.cli.commands.parts import joined, with_bound
+from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult, Exploration
 from clusterproof.checker.results.statistics import joined_statistics
@@ -101,8 +102,10 @@ def joined_groups(found: Sequence[GroupResult], subject: Subject, started: float
 def _together(results: Sequence[CheckResult]) -> CheckResult:
     """The combined results of all groups. An action that happened in one group has happened."""
     first, searched = results[0], [one for one in results if one.states] or results
+    audits = [one.audit for one in results if one.audit is not None]
     return attrs.evolve(
         first,
+        audit=sum(audits, Audit()) if audits else None,
         engine=" and ".join(dict.fromkeys(one.engine for one in searched)),
         properties=tuple(
             attrs.evolve(each, reductions=each.reductions | {Reduction.COMPOSITION})

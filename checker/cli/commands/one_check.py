@@ -30,6 +30,7 @@ class OneCheck:
     checkpoints: Checkpoints | None = None
     orders: str = AUTO_ORDERS
     workers: int = 1
+    audit: bool = True
 
     def result(
         self,
@@ -42,6 +43,7 @@ class OneCheck:
         request = subject.request
         if subject.unstarted:
             return unexplored(subject)
+        how = attrs.evolve(self, audit=self.audit and not subject.incomplete)  # then nothing is PROVED
         result = check_system(
             subject.system,
             properties=subject.named or None,
@@ -54,7 +56,7 @@ class OneCheck:
             on_refuted=on_refuted,
             fewer_faults=subject.is_cluster,
             remote=RemoteSystem(machines, subject.build) if machines and subject.build else None,
-            **attrs.asdict(self, recurse=False),
+            **attrs.asdict(how, recurse=False),
         )
         if subject.incomplete:
             result = without_promise(result, subject.incomplete)

@@ -16,7 +16,7 @@ import attrs
 
 from clusterproof.checker.cli.commands.reexecution import Reexecuted, reexecute
 from clusterproof.checker.evidence.pinned import broken_along, properties_named
-from clusterproof.checker.evidence.replay import step_text
+from clusterproof.checker.evidence.replay import START_SEED, step_text
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.render.phrases import RUN_KIND, witness_text
 from clusterproof.checker.results.trace import Trace
@@ -171,7 +171,7 @@ def _system_words(done: Reexecuted, directory: Path) -> Iterator[tuple[str, str]
     for key, value in words.items():
         if value:
             yield key, _source(value, " " * 8)
-    if not request.reductions:
+    if not request.reductions or START_SEED in done.recorded.run:
         yield "reductions", "False"
 
 

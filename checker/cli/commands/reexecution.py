@@ -13,7 +13,7 @@ from clusterproof.checker.cli.reports.words import from_here
 from clusterproof.checker.evidence.building import RUN, as_run, build_trace
 from clusterproof.checker.evidence.differences import state_values
 from clusterproof.checker.evidence.recorded_slice import slice_from_json
-from clusterproof.checker.evidence.replay import ReplayError, replay_steps, steps_named
+from clusterproof.checker.evidence.replay import START_SEED, ReplayError, replay_steps, start_of, steps_named
 from clusterproof.checker.evidence.violation import claims_at_the_end, require_violation
 from clusterproof.checker.render.itf import TraceFileError, read_trace
 from clusterproof.checker.render.phrases import RUN_KIND
@@ -30,6 +30,7 @@ from clusterproof.checker.targets.subject import Preparation, Subject
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import frozen
 from clusterproof.instances import PropertyInstance
+from clusterproof.system import Bounds
 
 _KEY = re.compile(r"\[[^\]]*\]")
 
@@ -73,7 +74,7 @@ def execute_again(recorded: Trace, path: Path, target: str = "") -> Reexecuted:
     elif is_python(request.target):
         raise UsageError(f"{path}: {runs_no_python('a trace', request.target)}")
     request = _with_files(request, run, path.parent)
-    subject = _subject_of(request)
+    subject = _subject_of(request, is_drawn=START_SEED in run)
     whole = Compiled(subject.system)
     changed = changes_since(run.get("manifests"), subject.applied)
     try:
@@ -91,11 +92,14 @@ def execute_again(recorded: Trace, path: Path, target: str = "") -> Reexecuted:
     )
 
 
-def _subject_of(request: Request) -> Subject:
-    """The system of the trace, built again. Raises ReplayError if one of its objects no longer exists."""
+def _subject_of(request: Request, *, is_drawn: bool) -> Subject:
+    """The system of the trace, built again. Raises ReplayError if one of its objects no longer exists.
+
+    is_drawn: the trace begins in a random initial state, so there is no need to search for the others.
+    """
     from clusterproof.models.kubernetes.initial.groups import names_in
 
-    preparation = Preparation(bounds=request.all_bounds())
+    preparation = Preparation(bounds=Bounds(states=0) if is_drawn else request.all_bounds())
     try:
         return resolve(request, preparation)
     except UsageError:
@@ -190,14 +194,11 @@ def _part(recorded: Trace, whole: Compiled, about: PropertyInstance) -> Compiled
 def _counterexample(recorded: Trace, compiled: Compiled, about: PropertyInstance) -> Counterexample:
     run = recorded.run
     steps = steps_named(compiled, _step_names(run["steps"]))
-    starts = compiled.initial_rows()
-    number = run.get("initial", 0)
-    if not isinstance(number, int) or not 0 <= number < len(starts):
-        raise ReplayError(f"initial state {number} does not exist, there are {len(starts)}; check again")
+    start = start_of(compiled, run)
     loop_from = run.get("loop_from")
     if loop_from is not None and not (type(loop_from) is int and 0 <= loop_from < len(steps)):
         raise ReplayError(f"the loop cannot begin at step {loop_from!r} of {len(steps)}")
-    path = Execution(steps=tuple(steps), rows=tuple(replay_steps(compiled, starts[number], steps)))
+    path = Execution(steps=tuple(steps), rows=tuple(replay_steps(compiled, start, steps)))
     return Counterexample(
         about=about,
         says=recorded.says if about.judged.doc == recorded.doc else _claim_today(compiled, about, path, recorded.says),

@@ -7,11 +7,12 @@ from functools import partial
 
 import attrs
 
+from clusterproof.checker.check import with_audit
 from clusterproof.checker.checking.selection import tell_refuted
 from clusterproof.checker.cli.commands.joined_groups import GroupResult, joined_groups, stopped
 from clusterproof.checker.cli.commands.one_check import OneCheck, with_time_left
 from clusterproof.checker.cli.reports.progress import ProgressLine
-from clusterproof.checker.cli.reports.shared_traces import from_here
+from clusterproof.checker.cli.reports.shared_traces import from_here, with_origin
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.searching.machines import Machines, Share, ShowProgress
 from clusterproof.checker.searching.side_by_side import SideBySide
@@ -23,7 +24,11 @@ from clusterproof.checker.targets.subject import Group, Preparation, Subject
 def check_groups(
     subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None = None
 ) -> tuple[CheckResult, Subject]:
-    """The combined result for the groups of a subject, and the subject with what is known about its initial states."""
+    """The combined result for the groups of a subject, and the subject with what is known about its initial states.
+
+    The groups are audited together, unless other parts of the check have some of them.
+    """
+    check = attrs.evolve(check, audit=bool(subject.elsewhere))
     bounds = subject.system.bounds
     limit = TimeLeft(bounds.seconds, subject.request.more_seconds)
     groups = SideBySide[GroupResult](
@@ -45,7 +50,10 @@ def check_groups(
         none = Share(number=number, bounds=attrs.evolve(bounds, seconds=0.0), workers=1)
         left_out = _checked(subject.apart, OneCheck(), none, lambda _: None)
         found[number] = stopped(left_out, groups.reason(number))
-    return joined_groups([found[number] for number in sorted(found)], subject, limit.started)
+    result, subject = joined_groups([found[number] for number in sorted(found)], subject, limit.started)
+    if not check.audit:
+        result = with_audit(result, subject.system, attrs.evolve(bounds, seconds=limit.left()))
+    return with_origin(result, subject.request, subject), subject
 
 
 def _checked(groups: Sequence[Group], check: OneCheck, share: Share, progress: ShowProgress) -> GroupResult:

@@ -10,7 +10,7 @@ from clusterproof.checker.cli.reports.coverage_rows import coverage_rows
 from clusterproof.checker.cli.reports.evidence_files import Evidence
 from clusterproof.checker.cli.reports.findings import listed
 from clusterproof.checker.cli.reports.outcome import Outcome
-from clusterproof.checker.cli.reports.proof_basis import rests_on
+from clusterproof.checker.cli.reports.proof_basis import audit_lines, rests_on
 from clusterproof.checker.cli.reports.terminal import Terminal
 from clusterproof.checker.cli.reports.words import counted, in_files
 from clusterproof.checker.render.escape import printable
@@ -165,6 +165,8 @@ class _Details:
             yield from self.terminal.row("", text, FACTS_COLUMN, indent=2)
         for text in rests_on(result):
             yield from self.terminal.row("rests on", text, FACTS_COLUMN, indent=2)
+        for text in audit_lines(result):
+            yield from self.terminal.row("audit", text, FACTS_COLUMN, indent=2)
         if result.verified:
             yield from self.terminal.row("verified", printable(result.verified), FACTS_COLUMN, indent=2)
         yield from self._wrote()

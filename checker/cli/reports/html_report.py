@@ -12,7 +12,7 @@ from clusterproof.checker.cli.reports.acceptance import accepted_lines
 from clusterproof.checker.cli.reports.findings import Finding, findings, listed
 from clusterproof.checker.cli.reports.first_screen import extent, properties
 from clusterproof.checker.cli.reports.outcome import Outcome
-from clusterproof.checker.cli.reports.proof_basis import rests_on
+from clusterproof.checker.cli.reports.proof_basis import audit_lines, rests_on
 from clusterproof.checker.cli.reports.report_files import Report
 from clusterproof.checker.cli.reports.trace_story import trace_story
 from clusterproof.checker.cli.reports.words import in_files
@@ -164,6 +164,7 @@ def _facts(outcome: Outcome) -> Iterator[tuple[str, tuple[str, ...]]]:
     yield "Part", (subject.part.does,) if subject.part else ()
     yield "Searched", (extent(outcome), *in_files(result.disk_bytes))
     yield "Rests on", tuple(rests_on(result))
+    yield "Audit", tuple(audit_lines(result))
     yield "Assumed", tuple(line for line in result.assumptions if not line.startswith("budget "))
     yield "Warnings", tuple(outcome.warnings)
     reasons_of: dict[str, list[str]] = {}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from clusterproof.checker.cli.reports.words import counted
 from clusterproof.checker.results.reductions import Basis, in_order
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
@@ -29,6 +30,16 @@ def rests_on(result: CheckResult) -> Iterator[str]:
         yield ", ".join(f"{words} ({', '.join(titles)})" for words, titles in names.items() if titles)
     elif result.coverage is None and any(one.verdict is Verdict.PROVED for one in result.properties):
         yield "no reduction"
+
+
+def audit_lines(result: CheckResult) -> Iterator[str]:
+    """What the audit did, if there was one."""
+    audit = result.audit
+    if audit is not None and audit.failed:
+        yield "a random run without reductions contradicts a proof. Please report this as a bug of clusterproof"
+    elif audit is not None:
+        done = f"{counted(audit.steps, 'step')} in {counted(audit.runs, 'random run')} without reductions"
+        yield f"{done}, stopped early: {audit.cut}" if audit.cut else f"{done} broke no proof"
 
 
 def limits_of_proofs(result: CheckResult) -> list[str]:

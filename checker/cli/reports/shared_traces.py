@@ -19,13 +19,17 @@ from clusterproof.checker.targets.subject import Subject
 
 
 def with_origin(result: CheckResult, request: Request, subject: Subject) -> CheckResult:
-    """The result, with traces that contain their request and scope, so that they can be run again."""
+    """The result, with traces that contain their request and scope, so that they can be run again.
+
+    Traces that have a request keep it.
+    """
     fields: dict[str, Any] = (
         {"manifests": recorded_fields(subject.applied)} if result.traces and subject.applied else {}
     )
 
     def told(one: PropertyResult) -> PropertyResult:
-        return attrs.evolve(one, traces=tuple(trace_with_request(trace, request, fields) for trace in one.traces))
+        traces = (each if "request" in each.run else trace_with_request(each, request, fields) for each in one.traces)
+        return attrs.evolve(one, traces=tuple(traces))
 
     return attrs.evolve(result, properties=tuple(map(told, result.properties)))
 

@@ -1,0 +1,214 @@
+"""Audits proofs that used a reduction, by seeded random runs of the system without any: see docs/reductions.md."""
+
+from __future__ import annotations
+
+import math
+import random
+import time
+from collections.abc import Sequence
+from typing import Any
+
+import attrs
+from attrs import field
+
+from clusterproof.checker.checking.selection import instances_of, out_of_scope, result_for, selected, with_traces
+from clusterproof.checker.evidence.replay import START_SEED
+from clusterproof.checker.results.audit import Audit
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.searching.answers import Answer, Counterexample, located
+from clusterproof.checker.searching.judging import LIVENESS
+from clusterproof.checker.searching.options import Options
+from clusterproof.checker.searching.search import Path
+from clusterproof.checker.searching.stopping import Cut, Pace, noted_interrupts
+from clusterproof.checker.walks.endings import broken_in_the_end, settled
+from clusterproof.checker.walks.mix import MANNERS, Mix
+from clusterproof.checker.walks.shrink import shrunk
+from clusterproof.checker.walks.starts import Starts
+from clusterproof.checker.walks.terrain import Terrain
+from clusterproof.checker.walks.walk import Walk, Walker
+from clusterproof.compiled import Compiled
+from clusterproof.data_classes import define
+from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.instances import PropertyInstance
+from clusterproof.system import Bounds, System
+
+MIN_STEPS = 2_000
+"""They take a tenth of the time that a check needs to start."""
+
+STEPS_PER_CALL = 2
+"""A call of a function whose result is not remembered yet takes as long as so many steps."""
+
+MIN_LENGTH = 300
+"""A run may take so many steps, or twice as many as lead to the farthest state of the proof."""
+
+RUNS_PER_START = 2
+"""Runs share an initial state, because a deployment takes as long as a run."""
+
+SHORTENING_SECONDS, SHORTENING_STATES = 5.0, 1_000
+
+REPORT_IT = "the audit found this after a proof: please report it as a bug of clusterproof"
+IN_DOUBT = "the audit contradicts another proof of this check; add --reductions off"
+
+
+def audited(result: CheckResult, system: System[Any], bounds: Bounds) -> CheckResult:
+    """The result after the audit of its proofs. system: the one that they are about. bounds: on seconds and memory.
+
+    What a run breaks is REFUTED, and the other proofs that used a reduction are UNDETERMINED then.
+    """
+    started = time.monotonic()
+    until = math.inf if bounds.seconds is None else started + bounds.seconds
+    with noted_interrupts() as interrupted:
+        pace = Pace(Options(bounds=bounds, until=until), interrupted)
+        compiled = Compiled(system)
+        runs = _Runs(compiled, _proved(compiled, result.properties), pace, max(MIN_LENGTH, 2 * result.depth))
+        found, cut = runs.take(steps_for(result))
+    audit = Audit(runs=runs.count, steps=runs.steps, failed=bool(found), cut=cut)
+    properties = _corrected(result.properties, found) if found else result.properties
+    return attrs.evolve(result, properties=properties, audit=audit, seconds=result.seconds + time.monotonic() - started)
+
+
+def steps_for(result: CheckResult) -> int:
+    """How many steps take about a tenth of the time of a check, by its counts.
+
+    A call that is learned costs as much as ten steps. Transitions cost less the more there are: the largest searches
+    are those with the smallest states.
+    """
+    return MIN_STEPS + sum(one.calls for one in result.statistics) + 3 * math.isqrt(result.transitions)
+
+
+def _proved(compiled: Compiled, results: Sequence[PropertyResult]) -> list[PropertyInstance]:
+    """The properties and objects to audit. A result may be that of a whole property, or of one of its functions."""
+    keys = {(one.name, one.object_name) for one in results if one.needs_audit}
+    others = {_part(one) for one in results if one.verdict not in (Verdict.PROVED, None)}
+    return [
+        about
+        for about in instances_of(compiled, selected(compiled.system, None))
+        if about.key in keys and (*about.key, about.judged.kind, about.judged.doc) not in others
+        if about.judged.kind not in ("reachable", "promise") and out_of_scope(compiled, about) is None
+    ]
+
+
+def _part(result: PropertyResult) -> tuple[str, str, str, str]:
+    return result.name, result.object_name, result.kind, result.doc
+
+
+def _corrected(results: Sequence[PropertyResult], found: Sequence[PropertyResult]) -> tuple[PropertyResult, ...]:
+    """The results with what the audit found in place of the proofs."""
+    instead = {(one.name, one.object_name): one for one in found}
+
+    def corrected(one: PropertyResult) -> PropertyResult:
+        doubted = attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=IN_DOUBT)
+        return instead.pop((one.name, one.object_name), doubted)
+
+    return tuple(corrected(one) if one.needs_audit else one for one in results)
+
+
+@define(eq=False)
+class _Runs:
+    """The random runs of an audit.
+
+    length: the most steps of a run, and of its fair continuation. count: how many have begun. seeds: for each initial
+    row the seed that drew it.
+    """
+
+    compiled: Compiled
+    abouts: Sequence[PropertyInstance]
+    pace: Pace
+    length: int
+    count: int = field(init=False, default=0)
+    seeds: dict[str, int] = field(init=False, factory=dict)
+    starts: Starts = field(init=False)
+    walker: Walker = field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self.starts = Starts(self.compiled, self._pause)
+        self.walker = Walker(Terrain(self.compiled, self.abouts, self._pause))
+
+    @property
+    def _terrains(self) -> list[Terrain]:
+        return [each for each in (self.starts.terrain, self.walker.terrain) if each is not None]
+
+    @property
+    def steps(self) -> int:
+        """How many steps were taken."""
+        return sum(each.steps for each in self._terrains)
+
+    def _cost(self) -> int:
+        """The work so far, in steps. The first call of each action is free, or short audits would end after one run."""
+        calls = sum(max(each.memo.calls - len(each.instances), 0) for each in self._terrains)
+        return self.count + self.steps + STEPS_PER_CALL * calls
+
+    def _pause(self) -> None:
+        self.pace.pause(states=0, frontier=0, depth=0, refuted=False)
+
+    def take(self, steps: int) -> tuple[list[PropertyResult], str]:
+        """Take runs until they have cost so many steps. Returns what the last one broke, and why they ended early."""
+        try:
+            while self.abouts and self._cost() < steps:
+                self._pause()
+                if found := self._run():
+                    return found, ""
+        except Cut as cut:
+            return [], NO_TIME if cut.why.by is StoppedBy.SECONDS else cut.why
+        return [], ""
+
+    def _run(self) -> list[PropertyResult]:
+        """What one more run breaks."""
+        terrain, seed = self.walker.terrain, self.count
+        self.count += 1
+        if seed % RUNS_PER_START == 0:
+            row = self.starts.drawn(seed)
+            terrain.starts = [] if row is None else [row]
+        if not terrain.starts:
+            return []
+        self.seeds.setdefault(terrain.starts[0], seed - seed % RUNS_PER_START)
+        chance = random.Random(seed)  # noqa: S311  (a sample, not a secret)
+        mix = Mix(
+            manner=chance.choice(MANNERS),
+            changes=chance.randrange(4),
+            disturbance_rate=chance.choice((0.3, 0.1, 0.02)),
+            restart_rate=0.3,
+        )
+        terrain.forget_much()
+        is_brief = seed % 4 == 3  # so that some runs end before every fault has happened
+        walk = self.walker.walk(mix, chance, int(self.length ** chance.random()) if is_brief else self.length)
+        found = walk.found or self._endings(walk, chance)
+        if found:
+            return [self._broken(found[0])]
+        return [] if walk.error is None else [_error(about, walk.error, walk.path) for about in self.abouts]
+
+    def _endings(self, walk: Walk, chance: random.Random) -> list[Counterexample]:
+        """The liveness properties that a run breaks if it continues fairly, without further faults."""
+        if walk.error is not None or not any(about.judged.kind in LIVENESS for about in self.abouts):
+            return []
+        try:
+            way = settled(walk, chance, self.length)
+            walk.terrain.steps += len(way.steps)
+            return [] if any(map(self.compiled.is_beyond, way.rows)) else broken_in_the_end(walk, way)
+        except (UserCodeError, ImpureError):  # a later run may meet it, and say after which steps
+            return []
+
+    def _broken(self, found: Counterexample) -> PropertyResult:
+        """The result for a counterexample, or for the steps after which its property raised an exception."""
+        terrain, compiled, row = self.walker.terrain, self.compiled, found.path.rows[0]
+        error = next(each.error for each in terrain.judges.opinions if each.about is found.about)
+        if error is not None:
+            return _error(found.about, error, found.path)
+        terrain.pause, terrain.starts = lambda: None, [row]
+        if not compiled.constraint:  # a shorter path may lead beyond it
+            until = min(time.monotonic() + SHORTENING_SECONDS, self.pace.options.until)
+            found = shrunk(terrain, found, until, self.pace.interrupted, SHORTENING_STATES)
+        drawn = {} if row in compiled.initial_rows() else {START_SEED: self.seeds[row]}
+        compiled.starts = [row] if drawn else compiled.starts
+        shown, reason = (attrs.evolve(found, shortest=False),), f"{found.says}; {REPORT_IT}"
+        answer = Answer(about=found.about, verdict=Verdict.REFUTED, reason=reason, counterexamples=shown)
+        result = with_traces(compiled, answer, terrain.sightings.seen)
+        traces = (attrs.evolve(each, run={**each.run, **drawn}) for each in result.traces)
+        return attrs.evolve(result, traces=tuple(traces))
+
+
+def _error(about: PropertyInstance, error: Exception, path: Path) -> PropertyResult:
+    """The result if a function raises an exception at the end of a path that the proof left out."""
+    return result_for(about, Verdict.ERROR, located(error, path.steps))

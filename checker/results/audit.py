@@ -1,0 +1,25 @@
+"""What the audit of the proofs of a check did."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from clusterproof.data_classes import frozen
+
+
+@frozen(kw_only=True)
+class Audit:
+    """Random runs without reductions. failed: one of them contradicts a proof. cut: why they ended early."""
+
+    runs: int = 0
+    steps: int = 0
+    failed: bool = False
+    cut: str = ""
+
+    def __add__(self, other: Audit) -> Audit:
+        runs, steps = self.runs + other.runs, self.steps + other.steps
+        return Audit(runs=runs, steps=steps, failed=self.failed or other.failed, cut=self.cut or other.cut)
+
+    def to_json(self) -> dict[str, Any]:
+        """As JSON."""
+        return {"runs": self.runs, "steps": self.steps, "failed": self.failed, "stopped_by": self.cut or None}

@@ -1,0 +1,56 @@
+"""Draws initial states that a reduction may have left out, by running their preparation in a random order."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+from attrs import field
+
+from clusterproof.checker.walks.mix import Mix
+from clusterproof.checker.walks.schedule import Schedule
+from clusterproof.checker.walks.terrain import Terrain
+from clusterproof.compiled import Compiled
+from clusterproof.data_classes import define
+from clusterproof.system import Representatives, System
+
+MAX_STEPS_PER_SLOT = 5
+"""A preparation that takes more steps probably never ends. A deployment takes less than one."""
+
+
+@define(eq=False)
+class Starts:
+    """Draws initial rows of a system; the same seed gives the same row.
+
+    pause: see Terrain. terrain: of the preparation, once it has been run.
+    """
+
+    compiled: Compiled
+    pause: Callable[[], object] = lambda: None
+    terrain: Terrain | None = field(init=False, default=None)
+
+    def drawn(self, seed: int) -> str | None:
+        """An initial row; None if the preparation did not end."""
+        chance, initial = random.Random(seed), self.compiled.system.initial  # noqa: S311  (a sample, not a secret)
+        if not isinstance(initial, Representatives):
+            return chance.choice(self.compiled.initial_rows())
+        state = initial.draw(partial(self._at_rest, chance))
+        return None if state is None else self.compiled.rows_of([state])[0]
+
+    def _at_rest(self, chance: random.Random, system: System[Any]) -> Any:
+        """The state in which a random run of the system ends, or None."""
+        terrain = self.terrain = self.terrain or Terrain(Compiled(system), [], self.pause)
+        row = terrain.compiled.rows_of(system.initial_states)[0]
+        mix = Mix(manner=chance.choice(("uniform", "priority")))
+        schedule = Schedule(mix, terrain.instances, terrain.taken, len(row), chance)
+        enabled = terrain.enabled_at(row)
+        for _ in range(MAX_STEPS_PER_SLOT * len(row)):
+            found = terrain.next_step(row, enabled, schedule)
+            if found is None:
+                return terrain.compiled.schema.state(row) if terrain.is_stuck(row) else None
+            terrain.steps += 1
+            row = found[0].row
+            enabled.moved(row, found[1])
+        return None
