@@ -100,7 +100,7 @@ def _corrected(results: Sequence[PropertyResult], found: Sequence[PropertyResult
 
     def corrected(one: PropertyResult) -> PropertyResult:
         doubted = attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=IN_DOUBT)
-        return instead.pop((one.name, one.object_name), doubted)
+        return attrs.evolve(instead.pop((one.name, one.object_name), doubted), reductions=one.reductions)
 
     return tuple(corrected(one) if one.needs_audit else one for one in results)
 
