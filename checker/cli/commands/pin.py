@@ -96,7 +96,7 @@ def pinned_test(done: Reexecuted, directory: Path) -> str:
 
 def _require_failing(done: Reexecuted, steps: list[str], arguments: Mapping[str, Any]) -> None:
     """Refuse a test that would pass at once."""
-    whole = Compiled(done.subject.system)
+    whole = done.compiled if START_SEED in done.recorded.run else Compiled(done.subject.system)
     about = {key: arguments[key] for key in ("says", "loop_from", "sliced")}
     parts = properties_named(whole, arguments["property_name"], arguments["object_name"])
     if not any(broken_along(whole, part, steps, **about) for part in parts):
