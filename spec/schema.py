@@ -36,7 +36,7 @@ class Slot:
     """One scalar of the state.
 
     path: as in Python, e.g. "pods[web-0].node". object_name and field_path: the user's names, e.g. "Pod/web-0" and
-    ".spec.nodeName". id_type: the id type that the slot contains or is about, if any.
+    ".spec.nodeName". id_type: the id type that the slot contains or is about, if any. hint: the type of a field.
     """
 
     number: int
@@ -45,6 +45,7 @@ class Slot:
     field_path: str = ""
     role: Role = "value"
     id_type: Any = None
+    hint: Any = None
 
 
 class Schema:
@@ -201,7 +202,12 @@ class Schema:
         role = role_of(hint, value, path)
         refuse_lookalikes(hint, path)
         slot = self.add_slot(
-            path=path, object_name=object_name, field_path=field_path + shown, role=role, id_type=id_type_of(hint)
+            path=path,
+            object_name=object_name,
+            field_path=field_path + shown,
+            role=role,
+            id_type=id_type_of(hint),
+            hint=hint,
         )
         self.types.hints[slot] = hint
         if hint == Latch:

@@ -19,14 +19,8 @@ from clusterproof.checker.symmetry.declared import (
     sampled_rows,
     step_property_is_symmetric,
 )
-from clusterproof.checker.symmetry.renaming import (
-    Renamer,
-    hints_of,
-    id_types_in,
-    id_types_of,
-    id_types_of_values,
-    is_one_of,
-)
+from clusterproof.checker.symmetry.id_types import id_types_in
+from clusterproof.checker.symmetry.renaming import Renamer, hints_of, id_types_of, id_types_of_values, is_one_of
 from clusterproof.claims import Property
 from clusterproof.compiled import Compiled
 from clusterproof.components import Action

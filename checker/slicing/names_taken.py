@@ -16,7 +16,8 @@ from attrs import field
 from clusterproof.checker.searching.memo import Memo
 from clusterproof.checker.searching.rows import Rows, told_apart
 from clusterproof.checker.slicing.cone import Cone
-from clusterproof.checker.symmetry.renaming import hints_of, id_types_in
+from clusterproof.checker.symmetry.id_types import id_types_in
+from clusterproof.checker.symmetry.renaming import hints_of
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import ImpureError, UserCodeError

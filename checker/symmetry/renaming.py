@@ -14,6 +14,7 @@ from weakref import WeakKeyDictionary
 
 from attrs import field
 
+from clusterproof.checker.symmetry.id_types import Hints, alternatives, id_types_in, typed_parts
 from clusterproof.claims import Property
 from clusterproof.compiled import Compiled
 from clusterproof.components import Action
@@ -21,7 +22,7 @@ from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.instances import Instance, PropertyInstance
 from clusterproof.ordered_sets import OrderedSet
-from clusterproof.records import identity_of, parts_of, rebuilt, types_in
+from clusterproof.records import identity_of, rebuilt
 from clusterproof.schema import Schema
 from clusterproof.shapes import Shape
 
@@ -38,19 +39,6 @@ MOST_RENAMINGS = 256
 
 _KNOWN: WeakKeyDictionary[Schema, dict[object, Any]] = WeakKeyDictionary()
 """What renamings do to slots and values. The phases of a check need the same ones again and again."""
-
-
-@lru_cache(maxsize=4096)
-def id_types_in(hint: Any) -> frozenset[Any]:
-    """The id types in a type hint: PodId and NodeId for `tuple[PodId, NodeId | None]`."""
-    return frozenset(_id_types(hint))
-
-
-def _id_types(hint: Any) -> Iterator[Any]:
-    for part in types_in(hint):
-        if isinstance(part, typing.NewType):
-            yield part
-            yield from _id_types(part.__supertype__)
 
 
 @lru_cache(maxsize=4096)
@@ -124,10 +112,10 @@ class Renamer:
     moved: list[int] = field(init=False)
     back: list[int] = field(init=False)
     _codes: dict[int, dict[str, str]] = field(init=False, factory=dict)  # for slots that move, or whose values may
-    _types: dict[int, frozenset[Any]] = field(init=False, factory=dict)  # for slots whose values may change
+    _types: dict[int, Any] = field(init=False, factory=dict)  # for slots whose values may change
     _runs: list[_Run] = field(init=False)
     _rows: dict[str, str] = field(init=False, factory=dict)
-    _to: dict[frozenset[Any], dict[Any, Any]] = field(init=False, factory=dict)
+    _to: dict[Hints | frozenset[Any], dict[Any, Any]] = field(init=False, factory=dict)
     _instances: dict[tuple[Any, tuple[Any, ...]], Instance] = field(init=False, factory=dict)
     _renamed: dict[Instance, Instance] = field(init=False, factory=dict)
     _abouts: dict[Any, dict[tuple[Any, ...], PropertyInstance]] = field(init=False, factory=dict)
@@ -158,7 +146,9 @@ class Renamer:
         for slot in compiled.cut:
             self.moved[slot] = slot
         held = ((slot, id_types_of_values(compiled, slot)) for slot, hints in compiled.schema.ids_in.items() if hints)
-        self._types = {slot: types for slot, types in held if self._ids(types) and slot not in compiled.cut}
+        self._types = {
+            s: compiled.schema.slots[s].hint for s, types in held if self._ids(types) and s not in compiled.cut
+        }
         self._codes = {slot: {} for slot, target in enumerate(self.moved) if target != slot or slot in self._types}
         self._runs = _runs(self.moved, self._codes)
         self.back = sorted(range(len(self.moved)), key=self.moved.__getitem__)
@@ -217,7 +207,7 @@ class Renamer:
             schema = self.compiled.schema
             value = schema.decode[slot][ord(character)]
             if slot in self._types:
-                value = self._inside(value, self._types[slot])
+                value = self.value(value, self._types[slot])
             known = codes[character] = schema.encode(self.moved[slot], value)
         return known
 
@@ -232,14 +222,17 @@ class Renamer:
 
     # ---------------------------------------------------------------- values
     def value(self, value: Any, hint: Any) -> Any:
-        """A value of a type, renamed: ids, also in tuples and frozensets."""
-        return self._inside(value, id_types_in(hint))
+        """A value of a type, renamed: ids, also in tuples, frozensets and records."""
+        return value if id_types_in(hint).isdisjoint(self.renaming) else self._value(value, alternatives(hint))
 
-    def _inside(self, value: Any, types: frozenset[Any]) -> Any:
-        to = self._ids(types)
-        return _renamed(value, to) if to else value
+    def _value(self, value: Any, hints: Hints) -> Any:
+        parts = typed_parts(value, hints)
+        if parts is None:
+            return self._ids(hints).get((value.__class__, value), value)
+        renamed = [self._value(*part) for part in parts]
+        return OrderedSet(renamed) if isinstance(value, frozenset) else rebuilt(value, renamed)
 
-    def _ids(self, types: frozenset[Any]) -> dict[Any, Any]:
+    def _ids(self, types: Hints | frozenset[Any]) -> dict[Any, Any]:
         """The new ids for some types, by class and id, because True is not the id 1."""
         found = self._to.get(types)
         if found is None:
@@ -300,11 +293,3 @@ class Renamer:
 
     def _pool_order(self, hint: Any, ids: tuple[Any, ...]) -> tuple[Any, ...]:
         return tuple(self.value(identity, hint) for identity in ids)
-
-
-def _renamed(value: Any, to: Mapping[Any, Any]) -> Any:
-    parts = parts_of(value)
-    if parts is None:
-        return to.get((value.__class__, value), value)
-    renamed = [_renamed(part, to) for part in parts]
-    return OrderedSet(renamed) if isinstance(value, frozenset) else rebuilt(value, renamed)

@@ -9,7 +9,8 @@ from typing import Any, NewType
 from clusterproof.checker.engines.postponed.waiting import Waiting
 from clusterproof.checker.searching.answers import Answer, EngineRun
 from clusterproof.checker.slicing.names import referred_to
-from clusterproof.checker.symmetry.renaming import id_types_in, id_types_of
+from clusterproof.checker.symmetry.id_types import id_types_in
+from clusterproof.checker.symmetry.renaming import id_types_of
 from clusterproof.claims import Property
 from clusterproof.data_classes import define
 

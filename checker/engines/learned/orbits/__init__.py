@@ -6,7 +6,8 @@
 - `numbers.py`: the arrays behind a fingerprint, and the fingerprints themselves.
 - `arrays.py`: these by column, for the engine's loops.
 - `watch.py`: verifies that functions do not distinguish such ids, whenever one is evaluated, under `other_names.py`,
-  and under `all_names.py` of the ids that it looks at; `constants.py` finds functions that name one.
+  and under `all_names.py` of the ids that it looks at; `constants.py` finds functions that name one, and
+  `plain_folds.py` the counts that cannot show names.
 - `pool_use.py`: verifies that the free ids of a pool are equal.
 - `traces.py`: turns the trace of one object into that of another.
 

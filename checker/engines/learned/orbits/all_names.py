@@ -16,8 +16,8 @@ from typing import Any
 from attrs import field
 
 from clusterproof.checker.engines.learned.orbits.classes import IdClass
-from clusterproof.checker.engines.learned.orbits.merging import Named, ids_in_paths, ids_named, slots_of_equals
-from clusterproof.checker.symmetry.renaming import Renamer, Renaming, id_types_of_values
+from clusterproof.checker.engines.learned.orbits.merging import Named, ids_in_paths, ids_in_slot, slots_of_equals
+from clusterproof.checker.symmetry.renaming import Renamer, Renaming
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
 
@@ -152,12 +152,9 @@ class AllNames:
             slot = place % slots
             for number, name in self._in_paths[slot]:
                 yield (number, _old(renamer, classes[number], name)), name, True
-            types = id_types_of_values(self.compiled, slot)
-            if types:
-                before = renamer.back[slot]
-                value = schema.decode[before][ord(row[place - slot + before])]
-                for number, identity in ids_named(value, types, classes):
-                    yield (number, identity), _new(renamer, classes[number], identity), False
+            before = renamer.back[slot]
+            for number, identity in ids_in_slot(self.compiled, before, ord(row[place - slot + before]), classes):
+                yield (number, identity), _new(renamer, classes[number], identity), False
 
     def _by_name(self, names: _Names, named: Named, name: Any) -> Iterator[_Names]:
         """The same names, but another one for an id."""

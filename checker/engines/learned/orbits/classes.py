@@ -19,7 +19,8 @@ from clusterproof.checker.engines.learned.orbits.commuting import commutes
 from clusterproof.checker.engines.learned.orbits.constants import texts_in
 from clusterproof.checker.searching.memo import Memo
 from clusterproof.checker.symmetry.declared import sampled_rows
-from clusterproof.checker.symmetry.renaming import Renamer, Renaming, id_types_in, id_types_of_values
+from clusterproof.checker.symmetry.id_types import id_types_in
+from clusterproof.checker.symmetry.renaming import Renamer, Renaming, id_types_of_values
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError

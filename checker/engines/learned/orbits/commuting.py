@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable
+from typing import Any
 
 from clusterproof.checker.engines.learned.orbits.folded import Compared, compare_reads
-from clusterproof.checker.symmetry.renaming import Renamer
+from clusterproof.checker.symmetry.renaming import Renamer, Renaming
 from clusterproof.compiled import Compiled
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
-from clusterproof.evaluation import Evaluation, Outcome
-from clusterproof.instances import Instance
+from clusterproof.evaluation import Evaluation, Judgement, Outcome
+from clusterproof.instances import Instance, PropertyInstance
 
 
 def commutes(renamer: Renamer, row: str, instance: Instance, known: Evaluation) -> bool:
@@ -64,3 +66,42 @@ def _reached(
 ) -> set[tuple[str, tuple[str, ...]]]:
     """The rows that outcomes lead to, before anything is derived from them, and what `cover` noted."""
     return {(compiled.apply(row, instance, outcome) or row, outcome.marks) for outcome in outcomes}
+
+
+def said(
+    renamer: Renamer,
+    about: PropertyInstance,
+    known: Judgement,
+    row: str,
+    after: str | None,
+    step: Instance | None,
+) -> Compared | None:
+    """None if a property says something else about renamed rows; otherwise what it reads there."""
+    try:
+        target = renamer.property_instance(about)
+        by = renamer.instance(step).info if step else None
+        there = renamer.row(row)
+        renamed = renamer.compiled.judge(target, there, None if after is None else renamer.row(after), by)
+    except (SpecError, UserCodeError, ImpureError):
+        return None
+    if known.response != renamed.response or _claims(known, renamer.renaming) != _claims(renamed, {}):
+        return None
+    return compare_reads(renamer, known, renamed)
+
+
+def _claims(judgement: Judgement, renaming: Renaming) -> Counter[object]:
+    """The claims, without an order, with the renamed objects to blame. The type of an id may be ambiguous."""
+    to = {(one.__class__, one): other for ids in renaming.values() for one, other in ids.items()}
+    return Counter(
+        (made.holds, made.says, frozenset(Counter(_named(part, to) for part in made.about).items()))
+        for made, _ in judgement.claims
+    )
+
+
+def _named(part: Any, to: dict[Any, Any]) -> Any:
+    if isinstance(part, tuple):
+        return tuple(_named(inside, to) for inside in part)
+    try:
+        return to.get((part.__class__, part), part)
+    except TypeError:  # nothing that can be an id
+        return repr(part)

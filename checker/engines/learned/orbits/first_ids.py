@@ -12,7 +12,7 @@ from attrs import field
 
 from clusterproof.checker.engines.learned.orbits.classes import IdClass
 from clusterproof.checker.engines.learned.orbits.merging import Named, ids_in_paths, ids_named
-from clusterproof.checker.symmetry.renaming import Renamer, hints_of, id_types_in
+from clusterproof.checker.symmetry.renaming import Renamer, hints_of
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define, frozen
 from clusterproof.decision_trees import Node, insert
@@ -70,7 +70,7 @@ class FirstIds:
         if instance.action is None or is_declared_to_ignore_names(instance.action):  # seldom compared
             return None
         arguments = zip(instance.arguments, hints_of(instance.action), strict=True)
-        about = [i for value, hint in arguments for _, i in ids_named(value, id_types_in(hint), (self.each,))]
+        about = [i for value, hint in arguments for _, i in ids_named(value, hint, (self.each,))]
         if len(about) != 1:
             return None
         ids = self.each.ids

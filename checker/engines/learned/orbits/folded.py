@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import typing
 from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import lru_cache
+from itertools import chain, repeat
 from typing import Any
 
 from attrs import evolve
@@ -18,6 +19,7 @@ from clusterproof.checker.symmetry.renaming import Renamer
 from clusterproof.data_classes import frozen
 from clusterproof.evaluation import Evaluation, Judgement
 from clusterproof.folds import Fold, Folds, written
+from clusterproof.state_class import is_state_class
 
 
 @frozen
@@ -77,10 +79,7 @@ def _is_renamed(renamer: Renamer, fold: Fold, other: Fold) -> bool:
         and fold.collects == other.collects
     ):
         return False
-    hints = _hints(fold.where)[1:]
-    renamed = tuple(
-        renamer.value(argument, hints[n] if n < len(hints) else None) for n, argument in enumerate(fold.arguments)
-    )
+    renamed = tuple(renamer.value(argument, hint) for argument, hint in typed_arguments(fold))
     ids = Counter(_named(renamer, fold, part.identity) for part in fold.parts)
     return renamed == other.arguments and ids == Counter(part.identity for part in other.parts)
 
@@ -96,7 +95,18 @@ def _is_alike(renamer: Renamer, fold: Fold, other: Fold) -> bool:
 
 
 def _named(renamer: Renamer, fold: Fold, identity: Any) -> Any:
-    return renamer.value(identity, fold.id_type or next(iter(_hints(fold.where)), None))
+    return renamer.value(identity, id_type_of(fold))
+
+
+def id_type_of(fold: Fold) -> Any:
+    """The type of the ids of a fold; None if unknown."""
+    return fold.id_type or next(iter(_hints(fold.where)), None)
+
+
+def typed_arguments(fold: Fold) -> Iterator[tuple[Any, Any]]:
+    """The arguments of a fold with their types; None for the state, which is recorded as a tuple, or if unknown."""
+    for argument, hint in zip(fold.arguments, chain(_hints(fold.where)[1:], repeat(None)), strict=False):
+        yield argument, None if is_state_class(hint) and type(argument) is tuple else hint
 
 
 @lru_cache(maxsize=1024)

@@ -20,10 +20,10 @@ from typing import Any
 
 from clusterproof.checker.engines.learned.orbits.classes import Classes, IdClass
 from clusterproof.checker.symmetry.alike import slots_alike
-from clusterproof.checker.symmetry.renaming import Renaming, hints_of, id_types_in, id_types_of_values
+from clusterproof.checker.symmetry.id_types import alternatives, id_types_in, typed_scalars
+from clusterproof.checker.symmetry.renaming import Renaming, hints_of, id_types_of_values
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import frozen
-from clusterproof.records import parts_of
 from clusterproof.shapes import Shape
 
 MOST_RENAMINGS = 120
@@ -156,14 +156,14 @@ def ids_in_paths(compiled: Compiled, classes: tuple[IdClass, ...]) -> list[tuple
         if shape.slot >= 0:
             found[shape.slot] = path
         for key, kid in shape.kids.items():
-            walk(kid, (*path, *ids_named(key, id_types_in(shape.key_type), classes)))
+            walk(kid, (*path, *ids_named(key, shape.key_type, classes)))
 
     walk(compiled.schema.root, ())
     for instance in compiled.instances:
         if instance.deadline_slot >= 0 and instance.action is not None:
             hints = hints_of(instance.action)
             for argument, hint in zip(instance.arguments, hints, strict=True):
-                found[instance.deadline_slot] += tuple(ids_named(argument, id_types_in(hint), classes))
+                found[instance.deadline_slot] += tuple(ids_named(argument, hint, classes))
     return found
 
 
@@ -179,14 +179,17 @@ def slots_of_equals(compiled: Compiled, classes: tuple[IdClass, ...]) -> dict[in
     return {slot: group for group in groups.values() if len(group) > 1 for slot in group}
 
 
-def ids_named(value: Any, types: Collection[Any], classes: tuple[IdClass, ...]) -> Iterator[Named]:
-    """The interchangeable ids of some types in a value."""
-    parts = parts_of(value)
-    if parts is not None:
-        for part in parts:
-            yield from ids_named(part, types, classes)
-        return
-    for number, each in enumerate(classes):
-        if each.hint in types and value in each.ids:
-            yield number, value
-            return
+def ids_named(value: Any, hint: Any, classes: tuple[IdClass, ...]) -> Iterator[Named]:
+    """The interchangeable ids in a value of a type."""
+    for scalar, hints in typed_scalars(value, alternatives(hint)) if id_types_in(hint) else ():
+        for number, each in enumerate(classes):
+            if each.hint in hints and scalar in each.ids:
+                yield number, scalar
+                break
+
+
+def ids_in_slot(compiled: Compiled, slot: int, code: int, classes: tuple[IdClass, ...]) -> Iterator[Named]:
+    """The interchangeable ids in the value of a slot that has this code."""
+    schema = compiled.schema
+    if schema.ids_in.get(slot):
+        yield from ids_named(schema.decode[slot][code], schema.slots[slot].hint, classes)

@@ -16,7 +16,7 @@ Where other classes are permuted, each renaming of them has its own numbers, and
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from itertools import compress, count
 from operator import gt, ne
 
@@ -26,8 +26,8 @@ from numpy.typing import NDArray
 
 from clusterproof.checker.engines.learned.loops.kernel_orbits import Orbits, orbits_of_rows
 from clusterproof.checker.engines.learned.orbits.classes import IdClass
-from clusterproof.checker.engines.learned.orbits.merging import Merging, Named, ids_in_paths, ids_named
-from clusterproof.checker.symmetry.renaming import Renamer, Renaming, id_types_of_values
+from clusterproof.checker.engines.learned.orbits.merging import Merging, Named, ids_in_paths, ids_in_slot
+from clusterproof.checker.symmetry.renaming import Renamer, Renaming
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
 
@@ -146,7 +146,7 @@ class Numbers:
         if known is not None:
             cell, keys, renaming = known
             return cell, keys[self._composed[renaming]]
-        named = dict.fromkeys((*self._in_path[slot], *self._in_value(slot, value)))
+        named = dict.fromkeys((*self._in_path[slot], *ids_in_slot(self.compiled, slot, value, self._classes)))
         cell = sum(self._cell_of[each] for each in named)
         to_first = [self._to_first[each] for each in named if each in self._to_first]
         found: list[int] = []
@@ -164,10 +164,6 @@ class Numbers:
             if image >= self._known[there] or (there == slot and image > value):  # it comes later
                 self._images[there, image] = cell, keys, number
         return cell, keys
-
-    def _in_value(self, slot: int, value: int) -> Iterable[Named]:
-        types = id_types_of_values(self.compiled, slot)
-        return ids_named(self.compiled.schema.decode[slot][value], types, self._classes) if types else ()
 
     def _make_room(self) -> None:
         """New arrays with room for all values: for a power of two of them per slot."""

@@ -7,7 +7,8 @@ from typing import Any
 from attrs import field
 
 from clusterproof.checker.engines.learned.orbits.classes import Classes, SymmetryLost, runs_in
-from clusterproof.checker.symmetry.renaming import hints_of, id_types_in
+from clusterproof.checker.symmetry.id_types import id_types_in
+from clusterproof.checker.symmetry.renaming import hints_of
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
 from clusterproof.evaluation import Evaluation

@@ -13,7 +13,7 @@ from typing import Any
 
 from clusterproof.checker.engines.learned.orbits.classes import Classes, IdClass
 from clusterproof.checker.engines.learned.orbits.merging import ids_named
-from clusterproof.checker.symmetry.renaming import Renamer, Renaming, hints_of, id_types_in
+from clusterproof.checker.symmetry.renaming import Renamer, Renaming, hints_of
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import frozen
 from clusterproof.instances import PropertyInstance
@@ -96,7 +96,7 @@ def renaming_between(one: PropertyInstance, other: PropertyInstance, classes: Cl
     named = zip(one.arguments, other.arguments, hints_of(one.judged), strict=True)
     found: dict[Any, dict[Any, Any]] = {}
     for argument, target, hint in named:
-        for number, _ in ids_named(argument, id_types_in(hint), classes.of) if argument != target else ():
+        for number, _ in ids_named(argument, hint, classes.of) if argument != target else ():
             found.setdefault(classes.of[number].hint, {})[argument] = target
     for to in found.values():
         left = [identity for identity in to if identity not in to.values()]
@@ -126,7 +126,7 @@ def families(compiled: Compiled, abouts: Sequence[PropertyInstance], classes: Cl
 def _ids(about: PropertyInstance, classes: Classes) -> list[tuple[int, Any]]:
     """The interchangeable ids that an instance is about, with the numbers of their classes."""
     arguments = zip(about.arguments, hints_of(about.judged), strict=True)
-    return [named for argument, hint in arguments for named in ids_named(argument, id_types_in(hint), classes.of)]
+    return [named for argument, hint in arguments for named in ids_named(argument, hint, classes.of)]
 
 
 def _kind(about: PropertyInstance, classes: Classes) -> object:
@@ -134,7 +134,7 @@ def _kind(about: PropertyInstance, classes: Classes) -> object:
     kinds: list[object] = []
     seen: dict[Any, int] = {}
     for argument, hint in zip(about.arguments, hints_of(about.judged), strict=True):
-        named = list(ids_named(argument, id_types_in(hint), classes.of))
+        named = list(ids_named(argument, hint, classes.of))
         if named == [(named[0][0], argument)] if named else False:
             kinds.append((named[0][0], seen.setdefault(named[0], len(seen))))
         else:

@@ -11,21 +11,22 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import Any
+from typing import Any, TypeVar
 
 from attrs import evolve, field
 
 from clusterproof.checker.engines.learned.orbits.all_names import AllNames, TooManyNamesError
 from clusterproof.checker.engines.learned.orbits.classes import Classes, IdClass, SymmetryLost, name_of
-from clusterproof.checker.engines.learned.orbits.commuting import compared
+from clusterproof.checker.engines.learned.orbits.commuting import compared, said
 from clusterproof.checker.engines.learned.orbits.constants import texts_in
 from clusterproof.checker.engines.learned.orbits.first_ids import FirstIds, StandIn
-from clusterproof.checker.engines.learned.orbits.folded import Compared, compare_reads
-from clusterproof.checker.engines.learned.orbits.merging import ids_named
+from clusterproof.checker.engines.learned.orbits.folded import Compared
+from clusterproof.checker.engines.learned.orbits.merging import Named, ids_named
 from clusterproof.checker.engines.learned.orbits.other_names import OtherNames
+from clusterproof.checker.engines.learned.orbits.plain_folds import PlainFolds
 from clusterproof.checker.engines.learned.orbits.pool_use import PoolUse
 from clusterproof.checker.symmetry.declared import told_apart
-from clusterproof.checker.symmetry.renaming import Renamer, Renaming, hints_of, id_types_in
+from clusterproof.checker.symmetry.renaming import Renamer, hints_of
 from clusterproof.claims import Property
 from clusterproof.compiled import Compiled
 from clusterproof.components import Action
@@ -40,6 +41,7 @@ _SELDOM = 16
 """Of the evaluations of a function that is declared to ignore names, one in so many is compared."""
 
 Function = Action[Any] | Property[Any]
+Known = TypeVar("Known", Evaluation, Judgement)
 
 
 @define(eq=False)
@@ -48,8 +50,8 @@ class SymmetryWatch:
 
     most_renamings: classes with no more permutations are tried with all of them, others with a part that makes up the
     rest. thorough: how many evaluations of each action and of each property are tried with all these. Every one is
-    tried with each id in the place of each other one, going round all classes at once; of large classes with some.
-    unfolded: actions and properties with folds that could not be compared; they count as reading one by one.
+    tried with each id in the place of each other one, going round all classes at once; trusted ones with some.
+    unfolded: actions and properties with folds that are not plain or cannot be compared; they read one by one.
     """
 
     compiled: Compiled
@@ -64,11 +66,13 @@ class SymmetryWatch:
     _seen: Counter[object] = field(init=False, factory=Counter)
     _ids: tuple[object, ...] = field(init=False)
     _pools: PoolUse = field(init=False)
+    _folds: PlainFolds = field(init=False)
 
     def __attrs_post_init__(self) -> None:
         self._names = OtherNames(self.compiled, self.classes, self.most_renamings)
         self._all_names = AllNames(self.compiled, self.classes.of)
         self._pools = PoolUse(self.compiled, self.classes)
+        self._folds = PlainFolds(self.compiled, self.classes.of)
         self._ids = tuple((each.hint, each.ids) for each in self.classes.of)
         if len(self.classes.of) == 1:  # the renamings of several classes at once do not make up each other
             self._firsts = FirstIds(self.compiled, self.classes.of[0])
@@ -120,20 +124,60 @@ class SymmetryWatch:
     def _besides(self, row: str, instance: Instance, known: Evaluation, renamers: Sequence[Renamer]) -> tuple[int, ...]:
         """Compare an evaluation under some other names. Returns the slots that are read only then."""
         action: Any = instance.action
-        besides: dict[int, None] = {}
         key = instance.number, self._ids, len(renamers), known.reads, _at(row, known.reads)
         remembered = self._remembered(action, key, row)
         if remembered is not None:
             return remembered
 
-        def passes(renamer: Renamer) -> Compared | None:
-            return self._note(action, compared(renamer, row, instance, known), besides)
+        def compare(renamer: Renamer, known: Evaluation) -> Compared | None:
+            return compared(renamer, row, instance, known)
 
-        failing = self._failing(action, passes, besides, renamers) or self._failing_under_all_names(
-            action, instance.arguments, row, known, passes, besides
-        )
+        failing, besides = self._compare(action, self._given(instance), row, known, compare, renamers)
         self._refuse(f"{instance}", failing)
-        return self._remember(action, key, row, tuple(besides))
+        return self._remember(action, key, row, besides)
+
+    def _compare(
+        self,
+        function: Function,
+        given: Sequence[Named],
+        row: str,
+        known: Known,
+        compare: Callable[[Renamer, Known], Compared | None],
+        renamers: Sequence[Renamer],
+    ) -> tuple[list[tuple[IdClass, Renamer]], tuple[int, ...]]:
+        """The renamings under which a function does something else, and the slots that it reads only under others."""
+        besides: dict[int, None] = {}
+        is_strict = known.folds is not None and not self._is_trusted(function)
+        if is_strict and (function in self.unfolded or not self._folds.are_plain(known.folds, row)):
+            self.unfolded.add(function)
+            known, is_strict = evolve(known, folds=None), False
+
+        def passes(renamer: Renamer) -> Compared | None:
+            return self._note(function, compare(renamer, known), besides)
+
+        failing = self._failing(function, passes, besides, renamers)
+        failing = failing or self._failing_under_all_names(function, given, row, known, passes, besides)
+        if is_strict and not failing and function in self.unfolded:  # its folds are not plain under other names
+            return self._compare(function, given, row, known, compare, renamers)
+        return failing, tuple(besides)
+
+    def _given(self, *told: Instance | PropertyInstance | None) -> list[Named]:
+        """The interchangeable ids in the arguments of some instances."""
+        given: list[Named] = []
+        for each in filter(None, told):
+            takes = each.action if isinstance(each, Instance) else each.judged
+            arguments = zip(each.arguments, () if takes is None else hints_of(takes), strict=True)
+            given += (named for value, hint in arguments for named in ids_named(value, hint, self.classes.of))
+        return given
+
+    def _is_tested(self, function: Function) -> bool:
+        """Whether a function belongs to the Kubernetes model, whose tests try it under other names."""
+        return self.compiled.system.sliced and is_all_built_in(function)
+
+    def _is_trusted(self, function: Function) -> bool:
+        """Whether a function is tested, or is an action of a system that declares all these ids interchangeable."""
+        is_promised = isinstance(function, Action) and all(each.declared for each in self.classes.of)
+        return is_promised or self._is_tested(function)
 
     def _besides_of_first(self, other: StandIn, row: str, known: Evaluation) -> tuple[int, ...]:
         """The same, from what is done to the first id of the class in the place of another one."""
@@ -176,7 +220,7 @@ class SymmetryWatch:
 
     def _failing(
         self,
-        function: object,
+        function: Function,
         passes: Callable[[Renamer], Compared | None],
         besides: dict[int, None],
         renamers: Sequence[Renamer],
@@ -186,7 +230,7 @@ class SymmetryWatch:
         besides: what the looks add to; of those that are not taken at every function it is forgotten.
         """
         failing = [one for one in renamers if not passes(one)]
-        if besides and renamers is self._names.always:
+        if renamers is self._names.always and (besides or not self._is_trusted(function)):
             failing += [one for one in self._names.seldom if not passes(one)]
         always = dict(besides)
         if failing:
@@ -203,7 +247,7 @@ class SymmetryWatch:
     def _failing_under_all_names(
         self,
         function: Function,
-        arguments: tuple[Any, ...],
+        given: Sequence[Named],
         row: str,
         known: Evaluation | Judgement,
         passes: Callable[[Renamer], Compared | None],
@@ -216,11 +260,6 @@ class SymmetryWatch:
         if is_declared_to_ignore_names(function):
             return []
         read = known.reads if known.folds is None else known.folds.exact
-        given = [
-            named
-            for argument, hint in zip(arguments, hints_of(function), strict=True)
-            for named in ids_named(argument, id_types_in(hint), self.classes.of)
-        ]
 
         def look(renamer: Renamer) -> tuple[int, ...] | None:
             found = passes(renamer)
@@ -228,7 +267,7 @@ class SymmetryWatch:
                 return None
             return read if found.there is None else found.there
 
-        is_tested = self.compiled.system.sliced and is_all_built_in(function)  # controllers look at many pods
+        is_tested = self._is_tested(function)  # controllers look at many pods
         try:
             failing = self._all_names.failing(row, read, look, besides, given, reads_more=not is_tested)
         except TooManyNamesError:
@@ -269,7 +308,6 @@ class SymmetryWatch:
         Also the slots that it reads only under other names, see `check`. after, step: for a step property, the row
         after the step (with true serial numbers), and who took it.
         """
-        besides: dict[int, None] = {}
         if not self.classes.of:
             return frozenset(), ()
         texts = texts_in(about.judged.function)
@@ -286,59 +324,19 @@ class SymmetryWatch:
             if remembered is not None:
                 return frozenset(), remembered
 
-            def passes(renamer: Renamer) -> Compared | None:
-                return self._note(about.judged, self._said(renamer, about, known, row, after, step), besides)
+            def compare(renamer: Renamer, known: Judgement) -> Compared | None:
+                return said(renamer, about, known, row, after, step)
 
-            failing = self._failing(about.judged, passes, besides, self._names.always) or self._failing_under_all_names(
-                about.judged, about.arguments, both, known, passes, besides
-            )
+            given = self._given(about, step if about.judged.wants_step else None)
+            failing, besides = self._compare(about.judged, given, both, known, compare, self._names.always)
         if failing:
-            return frozenset(each.hint for each, _ in failing), tuple(besides)
-        return frozenset(), self._remember(about.judged, key, both, tuple(besides))
-
-    def _said(
-        self,
-        renamer: Renamer,
-        about: PropertyInstance,
-        known: Judgement,
-        row: str,
-        after: str | None,
-        step: Instance | None,
-    ) -> Compared | None:
-        """None if a property says something else about renamed rows; otherwise what it reads there."""
-        try:
-            target = renamer.property_instance(about)
-            by = renamer.instance(step).info if step else None
-            there = renamer.row(row)
-            renamed = self.compiled.judge(target, there, None if after is None else renamer.row(after), by)
-        except (SpecError, UserCodeError, ImpureError):
-            return None
-        if known.response != renamed.response or _claims(known, renamer.renaming) != _claims(renamed, {}):
-            return None
-        return compare_reads(renamer, known, renamed)
+            return frozenset(each.hint for each, _ in failing), besides
+        return frozenset(), self._remember(about.judged, key, both, besides)
 
 
 def _at(row: str, slots: Sequence[int]) -> tuple[str, ...]:
     """What some slots contain."""
     return tuple(row[slot] for slot in slots)
-
-
-def _claims(judgement: Judgement, renaming: Renaming) -> Counter[object]:
-    """The claims, without an order, with the renamed objects to blame. The type of an id may be ambiguous."""
-    to = {(one.__class__, one): other for ids in renaming.values() for one, other in ids.items()}
-    return Counter(
-        (made.holds, made.says, frozenset(Counter(_named(part, to) for part in made.about).items()))
-        for made, _ in judgement.claims
-    )
-
-
-def _named(part: Any, to: dict[Any, Any]) -> Any:
-    if isinstance(part, tuple):
-        return tuple(_named(inside, to) for inside in part)
-    try:
-        return to.get((part.__class__, part), part)
-    except TypeError:  # nothing that can be an id
-        return repr(part)
 
 
 @contextmanager
