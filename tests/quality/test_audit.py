@@ -36,10 +36,12 @@ from clusterproof.checker.evidence.replay import step_text
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.testing import replay
+from clusterproof.compiled import Compiled
 from clusterproof.member_sets import MemberSet
 from clusterproof.models.kubernetes.initial import deployed, groups
 from clusterproof.models.kubernetes.initial.races import Races
 from clusterproof.models.kubernetes.state.names import NodeId
+from clusterproof.split_system import SplitSystem
 from clusterproof.system import LastInProofs
 
 pytestmark = pytest.mark.slow
@@ -162,16 +164,17 @@ post = Component("post")
 
 @post.action
 def send(s: Post) -> None:
-    s.sent |= {choose(range(12))}
+    s.sent |= {choose(range(10))}
 
 
 @always
 def one_is_missing(s: Post) -> Claims:
-    yield claim(len(s.sent) < 12, "some letter was not sent")
+    yield claim(len(s.sent) < 10, "some letter was not sent")
 
 
 def set_splitting(patch: pytest.MonkeyPatch) -> System[Any]:
-    """A split set counts one member too few."""
+    """A split set counts one member too few, and no property is compared with the original one."""
+    patch.setattr(SplitSystem, "judge", Compiled.judge)
     patch.setattr(MemberSet, "__len__", lambda self: max(sum(1 for _ in self) - 1, 0))
     return System(Post(), components=[post], properties=[one_is_missing])
 
