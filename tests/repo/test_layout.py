@@ -39,7 +39,7 @@ LAYERS = {
         report
         cluster
         custom drill
-        builtin examples
+        builtin examples topology
     """,
     "checker": """
         graphs processes results stages symmetry whole_files

@@ -192,3 +192,10 @@ def test_what_is_no_configuration_is_refused(tmp_path, text, message):
         load_topology(str(path))
 
     assert message in str(caught.value)
+
+
+def test_the_short_import_path_works():
+    """Programs import `load_topology` without the package `manifests`."""
+    from clusterproof.models.kubernetes.topology import load_topology as short
+
+    assert [node.role for node in short(None).nodes] == ["control-plane", "worker", "worker"]
