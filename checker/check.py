@@ -1,4 +1,4 @@
-"""A complete check: choose the properties, search what each of them depends on, and combine the answers."""
+"""A complete check: choose the properties, search, and combine the answers."""
 
 from __future__ import annotations
 
@@ -20,17 +20,13 @@ from clusterproof.checker.results.statistics import joined_statistics
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.checkpoints import Checkpoints
-from clusterproof.checker.searching.machines import RemoteSystem
 from clusterproof.checker.searching.memory import peak_mib
 from clusterproof.checker.searching.options import Options, Progress
 from clusterproof.errors import SpecError
 from clusterproof.system import Bounds, System
 
-WHOLE_FIRST_STATES = 150_000
-"""How many states of the whole system are tried before slicing. Below this, finding slices would take longer."""
-
 AUTO_ORDERS, ALL_ORDERS, MERGED_ORDERS = "auto", "all", "merged"
-"""Whether simultaneous steps are taken in every order, or in fewer orders if others end the same."""
+"""Whether simultaneous steps are taken in every order, or with partial-order reduction; "merged" is "auto"."""
 
 
 def check_system(
@@ -48,13 +44,13 @@ def check_system(
     machine_code: bool = True,
     fingerprint_bits: int = 64,
     more_seconds: float = 60.0,
-    whole_first: int = WHOLE_FIRST_STATES,
+    whole_first: int = 0,  # noqa: ARG001  (programs pass it)
     checkpoints: Checkpoints | None = None,
     orders: str = AUTO_ORDERS,
     workers: int = 1,
     on_refuted: OnRefuted | None = None,
     fewer_faults: bool = False,
-    remote: RemoteSystem | None = None,
+    remote: object = None,  # noqa: ARG001  (programs pass it)
     reductions: bool = True,
     audit: bool = True,
 ) -> CheckResult:
@@ -62,23 +58,19 @@ def check_system(
 
     properties: the names of those to check, default: all; a named one that says nothing about the system is
     UNDETERMINED. bounds: when to stop, default: those of the system. engine: its name; the result says which one ran.
-    sliced: search only the part that a property depends on, default: as the system says; a system with at most
-    `whole_first` states is searched as a whole. symmetry: the learned engine may merge states that differ only in
-    interchangeable ids, default: as the system says. verify: how many states the reference engine searches again,
-    calling every function twice; a difference is an ERROR. machine_code: whether the learned engine may be used,
-    because it compiles its loops. fingerprint_bits: 64 or 96 (128 means 96); 64 becomes 96 when the probability of a
-    missed state exceeds 1 in 1,000. checkpoints: where to save the progress. orders: "all" takes simultaneous steps in
-    every order, "merged" in one order if others end the same, and "auto" lets actions that recompute fields of a sliced
-    system act last; what this does not prove is checked in all orders. workers: how many cores to use, which changes no
-    result. on_refuted: is called with refuted properties as soon as they are known; the result may have more objects
-    for them. fewer_faults: leave out faults that only make a counterexample shorter. remote: other machines for slices.
-    reductions: False searches every state in every order, whatever the other arguments say. audit: follow
-    proofs that used a reduction by random runs without any.
+    reductions: False searches every state in every order, whatever the other arguments say. symmetry: the learned
+    engine may merge states that differ only in interchangeable ids, default: as the system says. orders: "auto" lets
+    actions that recompute fields act last, and checks in all orders what this does not prove; "all" and `sliced=False`
+    turn that off. verify: how many states the reference engine searches again, calling every function twice; a
+    difference is an ERROR. machine_code: whether the learned engine may be used, because it compiles its loops.
+    fingerprint_bits: 64 or 96 (128 means 96); 64 becomes 96 when the probability of a missed state exceeds 1 in 1,000.
+    checkpoints: where to save the progress. workers: how many cores to use, which changes no result. on_refuted: is
+    called with refuted properties as soon as they are known; the result may have more objects for them. fewer_faults:
+    leave out faults that only make a counterexample shorter. whole_first, remote: have no effect any more.
+    audit: follow proofs that used a reduction by random runs without any.
     Raises CheckpointError if a check cannot be resumed, and SpecError for a wrong specification or an unknown name.
     """
     _reject_contradictions(engine, orders, checkpoints)
-    if not reductions:
-        sliced, symmetry, orders = False, False, ALL_ORDERS
     options = Options(
         bounds=bounds or system.bounds,
         stop_at_first=stop_at_first,
@@ -88,25 +80,19 @@ def check_system(
         fingerprint_bits=min(fingerprint_bits, 96),
         progress=progress,
         workers=workers,
-        symmetry=system.symmetry if symmetry is None else symmetry,
+        symmetry=reductions and (system.symmetry if symmetry is None else symmetry),
+        postpones=orders != ALL_ORDERS and sliced is not False,
         merge_at_once=symmetry is not None,
         reductions=reductions,
     )
-    started, slices = time.monotonic(), system.sliced if sliced is None else sliced
+    started = time.monotonic()
     run = Run(
-        system=system,
-        engine=engine_named(engine),
-        options=options,
-        whole_first=whole_first,
-        on_refuted=on_refuted,
-        fewer_faults=fewer_faults,
-        postpones=orders == AUTO_ORDERS and slices,
-        remote=remote,
+        system=system, engine=engine_named(engine), options=options, on_refuted=on_refuted, fewer_faults=fewer_faults
     )
     chosen = None if properties is None else list(properties)
     if checkpoints is not None:
-        run.keep(checkpoints, chosen, (engine, slices))
-    results = run.check(chosen, sliced=slices, merged=orders == MERGED_ORDERS)
+        run.keep(checkpoints, chosen, engine)
+    results = run.check(chosen)
     taken = (run.noted.engine or engine) if engine == AUTO else engine
     verified = run.verified(chosen, verify, taken) if verify and not run.noted.interrupted else None
     result = _result_of(run, results, verified, engine=run.noted.engine or engine, seconds=time.monotonic() - started)
@@ -159,11 +145,7 @@ def _reject_contradictions(engine: str, orders: str, checkpoints: Checkpoints | 
     if checkpoints is not None and engine == "reference":
         raise SpecError("the reference engine cannot save checkpoints.\n  leave out the engine")
     if orders not in (AUTO_ORDERS, ALL_ORDERS, MERGED_ORDERS):
-        raise SpecError(f"orders: {orders!r} is unknown.\n  write {AUTO_ORDERS}, {ALL_ORDERS} or {MERGED_ORDERS}")
-    if checkpoints is not None and orders == MERGED_ORDERS:
-        raise SpecError(
-            "a check with merged orders cannot save checkpoints.\n  leave out the checkpoints or the orders"
-        )
+        raise SpecError(f"orders: {orders!r} is unknown.\n  write {AUTO_ORDERS} or {ALL_ORDERS}")
 
 
 def verification_results(verified: Verification | None) -> list[PropertyResult]:

@@ -116,8 +116,8 @@ def assert_fixed(
 
     The steps are tried from every initial state. The bug is fixed if they are no longer possible or break nothing.
     says: the claim. loop_from: after how many steps the loop begins that the last step closes. sliced: the
-    counterexample was found in the part of the system that the property depends on. Raises PropertyFailed with the
-    steps, and also if the system no longer has an action, object or property, because then the steps say nothing.
+    steps are those of a slice, as earlier releases pinned them; the missing ones are added. Raises PropertyFailed with
+    the steps, and also if the system no longer has an action, object or property, because then the steps say nothing.
     """
     __tracebackhide__ = True
     from clusterproof.checker.cli.commands.building import as_pinned  # noqa: PLC0415  (reaches the models)

@@ -45,7 +45,7 @@ class Compiled:
     characters are blank, and reading one raises CutRead. derived_slots: what a step may change besides the slots that
     it writes: serial numbers and deadlines. next_serial: the next number to issue; with n held numbers, none is above
     2n. action_names: the names of the instances. nameless, unknown: see Recorder. observe: is called after every
-    evaluation, also one that was remembered. recall: evaluations shared with other slices. evaluate_with, enabled_with,
+    evaluation, also one that was remembered. recall: evaluations that searches share. evaluate_with, enabled_with,
     judge_with: how to evaluate one instance, all of them, or a property on a row; a cache may replace them. constraint:
     what holds in the states from which the search goes on. groups: instances with one promise of fairness together.
     divisible: actions may be evaluated in parts.
@@ -250,7 +250,7 @@ class Compiled:
         """What an instance reads on a row, and its outcomes. Calls the function unless the result is remembered."""
         if instance.action is None:
             raise SpecError("the clock is no function of the specification")
-        evaluation = None if self.recall is None else self.recall.evaluation(self, row, instance)
+        evaluation = None if self.recall is None else self.recall.evaluation(row, instance)
         if evaluation is None:
             self._tell_recorder()
             self.evaluator.recorder.part = instance.part
@@ -258,7 +258,7 @@ class Compiled:
             evaluation = self.evaluator.run_action(instance.action, instance.arguments, row, who, budget)
             self._refuse_cut(evaluation.reads)
             if self.recall is not None and not self.evaluator.recorder.drew:
-                self.recall.keep(self, row, instance, evaluation)
+                self.recall.keep(row, instance, evaluation)
         if self.observe is not None:
             self.observe(row, instance, evaluation)
         return evaluation
@@ -416,13 +416,13 @@ class Compiled:
         self, about: PropertyInstance, row: str, after: str | None = None, step: StepInfo | None = None
     ) -> Judgement:
         """What a property says about a row, or about a step."""
-        judgement = None if self.recall is None else self.recall.judgement(self, about, row, after, step)
+        judgement = None if self.recall is None else self.recall.judgement(about, row + (after or ""), step)
         if judgement is None:
             self._tell_recorder()
             judgement = self.evaluator.judge(about.judged, about.arguments, row, after, step)
             self._refuse_cut(judgement.reads)
             if self.recall is not None:
-                self.recall.keep_judgement(about, row, after, step, judgement)
+                self.recall.keep_judgement(about, row + (after or ""), step, judgement)
         if self.observe is not None:
             self.observe(row, about, judgement)
         return judgement

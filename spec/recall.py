@@ -1,54 +1,45 @@
-"""The interface for evaluations that the slices of a system share."""
+"""The known results of functions, which several searches of one system share."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
+from typing import Any
 
-if TYPE_CHECKING:
-    from clusterproof.claims import StepInfo
-    from clusterproof.compiled import Compiled
-    from clusterproof.evaluation import Evaluation, Judgement
-    from clusterproof.instances import Instance, PropertyInstance
+from attrs import field
+
+from clusterproof.claims import StepInfo
+from clusterproof.data_classes import define
+from clusterproof.evaluation import Evaluation, Judgement
+from clusterproof.instances import Instance, PropertyInstance
+from clusterproof.radix_trees import Tree, find, insert
 
 
-class Renamed(NamedTuple):
-    """What a function reads only if interchangeable ids have other names, and what it found there.
+@define(eq=False)
+class Recall:
+    """A decision tree for each instance of an action and of a property.
 
-    folds_alike: whether its counts treat the ids equally.
+    classes: the ids that seem to be interchangeable, by the types that are known not to be.
     """
 
-    slots: tuple[int, ...]
-    found: tuple[str, ...]
-    folds_alike: bool
+    classes: dict[object, Any] = field(factory=dict)
+    _actions: dict[int, Tree] = field(factory=dict)
+    _properties: dict[tuple[Any, ...], Tree] = field(factory=dict)
 
+    def evaluation(self, row: str, instance: Instance) -> Evaluation | None:
+        """What an instance does on a row, if known."""
+        found: Evaluation | None = find(self._actions.get(instance.number), row)
+        return found
 
-class Recall(Protocol):
-    """Evaluations that are known from other slices; None if unknown.
+    def keep(self, row: str, instance: Instance, evaluation: Evaluation) -> None:
+        """Keep what an instance did. Raises ImpureError."""
+        root = self._actions.get(instance.number)
+        self._actions[instance.number] = insert(root, evaluation.reads, row, evaluation, str(instance))
 
-    renamed: for evaluations of the whole system, by function, interchangeable ids, slots and what they contained: the
-    result of comparing them with those under other names. classes: for a part of the system the ids that seem to be
-    interchangeable there.
-    """
+    def judgement(self, about: PropertyInstance, rows: str, step: StepInfo | None) -> Judgement | None:
+        """What a property says about a row, or about the two rows of a step, if known."""
+        found: Judgement | None = find(self._properties.get((about.judged, about.arguments, step)), rows)
+        return found
 
-    renamed: dict[object, Renamed]
-    classes: dict[object, Any]
-
-    def evaluation(self, part: Compiled, row: str, instance: Instance) -> Evaluation | None:
-        """What an instance does on a row of a slice."""
-        ...
-
-    def keep(self, part: Compiled, row: str, instance: Instance, evaluation: Evaluation) -> None:
-        """Keep what an instance did."""
-        ...
-
-    def judgement(
-        self, part: Compiled, about: PropertyInstance, row: str, after: str | None, step: StepInfo | None
-    ) -> Judgement | None:
-        """What a property says about a row, or about a step."""
-        ...
-
-    def keep_judgement(
-        self, about: PropertyInstance, row: str, after: str | None, step: StepInfo | None, judgement: Judgement
-    ) -> None:
-        """Keep what a property said."""
-        ...
+    def keep_judgement(self, about: PropertyInstance, rows: str, step: StepInfo | None, judgement: Judgement) -> None:
+        """Keep what a property said. Raises ImpureError."""
+        key = about.judged, about.arguments, step
+        self._properties[key] = insert(self._properties.get(key), judgement.reads, rows, judgement, about.judged.name)

@@ -121,8 +121,8 @@ class System(Generic[S]):
     fire at any time while their cause lasts). deadlock: "forbidden" makes a state without steps a violation; "allowed"
     lets the system stay there forever. symmetric: id types whose ids are interchangeable. alike: id type -> groups of
     ids that may be interchangeable; the search finds out. exchanged: the same for ids of which only one of several
-    initial states is given that exchange them; a check adds the others, or proves nothing. assumptions: lines
-    that are printed with every verdict. sliced: search only the part that a property depends on. symmetry: merge states
+    initial states is given that exchange them; a check adds the others, or proves nothing. assumptions: lines that are
+    printed with every verdict. sliced: `--part` may divide the properties among machines. symmetry: merge states
     that differ only in interchangeable ids, if the engine can. fair: promises for several actions together, e.g.
     `[weak(send, receive)]`. constraint: an @always property; the search does not go on from states in which one of its
     claims is false, so verdicts hold only within it. last_in_proofs: see LastInProofs. narration: how traces are
@@ -158,6 +158,11 @@ class System(Generic[S]):
         if not states:
             raise SpecError("System(initial=[]): there is no initial state.\n  give at least one")
         return states
+
+    @property
+    def recomputes(self) -> bool:
+        """Whether some action recomputes fields, as the controllers of every cluster do."""
+        return any(action.recomputes for component in self.components for action in component.actions)
 
     def __attrs_post_init__(self) -> None:
         refuse_mistakes(self, {"timing": Timing, "deadlock": Deadlock})

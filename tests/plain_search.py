@@ -24,8 +24,6 @@ MODES = (
     Mode("reference", {"engine": "reference"}),
     Mode("learned", {"engine": "learned", "symmetry": False}),
     Mode("symmetry", {"engine": "learned"}, all_states=False),
-    Mode("slices", {"engine": "reference", "sliced": True, "whole_first": 0}, all_states=False),
-    Mode("merged orders", {"orders": "merged"}, all_states=False),
 )
 
 

@@ -1,4 +1,4 @@
-"""A small state with parts that slices leave out, and systems made from given actions."""
+"""A small state with fields of every kind, and systems made from given actions."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ from clusterproof import (
     Claims,
     Component,
     HeldSerial,
-    Property,
     Serial,
     SetOf,
     System,
@@ -17,18 +16,9 @@ from clusterproof import (
     Timer,
     always,
     claim,
-    eventually_always,
     require,
     state,
 )
-from clusterproof.checker.engines.reference.engine import run
-from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.answers import EngineRun
-from clusterproof.checker.searching.options import Options
-from clusterproof.checker.slicing import Limits, Slice, explore_slice, slice_for
-from clusterproof.compiled import Compiled
-
-BLIND = Limits(sampled_states=1, rehearsed_states=1)
 
 Id = NewType("Id", str)
 
@@ -45,7 +35,7 @@ class Thing:
 
 @state
 class Plant:
-    """The state: slices keep `goal`, sometimes a few more fields, and leave out the rest."""
+    """The state. Properties are about `goal`."""
 
     goal: int = 0
     other: int = 0
@@ -68,12 +58,6 @@ def below_two(p: Plant) -> Claims:
     yield claim(p.goal < 2, "the goal is below two")
 
 
-@eventually_always
-def reaches_one(p: Plant) -> Claims:
-    """The goal is one in the end."""
-    yield claim(p.goal == 1, "the goal is one")
-
-
 def planted(functions: Sequence[Function | tuple[Function, dict[str, Any]]], **options: Any) -> System[Plant]:
     """Return a system of these actions; options are those of a System, and `start` is its first state."""
     component = Component("c")
@@ -88,56 +72,7 @@ def planted(functions: Sequence[Function | tuple[Function, dict[str, Any]]], **o
     return System(start, components=[component], budgets=budgets, **options)
 
 
-def explore(
-    system: System[Plant], judged: Property[Any], limits: Limits = BLIND
-) -> tuple[Slice, Verdict | None, Verdict | None]:
-    """Return the slice for a property, its verdict there, and its verdict in the whole system."""
-    compiled = Compiled(system)
-    (about,) = compiled.property_instances(judged)
-
-    def search(part: Compiled) -> EngineRun:
-        return run(part, [about], Options())
-
-    slice_, found = explore_slice(slice_for(compiled, [about], limits=limits), search, lambda run: run.rows)
-    return slice_, found.answers[0].verdict, search(compiled).answers[0].verdict
-
-
-def names(slice_: Slice) -> set[str]:
-    """Return the actions of a slice."""
-    return {instance.name for instance in slice_.instances}
-
-
 def rise(p: Plant) -> None:
     """Change the goal from zero to one."""
     require(p.goal == 0)
     p.goal = 1
-
-
-def count(p: Plant) -> None:
-    """Count another field up to twenty."""
-    require(p.other < 20)
-    p.other += 1
-
-
-# ---------------------------------------------------------------- things that come and go
-def make(p: Plant) -> None:
-    """Create an object under the first free id, if there is none."""
-    require(len(p.things) == 0)
-    p.things.add(Thing())
-
-
-def take(p: Plant, i: Id) -> None:
-    """Delete any object."""
-    require(i in p.things)
-    del p.things[i]
-
-
-def remember(p: Plant, i: Id) -> None:
-    """Mark any object, if none is marked, so that its id is not reused."""
-    require(i in p.things and len(p.marked) == 0)
-    p.marked.add(i)
-
-
-def forget(p: Plant, i: Id) -> None:
-    """Remove the mark."""
-    p.marked.discard(i)

@@ -116,7 +116,6 @@ def _reductions_of(part: Compiled) -> set[Reduction]:
     used = {
         Reduction.DEPLOYMENT_ORDER: isinstance(part.system.initial, Representatives),
         Reduction.PLACEMENT_SYMMETRY: part.system.exchanged,
-        Reduction.SLICING: part.cut,
     }
     return {reduction for reduction, is_used in used.items() if is_used}
 

@@ -242,13 +242,13 @@ def _add_search_options(parser: argparse.ArgumentParser) -> None:
         default="on",
         help="off: search every state, order and placement; much slower, but a proof then rests on no reduction",
     )
-    how.add_argument("--slicing", choices=("on", "off"), help="check each property only on the objects that affect it")
+    how.add_argument("--slicing", choices=("on", "off"), help="off: search all workloads together, in all orders")
     how.add_argument("--symmetry", choices=("on", "off"), help="merge states that differ only in interchangeable names")
     how.add_argument(
         "--orders",
         choices=("auto", "all", "merged"),
         default="auto",
-        help="all: take simultaneous steps in every order, even where it makes no difference",
+        help="all: take simultaneous steps in every order, even where it makes no difference; merged means auto",
     )
     how.add_argument(
         "--fingerprint-bits",

@@ -1,4 +1,4 @@
-"""The engines by name, and the automatic choice between them."""
+"""The engines by name, and the strategy of the automatic choice: which searches run, and in which order."""
 
 from __future__ import annotations
 
@@ -8,9 +8,11 @@ from contextlib import suppress
 import attrs
 
 from clusterproof.checker.engines.reference.engine import run as run_reference
+from clusterproof.checker.engines.searches import Searches
 from clusterproof.checker.results.result import NO_MACHINE_CODE
-from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy
+from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, stopped_by
 from clusterproof.checker.searching.answers import EngineRun
+from clusterproof.checker.searching.judging import needs_every_state
 from clusterproof.checker.searching.memory import address_limit, no_memory
 from clusterproof.checker.searching.options import Options
 from clusterproof.compiled import Compiled
@@ -21,7 +23,7 @@ Engine = Callable[[Compiled, Sequence[PropertyInstance], Options], EngineRun]
 """An engine searches one compiled system and answers each property instance."""
 
 AUTO = "auto"
-"""The reference engine for small systems, the learned engine for larger ones."""
+"""The name of `run_auto`."""
 
 SMALL_STATES = 4_000
 """Up to this number of states, the reference engine needs less time than the learned one needs to start."""
@@ -31,7 +33,16 @@ SMALL_LEVEL = 400
 such a depth, most of them after a thousand states; the others had at most 365 states at one depth."""
 
 MANY_CALLS = 2_000
-"""So many calls of functions take more time than that, too. Clusters, which are sliced, have other limits."""
+"""So many calls of functions take more time than that, too, unless later searches use their results."""
+
+PROOF_STATES, PROOF_STATES_IF_NEAR = 150_000, 15_000_000
+"""How many states a proof with partial-order reduction may find, and how many while it is expected to end."""
+
+SHARE_OF_PROOFS = 0.5
+"""The share of the time that these proofs may take. The rest is for what they leave open."""
+
+LARGE_IF_LAST = 10_000
+"""If a proof has more states although actions act last as promised, all orders take long: see docs/adr/0067."""
 
 UNMERGED_STATES = 300_000
 """Up to this number of states, a search without merging is faster than one that tries every renaming."""
@@ -41,6 +52,119 @@ UNMERGED_CALLS = 200_000
 
 LEAST_ADDRESS_BYTES = 400 * 10**6
 """How much memory `ulimit -v` must allow for numpy and compiled code."""
+
+
+def run_auto(compiled: Compiled, properties: Sequence[PropertyInstance], options: Options) -> EngineRun:
+    """Search with the reference engine, and go on with the learned one if the system is not small.
+
+    A later search never takes a counterexample away: see Searches.
+    """
+    if options.bounds.states is not None and options.bounds.states <= SMALL_STATES:
+        return run_reference(compiled, properties, options)
+    if len(compiled.initial_rows()) > SMALL_STATES:
+        with suppress(MemoryError):
+            return run_learned(compiled, properties, options)
+    searches = Searches(options)
+    first = run_reference(compiled, properties, _while_small(compiled, options))
+    if not _is_unfinished(first):
+        return first
+    postpones = _may_postpone(compiled, properties, options)
+    searches.add(first, repeated=not postpones)
+    try:
+        if postpones:
+            _reduce_orders_first(compiled, searches)
+        else:
+            _start_again(compiled, properties, searches)
+    except (KeyboardInterrupt, MemoryError) as stopped:  # between searches; what is decided stays so
+        searches.stop(INTERRUPTED if isinstance(stopped, KeyboardInterrupt) else no_memory())
+    return searches.result()
+
+
+def _while_small(compiled: Compiled, options: Options) -> Options:
+    """The options for a search that stops as soon as the learned engine would be faster."""
+    bounds = attrs.evolve(options.bounds, states=SMALL_STATES)
+    calls = None if compiled.system.recomputes else MANY_CALLS
+    return attrs.evolve(options, bounds=bounds, most_calls=calls, most_in_level=SMALL_LEVEL)
+
+
+def _is_unfinished(run: EngineRun) -> bool:
+    """Whether a search stopped because the system is larger than it was meant for."""
+    return stopped_by(run.cut) in (StoppedBy.STATES, StoppedBy.CALLS)
+
+
+# ---------------------------------------------------------------- with actions that recompute fields
+
+
+def _may_postpone(compiled: Compiled, properties: Sequence[PropertyInstance], options: Options) -> bool:
+    """Whether to try partial-order reduction. It needs symmetry for the names of new objects, and saves no progress."""
+    allowed = options.reductions and options.postpones and options.symmetry and options.checkpoints is None
+    return (
+        allowed and compiled.system.recomputes and not (compiled.constraint or needs_every_state(compiled, properties))
+    )
+
+
+def _reduce_orders_first(compiled: Compiled, searches: Searches) -> None:
+    """Prove what can be proved while some actions act last, and search the rest in all orders.
+
+    What a proof sees broken counts only after the same steps have broken it in the whole system.
+    """
+    from clusterproof.checker.engines.postponed.proving import promised_last, prove  # noqa: PLC0415  (needs numpy)
+    from clusterproof.checker.engines.postponed.refutations import Refutations  # noqa: PLC0415
+
+    refutations = Refutations(compiled, searches, run_learned)
+    abouts, tell = searches.still_open(), searches.unmerged.extend
+    last = promised_last(compiled, abouts, tell)
+    proofs = prove(compiled, abouts, _for_proofs(searches), refutations.search, [*searches.first.rows], tell, last)
+    for proof in proofs:
+        searches.add(proof)
+    if proofs and stopped_by(proofs[-1].cut) is StoppedBy.STATES:
+        refutations.look()
+    elif last and not searches.why_over() and any(proof.states > LARGE_IF_LAST for proof in proofs):
+        refutations.try_suspected()
+
+    if searches.still_open() and searches.why_over():
+        searches.stop(searches.why_over())
+    elif searches.still_open():
+        searches.add(searches.in_time(run_learned(compiled, searches.still_open(), searches.remaining())))
+    if not searches.is_stopped:
+        refutations.try_suspected()
+
+
+def _for_proofs(searches: Searches) -> Options:
+    """The options for proofs: they leave time for other searches, and give up if they would not end."""
+    options, seconds = searches.options, searches.options.bounds.seconds
+    allowed = options.bounds.states or PROOF_STATES_IF_NEAR
+    share = None if seconds is None else SHARE_OF_PROOFS * max(seconds - searches.first.seconds, 0.0)
+    bounds = attrs.evolve(options.bounds, states=min(PROOF_STATES, allowed), seconds=share)
+    return attrs.evolve(options, bounds=bounds, states_if_near=min(PROOF_STATES_IF_NEAR, allowed))
+
+
+# ---------------------------------------------------------------- without them
+
+
+def _start_again(compiled: Compiled, properties: Sequence[PropertyInstance], searches: Searches) -> None:
+    """Search for all properties with the learned engine; first without merging states, where that may be faster."""
+    options = searches.options.after(searches.first.seconds)
+    if _is_slow_to_merge(compiled, options):
+        bounds = attrs.evolve(options.bounds, states=min(UNMERGED_STATES, options.bounds.states or UNMERGED_STATES))
+        unmerged = attrs.evolve(options, symmetry=False, bounds=bounds, most_calls=UNMERGED_CALLS)
+        run = run_learned(compiled, properties, unmerged)
+        searches.add(run, repeated=_is_unfinished(run))
+        if not _is_unfinished(run):
+            return
+        options = options.after(run.seconds)
+    searches.add(run_learned(compiled, properties, options))
+
+
+def _is_slow_to_merge(compiled: Compiled, options: Options) -> bool:
+    """Whether states are merged by trying every renaming, because ids are inside values such as messages."""
+    if options.merge_at_once or not options.symmetry or options.checkpoints is not None or compiled.system.recomputes:
+        return False
+    held = frozenset().union(*compiled.schema.ids_in.values())
+    return not held.isdisjoint(compiled.system.symmetric)
+
+
+# ---------------------------------------------------------------- the engines
 
 
 def run_learned(compiled: Compiled, properties: Sequence[PropertyInstance], options: Options) -> EngineRun:
@@ -65,52 +189,6 @@ def run_learned(compiled: Compiled, properties: Sequence[PropertyInstance], opti
 
 
 ENGINES: dict[str, Engine] = {"reference": run_reference, "learned": run_learned}
-
-
-def run_auto(compiled: Compiled, properties: Sequence[PropertyInstance], options: Options) -> EngineRun:
-    """Search with the reference engine, and start again with the learned one if the system is not small."""
-    bound = options.bounds.states
-    if bound is not None and bound <= SMALL_STATES:
-        return run_reference(compiled, properties, options)
-    if len(compiled.initial_rows()) > SMALL_STATES:
-        with suppress(MemoryError):
-            return run_learned(compiled, properties, options)
-    bounds = attrs.evolve(options.bounds, states=SMALL_STATES)
-    calls = None if compiled.system.sliced else MANY_CALLS
-    limits = attrs.evolve(options, bounds=bounds, most_calls=calls, most_in_level=SMALL_LEVEL)
-    run = run_reference(compiled, properties, limits)
-    if run.cut is None or run.cut.by not in (StoppedBy.STATES, StoppedBy.CALLS):
-        return run
-    options.on_first_run(run)
-    options = options.after(run.seconds)
-    try:
-        if options.postponed_states:
-            from clusterproof.checker.engines import postponed  # noqa: PLC0415  (few systems have such actions)
-
-            return postponed.run(compiled, run, options, run_learned)
-        if _is_slow_to_merge(compiled, options):
-            run = run_learned(compiled, properties, _without_merging(options))
-            if run.cut is None or run.cut.by not in (StoppedBy.STATES, StoppedBy.CALLS):
-                return run
-            options = options.after(run.seconds)
-        return run_learned(compiled, properties, options)
-    except (KeyboardInterrupt, MemoryError) as stopped:  # keep what was seen before the learned engine began
-        return run.stopped_by(INTERRUPTED if isinstance(stopped, KeyboardInterrupt) else no_memory())
-
-
-def _is_slow_to_merge(compiled: Compiled, options: Options) -> bool:
-    """Whether states are merged by trying every renaming, because ids are inside values such as messages."""
-    if options.merge_at_once or not options.symmetry or options.checkpoints is not None or compiled.system.sliced:
-        return False
-    held = frozenset().union(*compiled.schema.ids_in.values())
-    return not held.isdisjoint(compiled.system.symmetric)
-
-
-def _without_merging(options: Options) -> Options:
-    """The options for a search that needs no more time than merging would, if the system is not large."""
-    least = min(UNMERGED_STATES, options.bounds.states or UNMERGED_STATES)
-    bounds = attrs.evolve(options.bounds, states=least)
-    return attrs.evolve(options, symmetry=False, bounds=bounds, most_calls=UNMERGED_CALLS)
 
 
 def engine_named(name: str) -> Engine:

@@ -6,6 +6,7 @@ few. Every run in that order is a run of the system, so what it breaks is refute
 
 from __future__ import annotations
 
+import math
 import random
 import time
 from collections.abc import Callable, Iterator, Sequence
@@ -54,7 +55,7 @@ def refute(
             return
         run = engine(part, left, options.after(time.monotonic() - started))
         broken = (each.counterexamples for each in run.answers if each.verdict is Verdict.REFUTED)
-        answers = [answer for each in broken if (answer := of_whole(each, whole)) is not None]
+        answers = [answer for each in broken if (answer := of_whole(each, whole, options.until)) is not None]
         yield attrs.evolve(run, answers=tuple(answers), cut=run.cut or states_bound(run.states), postponed=True)
         if stopped_by(run.cut) not in (None, StoppedBy.STATES, StoppedBy.DECISION):
             return
@@ -81,11 +82,11 @@ def _queued(instance: Instance) -> Instance:
     return attrs.evolve(instance, last=instance.last or waits, queued=waits)
 
 
-def of_whole(found: Sequence[Counterexample], whole: Compiled) -> Answer | None:
+def of_whole(found: Sequence[Counterexample], whole: Compiled, until: float = math.inf) -> Answer | None:
     """A refutation with counterexamples of the whole system, without steps that they do not need.
 
     found: counterexamples to one property in a system with fewer orders of steps. Their steps are taken again in the
-    whole system. Returns None if they break nothing there.
+    whole system. Returns None if they break nothing there. until: when the time limit ends.
     """
     from clusterproof.checker.walks.attempt import attempt, stem_of  # noqa: PLC0415  (few checks need it)
     from clusterproof.checker.walks.shrink import shrunk  # noqa: PLC0415
@@ -98,7 +99,8 @@ def of_whole(found: Sequence[Counterexample], whole: Compiled) -> Answer | None:
         example = attrs.evolve(each, path=attrs.evolve(each.path, steps=tuple(steps)))
         with suppress(UserCodeError, ImpureError):  # the search in all orders meets it too, and says after which steps
             if (real := attempt(terrain, example, stem_of(example))) is not None:
-                short = shrunk(terrain, real, time.monotonic() + SHORTENING_SECONDS, most_states=SHORTENING_STATES)
+                end = min(time.monotonic() + SHORTENING_SECONDS, until)
+                short = shrunk(terrain, real, end, most_states=SHORTENING_STATES)
                 shown.append(attrs.evolve(short, shortest=False))
     if not shown:
         return None

@@ -12,7 +12,6 @@ import attrs
 from attrs import field
 
 from clusterproof.checker.evidence.differences import Differences, objects_present, state_values
-from clusterproof.checker.evidence.recorded_slice import slice_as_json
 from clusterproof.checker.evidence.replay import replay_steps
 from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep, Why, Witness, place_of
 from clusterproof.checker.searching.answers import Counterexample, has_clock, plain
@@ -102,8 +101,8 @@ class _Story:
                 "initial": _initial_number(compiled, rows[0]),
                 "steps": [[str(instance), label] for instance, label in found.path.steps],
                 "loop_from": found.loop_from,
-                "sliced": bool(compiled.cut),
-                "slice": slice_as_json(compiled),
+                "sliced": False,
+                "slice": None,
             },
         )
 

@@ -8,14 +8,15 @@ import attrs
 
 from clusterproof.checker.evidence.building import build_trace
 from clusterproof.checker.evidence.replay import ReplayError, replay_steps, steps_written
+from clusterproof.checker.evidence.sliced_steps import completed
 from clusterproof.checker.evidence.violation import claims_at_the_end, require_violation
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.searching.answers import Counterexample
 from clusterproof.checker.searching.judging import LIVENESS, NO_DEADLOCK
+from clusterproof.checker.searching.memo import remember
 from clusterproof.checker.searching.search import Path, Stepped
 from clusterproof.compiled import Compiled
 from clusterproof.instances import PropertyInstance
-from clusterproof.recorder import CutRead
 
 
 def properties_named(whole: Compiled, name: str, object_name: str) -> list[PropertyInstance]:
@@ -46,23 +47,30 @@ def broken_along(
 ) -> Trace | None:
     """The trace in which the steps break a property, from any initial state; None if they do not.
 
-    says, loop_from, sliced: see `assert_fixed`. Raises ReplayError if the system does not know a step, or if it is
-    unclear what the property depends on.
+    says, loop_from, sliced: see `assert_fixed`. Raises ReplayError if the system does not know a step.
     """
-    steps = steps_written(whole, texts)
-    compiled = whole
-    if sliced:
-        from clusterproof.checker.slicing import slice_for  # noqa: PLC0415  (only large systems are sliced)
+    found = found_along(whole, about, steps_written(whole, texts), says=says, loop_from=loop_from, sliced=sliced)
+    return None if found is None else attrs.evolve(build_trace(whole, found), shortest=False)
 
-        compiled = slice_for(whole, [about]).compiled
-        steps = steps_written(compiled, texts)
-    try:
-        for row in compiled.initial_rows():
-            found = _found(compiled, about, row, steps, says, loop_from)
+
+def found_along(
+    whole: Compiled,
+    about: PropertyInstance,
+    steps: Sequence[Stepped],
+    *,
+    says: str,
+    loop_from: int | None,
+    sliced: bool,
+) -> Counterexample | None:
+    """The same for steps that the system knows, without the trace."""
+    endless = about.judged.kind in LIVENESS or about.judged is NO_DEADLOCK
+    if sliced:
+        remember(whole)
+    for row in whole.initial_rows():
+        for taken, loop in completed(whole, row, steps, loop_from, endless=endless) if sliced else [(steps, loop_from)]:
+            found = _found(whole, about, row, taken, says, loop)
             if found is not None:
-                return attrs.evolve(build_trace(compiled, found), shortest=False)
-    except CutRead:
-        raise ReplayError("the property now depends on more objects; run the check again") from None
+                return found
     return None
 
 
@@ -89,8 +97,9 @@ def _found(
         return found
     for length in range(len(rows)):  # it may fail earlier than before
         path = Path(steps=tuple(steps[:length]), rows=tuple(rows[: length + 1]))
-        broken = claims_at_the_end(compiled, about, path, holds=False)
-        if broken:
+        witness = about.judged.kind == "reachable"
+        broken = claims_at_the_end(compiled, about, path, holds=witness)
+        if says in broken or (broken and not witness):
             return Counterexample(about=about, says=says if says in broken else broken[0], path=path)
     return None
 

@@ -30,7 +30,6 @@ class Reduction(Enum):
     DEPLOYMENT_ORDER = "deployment order", Basis.ARGUMENT
     PLACEMENT_SYMMETRY = "placement symmetry", Basis.ARGUMENT
     COMPOSITION = "compositional verification", Basis.ARGUMENT
-    SLICING = "slicing", Basis.ARGUMENT
     SET_SPLITTING = "set splitting", Basis.ARGUMENT
     HASH_COMPACTION = "hash compaction", Basis.PROBABILITY
 

@@ -70,10 +70,10 @@ class PropertyResult:
 class Exploration:
     """One search.
 
-    part: "whole", or the objects of the slice. properties: the names of those that were checked. cut_away: the actions
-    that the slice leaves out. symmetry: the ids by which states were merged, or "none". full_states: the largest number
+    properties: the names of those that were checked. part, cut_away: never change; programs read them.
+    symmetry: the ids by which states were merged, or "none". full_states: the largest number
     of states that the merged ones can stand for, 0 if unknown; ADR 0021 says when it is exact. cut: why the search
-    stopped early; None if it was exhaustive. first_look: this was the first attempt, and slices answered the rest.
+    stopped early; None if it was exhaustive. first_look: it stopped at a limit, and another search took over.
     chance_missed: the probability that a state was mistaken for another one. resumed: the result comes from a
     checkpoint. merged: only one order of steps was followed if others end the same; the counts are those of the states
     that were kept. beyond: how many states are beyond the constraint; the search did not go on from them. disk_bytes:

@@ -1,7 +1,4 @@
-"""The answers of an engine, and how they follow from a search.
-
-The answers apply to the system that was searched, either the whole or a slice.
-"""
+"""The answers of an engine, and how they follow from a search."""
 
 from __future__ import annotations
 
@@ -80,7 +77,8 @@ class EngineRun:
     memory for it. ends: the states where runs may end, if they were wanted and all runs end; pauses: those in which
     time passes; turns: those in which an action with last=True acts. postponed: some actions acted last, see
     engines/postponed; possible_marks: the marks that these name. alike: each class of ids by which states were merged,
-    with its type. unmerged: what prevented orders of steps from being merged.
+    with its type. unmerged: what prevented orders of steps from being merged. first_look: it stopped at a limit, and
+    another search took over.
     """
 
     engine: str
@@ -112,6 +110,7 @@ class EngineRun:
     pauses: Rows | None = field(default=None, repr=False)
     turns: Rows | None = field(default=None, repr=False)
     postponed: bool = False
+    first_look: bool = False
     possible_marks: frozenset[str] = frozenset()
     alike: Collection[tuple[Any, frozenset[Any]]] = ()
     unmerged: tuple[str, ...] = ()
@@ -158,6 +157,10 @@ class Explored(Protocol):
     @property
     def states(self) -> int:
         """How many states were found."""
+
+    @property
+    def beyond(self) -> int:
+        """How many states are beyond the constraint."""
 
     @property
     def exhausted(self) -> Mapping[str, None]:
@@ -259,8 +262,15 @@ def _answer(search: Explored, finding: Finding, loops: Sequence[Counterexample],
         missing = sorted(finding.said - finding.places.keys())
         if not missing:
             return answer(verdict=Verdict.PROVED, counterexamples=shown)
+        if search.beyond:
+            return answer(verdict=Verdict.UNDETERMINED, reason=_beyond(missing))
         return answer(verdict=Verdict.REFUTED, reason=f"in no reachable state: {'; '.join(missing)}")
     return answer(verdict=Verdict.PROVED)
+
+
+def _beyond(missing: Iterable[str]) -> str:
+    """Why goals that no state within the constraint meets are not refuted."""
+    return f"in no state within the constraint, but maybe beyond it: {'; '.join(missing)}; widen the constraint"
 
 
 def counterexamples_of(search: Explored, finding: Finding) -> tuple[Counterexample, ...]:

@@ -32,7 +32,7 @@ NO_DEADLOCK: Property[Any] = Property(kind="always", function=no_deadlock)
 
 
 def needs_every_state(compiled: Compiled, abouts: Iterable[PropertyInstance]) -> bool:
-    """Whether slices, merged orders and merged states cannot answer some properties.
+    """Whether fewer orders and merged states cannot answer some properties.
 
     They do not follow promises about several actions or of abstract systems, nor conditions that recur.
     """

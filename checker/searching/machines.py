@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Iterator
-from typing import Any, Protocol, TypeVar
+from typing import Protocol, TypeVar
 
 from clusterproof.checker.searching.options import Progress
 from clusterproof.checker.searching.time_left import TimeLeft
 from clusterproof.data_classes import frozen
-from clusterproof.system import Bounds, System
+from clusterproof.system import Bounds
 
 Result = TypeVar("Result")
 
@@ -46,11 +46,3 @@ class Machines(Protocol):
         search: it must be picklable. most: how many may run at a time. limit: the time of all. progress: gets the
         number of a share and its progress.
         """
-
-
-@frozen
-class RemoteSystem:
-    """A system whose slices other machines can search. build: makes it there; it must be picklable."""
-
-    machines: Machines
-    build: Callable[[], System[Any]]

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, Self
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING, Self
 
 from attrs import Factory, evolve
 
@@ -14,10 +14,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
 
 if TYPE_CHECKING:
-    from clusterproof.checker.searching.answers import EngineRun, Underway
-
-SHARE_OF_PROOFS = 0.5
-"""The share of the time that proofs with fewer orders of steps may take. The rest is for what they leave open."""
+    from clusterproof.checker.searching.answers import Answer, Underway
 
 SHARE_AFTER_SEARCH = 0.05
 """How much longer than the time limit it may take to judge the result of a search."""
@@ -34,7 +31,7 @@ class Progress:
     elapsed_seconds: float
 
 
-def _ignore(_: object) -> None:
+def _ignore(*_: object) -> None:
     """Unlike a lambda, this can be sent to another machine."""
 
 
@@ -51,8 +48,8 @@ class Options:
     """How long to continue after the first counterexample."""
     progress: Callable[[Progress], None] | None = None
     progress_every_seconds: float = 0.5
-    on_first_run: Callable[[EngineRun], object] = _ignore
-    """Is called with the result of a first engine, before a faster one searches the same again."""
+    on_refuted: Callable[[Sequence[Answer], int], object] = _ignore
+    """Is called with refutations and the states of their search, while other searches may still follow."""
     between_levels: Callable[[Underway], object] = _ignore
     """Is called by the learned engine before it expands a level, and may raise Cut."""
     memo: bool = True
@@ -79,28 +76,20 @@ class Options:
     """Where the learned engine saves its progress."""
     states_if_near: int = 0
     """The learned engine may find so many states, and not only those of the bound, while the end seems near."""
-    postponed_states: int = 0
-    """How many states the automatic choice may search while some actions act last (see engines/postponed); 0: none."""
-    postponed_if_near: int = 0
-    """The same, while the end seems near."""
+    postpones: bool = True
+    """Whether the automatic choice may let actions that recompute fields act last."""
     reductions: bool = True
     """Whether an engine may use any reduction. If not, it also keeps sets whole, and merges no states."""
     symmetry: bool = True
     """Whether the learned engine may merge states that differ only in interchangeable ids."""
     merge_at_once: bool = True
     """Whether to merge them also if a small system would need less time without it."""
-    mergeable: frozenset[Any] | None = None
-    """The types of the ids that may be interchangeable. None: any."""
 
     def after(self, seconds: float) -> Self:
         """The same with the seconds that an earlier search has left."""
         if self.bounds.seconds is None:
             return self
         return evolve(self, bounds=evolve(self.bounds, seconds=max(self.bounds.seconds - seconds, 0.0)))
-
-    def for_proofs(self) -> Self:
-        """The same with the time that proofs with fewer orders of steps may take."""
-        return self.after((self.bounds.seconds or 0.0) * (1 - SHARE_OF_PROOFS))
 
     @property
     def is_late(self) -> bool:

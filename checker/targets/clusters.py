@@ -58,15 +58,7 @@ def cluster_subject(title: str, request: Request, preparation: Preparation) -> S
         )
         if len(groups) > 1:
             return cluster.divided(groups)
-    subject = cluster.subject(preparation)
-    return subject if preparation.cut else attrs.evolve(subject, build=partial(_system, title, request, inputs))
-
-
-def _system(title: str, request: Request, inputs: Inputs) -> System[Any]:
-    """The system of a whole cluster, from manifests that were read before."""
-    scope, properties = cluster_scope(request, inputs), chosen_properties(request)
-    cluster = _Cluster(title=title, request=request, inputs=inputs, scope=scope, properties=properties)
-    return cluster.subject(Preparation()).system
+    return cluster.subject(preparation)
 
 
 def chosen_properties(request: Request) -> list[Property[Any]]:

@@ -39,9 +39,10 @@ def divided(subject: Subject, part: Part) -> Subject:
     are divided, too. Then several parts begin with the same search, but no machine is without work.
     """
     in_scope, others = _properties(subject)
-    sliced = subject.system.sliced if subject.request.sliced is None else subject.request.sliced
+    by_property = subject.system.recomputes or subject.system.sliced
+    by_property = by_property if subject.request.sliced is None else subject.request.sliced
     groups: Sequence[Group | None] = subject.apart or [None]
-    pieces = max(min(part.count // len(groups), len(in_scope)), 1) if sliced else 1
+    pieces = max(min(part.count // len(groups), len(in_scope)), 1) if by_property else 1
     searches = [(group, [*in_scope, *others][piece::pieces]) for group in groups for piece in range(pieces)]
     shares = _dealt([0 if group is None else group.size for group, _ in searches], part.count)
     own = [searches[number] for number in shares[part.number - 1]] if part.number <= len(shares) else []

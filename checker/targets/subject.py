@@ -29,8 +29,7 @@ class Subject:
     files. warnings: what the model ignores. asked: the request. applied: the Manifests of a cluster, one after the
     other. most_seconds: the time limit of the whole check; the system has the rest of it. apart: the independent groups
     of objects, if there are several; the system then serves only the audit. rooms: the property that verifies the
-    independence of a group. part: what other machines leave to this one, if the check is divided. build: makes the
-    system again in another process; None if that is not possible.
+    independence of a group. part: what other machines leave to this one, if the check is divided.
     """
 
     title: str
@@ -50,7 +49,6 @@ class Subject:
     apart: tuple[Group, ...] = ()
     rooms: str = ""
     part: Part | None = None
-    build: Callable[[], System[Any]] | None = None
 
     @property
     def elsewhere(self) -> frozenset[str]:

@@ -149,7 +149,6 @@ def cluster_system(
         "alike": {} if components else {NodeId: alike_nodes(constants)},
         "timing": scope.timing,
         "assumptions": assumptions(constants, applied, scope.start, scope.deployed),
-        "sliced": True,
         "last_in_proofs": LATE_TERMINATION,
         "narration": NARRATION,
         "name": name,

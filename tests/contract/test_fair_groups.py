@@ -93,7 +93,7 @@ def ring(*promises: Any) -> System[Ring]:
         ((weak(pass_on), weak(calm_down)), PROVED, PROVED),  # calming a calm node is not a step
     ],
 )
-@pytest.mark.parametrize("options", [{}, {"sliced": True, "whole_first": 0}, {"orders": "merged"}])
+@pytest.mark.parametrize("options", [{}, {"reductions": False}])
 def test_one_of_the_promised_actions_happens(check, promises, returns, calm, options):
     """A fairness condition for several actions guarantees only that one of them happens."""
     result = check(ring(*promises), **options)
@@ -129,7 +129,7 @@ def it_goes_around(s: Ring) -> Whenever:
     return Whenever(given=s.token == 1, then=s.token in (0, 1))
 
 
-@pytest.mark.parametrize("options", [{}, {"sliced": True, "whole_first": 0}, {"orders": "merged"}, {"symmetry": False}])
+@pytest.mark.parametrize("options", [{}, {"reductions": False}, {"symmetry": False}])
 def test_what_recurs_makes_something_else_recur(check, options):
     """@again_and_again means that infinitely often `given` implies infinitely often `then`, like []<>P => []<>Q."""
     system = ring()

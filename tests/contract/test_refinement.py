@@ -76,7 +76,7 @@ def as_hours(s: Minutes) -> Hours:
         (minutes(rests=True, fair=strong), hours(weak), [PROVED, REFUTED]),  # it may rest forever
     ],
 )
-@pytest.mark.parametrize("options", [{}, {"sliced": True, "whole_first": 0}, {"orders": "merged"}])
+@pytest.mark.parametrize("options", [{}, {"reductions": False}])
 def test_one_clock_implements_another(check, concrete, abstract, expected, options):
     """An implementation takes only steps of the abstract clock, and ticks as often as its fairness requires."""
     result = check(implements(concrete, abstract, as_hours), **options)

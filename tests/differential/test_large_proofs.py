@@ -19,8 +19,7 @@ from clusterproof import Claims, Component, always, claim, require, weak
 from clusterproof.checker.check import check_system
 from clusterproof.checker.engines import choice, single_orders
 from clusterproof.checker.engines.postponed import proving, refutations
-from clusterproof.checker.engines.postponed.refutations import Refutations
-from clusterproof.checker.engines.postponed.restoring import Restoring
+from clusterproof.checker.engines.searches import CONTRADICTION
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION, more_seconds_over
 from clusterproof.checker.results.verdict import Verdict
 
@@ -30,7 +29,7 @@ TURNS = 12
 @pytest.fixture(autouse=True)
 def _every_proof_is_large(monkeypatch):
     monkeypatch.setattr(choice, "SMALL_STATES", 1)
-    monkeypatch.setattr(Refutations, "_seems_large", lambda *_: True)
+    monkeypatch.setattr(refutations, "_seems_large", lambda *_: True)
 
 
 @pytest.fixture
@@ -56,7 +55,7 @@ def turning(*properties):
         require(p.x < TURNS)
         p.x += 1
 
-    return attrs.evolve(plant(c), properties=properties, sliced=True)
+    return attrs.evolve(plant(c), properties=properties)
 
 
 def verdicts(result):
@@ -77,8 +76,8 @@ def test_random_systems(systems, orders, monkeypatch):
     shortest = Counter()
     for seed in range(15):
         system = systems.system_of_seed(seed)
-        result = check_system(system, sliced=True)
-        every = check_system(system, engine="reference", sliced=False, orders="all")
+        result = check_system(system)
+        every = check_system(system, engine="reference", reductions=False)
 
         assert verdicts(result) == verdicts(every), seed
         shortest.update(trace.shortest for trace in result.traces)
@@ -123,12 +122,12 @@ def test_what_only_a_proof_sees_broken_is_no_counterexample(without_single_order
     tried = []
     monkeypatch.setattr(refutations, "of_whole", lambda *given: tried.append(single_orders.of_whole(*given)))
 
-    assert check_system(plant(c, prop=copies_agree), sliced=True).verdict is Verdict.PROVED
+    assert check_system(plant(c, prop=copies_agree)).verdict is Verdict.PROVED
     assert tried == [None]
 
 
-def test_a_counterexample_outweighs_a_proof(monkeypatch):
-    """If a broken promise of `recomputes` goes unnoticed, what a single order has refuted is not PROVED."""
+def test_a_proof_against_a_counterexample(monkeypatch):
+    """If a faulty reduction proves what a single order has refuted, the answer is an ERROR with the counterexample."""
     c = Component("c", fair=weak)
     postponed_traps.copying_only_one(c)
     postponed_traps.passing_one(c)
@@ -138,11 +137,12 @@ def test_a_counterexample_outweighs_a_proof(monkeypatch):
     def never_copied(p: Plant) -> Claims:
         yield claim(p.copy == 0, "nothing is copied")
 
-    system = attrs.evolve(plant(c), properties=[never_copied, no_alarm], sliced=True)
+    system = attrs.evolve(plant(c), properties=[never_copied, no_alarm])
     monkeypatch.setattr("clusterproof.checker.engines.postponed.waiting.Waiting.seen", lambda *_: set())
-    monkeypatch.setattr(Restoring, "restores", lambda *_, **__: True)
+    result = check_system(system)
 
-    assert verdicts(check_system(system)) == {"never-copied": Verdict.REFUTED, "no-alarm": Verdict.PROVED}
+    assert verdicts(result) == {"never-copied": Verdict.ERROR, "no-alarm": Verdict.PROVED}
+    assert (result.properties[0].reason, len(result.traces)) == (CONTRADICTION, 1)
 
 
 @pytest.mark.parametrize(
@@ -172,8 +172,8 @@ def test_a_refutation_is_not_lost(error, without_single_orders, monkeypatch):
 
 def test_the_last_level_of_a_proof_counts(without_single_orders, monkeypatch):
     """A proof that stops at its bound on states may have seen a counterexample in the level that it did not finish."""
-    monkeypatch.setattr("clusterproof.checker.checking.run.POSTPONED_IF_NEAR", 0)
-    result = check_system(turning(no_alarm, stays_on_the_dial), whole_first=5)
+    monkeypatch.setattr(choice, "PROOF_STATES_IF_NEAR", 5)
+    result = check_system(turning(no_alarm, stays_on_the_dial))
 
     assert [(one.states, one.depth) for one in proofs_of(result)] == [(5, 4)]
     assert [trace.shortest for trace in result.traces] == [False]
@@ -190,4 +190,4 @@ def test_the_last_level_of_a_proof_counts(without_single_orders, monkeypatch):
 )
 def test_the_result_says_what_prevented_merging(system, line, without_single_orders):
     """For `--stats`, the result names the action that cannot act last, and why."""
-    assert [each for each in check_system(system(), sliced=True).unmerged if line in each]
+    assert [each for each in check_system(system()).unmerged if line in each]

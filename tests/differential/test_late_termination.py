@@ -20,8 +20,9 @@ from terminating_pods import (
 )
 from variety import PROBE
 
+from clusterproof import Bounds
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines import choice, postponed
+from clusterproof.checker.engines import choice
 from clusterproof.checker.engines.postponed import refutations
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
@@ -111,7 +112,7 @@ def test_counterexamples_of_small_systems():
 @pytest.mark.usefixtures("_no_system_is_small")
 def test_counterexamples_of_large_proofs(monkeypatch):
     """What a large proof sees broken is refuted without a search in all orders."""
-    monkeypatch.setattr(postponed, "LARGE_IF_LAST", 0)
+    monkeypatch.setattr(choice, "LARGE_IF_LAST", 0)
     with mock.patch.object(choice, "run_learned", wraps=choice.run_learned) as engine:
         trace = refutation(outage())
 
@@ -123,8 +124,14 @@ def test_counterexamples_of_large_proofs(monkeypatch):
 @pytest.mark.usefixtures("_no_system_is_small")
 def test_counterexamples_beyond_a_limit(monkeypatch):
     """If the search in all orders ends before the counterexample, that of the proof is shown."""
-    monkeypatch.setattr("clusterproof.checker.checking.run.SEEN_FIRST", 10)
-    monkeypatch.setattr("clusterproof.checker.checking.run.IF_NEAR", 0)
+    engine = choice.run_learned
+
+    def bounded(compiled, abouts, options):
+        return engine(
+            compiled, abouts, options if options.find_ends else attrs.evolve(options, bounds=Bounds(states=10))
+        )
+
+    monkeypatch.setattr(choice, "run_learned", bounded)
 
     assert not refutation(outage()).shortest
 
@@ -132,7 +139,7 @@ def test_counterexamples_beyond_a_limit(monkeypatch):
 @pytest.mark.usefixtures("_no_system_is_small")
 def test_runs_that_end_badly(monkeypatch):
     """A large proof also refutes that replicas converge, with a run after which nothing happens."""
-    monkeypatch.setattr(postponed, "LARGE_IF_LAST", 0)
+    monkeypatch.setattr(choice, "LARGE_IF_LAST", 0)
     drains = {"drains": (WORKER, WORKER2), "actions": {"drain": 2}}
     system = cluster(deployment(), service(), properties=["replicas-converge"], **drains)
     (result,), (shortest,) = (check_system(system, orders=orders).properties for orders in ("auto", "all"))
@@ -146,7 +153,7 @@ def test_runs_that_end_badly(monkeypatch):
 @pytest.mark.parametrize("error", [KeyboardInterrupt, MemoryError])
 def test_a_finished_proof_is_kept(error, monkeypatch):
     """What is proved stays so if Ctrl-C or a lack of memory ends the work on a counterexample."""
-    monkeypatch.setattr(postponed, "LARGE_IF_LAST", 0)
+    monkeypatch.setattr(choice, "LARGE_IF_LAST", 0)
     monkeypatch.setattr(refutations, "of_whole", mock.Mock(side_effect=error))
     result = check_system(outage())
 
@@ -157,7 +164,7 @@ def test_a_finished_proof_is_kept(error, monkeypatch):
 @pytest.mark.usefixtures("_no_system_is_small")
 def test_other_answers_beside_a_blocked_drain(monkeypatch):
     """A blocked drain of one node does not send other nodes or other properties to a search in all orders."""
-    monkeypatch.setattr(postponed, "LARGE_IF_LAST", 0)
+    monkeypatch.setattr(choice, "LARGE_IF_LAST", 0)
     system = cluster(deployment(container=PROBE), service(), disruption_budget("minAvailable: 2"), **DRAIN_AND_ROLLOUT)
     with mock.patch.object(choice, "run_learned", wraps=choice.run_learned) as engine:
         result = check_system(system)

@@ -22,6 +22,7 @@ import postponed_pause_traps
 import postponed_promise_traps
 import postponed_traps
 import pytest
+import recomputing_traps
 import reporting_systems
 import summary_systems
 from postponed_conditions import (
@@ -61,7 +62,7 @@ from variety import SYSTEMS
 
 from clusterproof import Bounds, System
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines import choice, postponed
+from clusterproof.checker.engines import choice
 from clusterproof.checker.engines.choice import run_learned
 from clusterproof.checker.engines.postponed import proofs
 from clusterproof.checker.engines.postponed.proving import prove
@@ -192,6 +193,13 @@ TRAPS: dict[Callable[[], System[Any]], list[Condition]] = {
 """For each trap, the conditions that detect it."""
 
 OTHER_TRAPS = (
+    recomputing_traps.read_while_behind,
+    recomputing_traps.stopped_while_behind,
+    recomputing_traps.stopped_by_another_copy,
+    recomputing_traps.copies_of_each_other,
+    recomputing_traps.keeps_what_it_saw,
+    recomputing_traps.notes_who_was_last,
+    recomputing_traps.name_still_in_use,
     postponed_merged_traps.an_action_takes_the_first,
     postponed_merged_traps.a_property_takes_the_first,
     postponed_merged_traps.another_component_runs_for_the_first,
@@ -265,21 +273,19 @@ def test_random_comparisons(monkeypatch):
     assert any(map(mistakes, systems))
 
 
-def test_time_for_counterexamples():
+def test_time_for_counterexamples(monkeypatch):
     """Proofs may take half of the time that is left: a counterexample needs a search in all orders."""
-    compiled = Compiled(postponed_comparisons.compared_and_read())
-    abouts = instances_of(compiled)
-    begun = run_reference(compiled, abouts, Options(bounds=Bounds(states=1)))
     limits = []
 
     def engine(part: Compiled, left: Sequence[PropertyInstance], options: Options) -> EngineRun:
         limits.append(options.bounds.seconds)
         return run_learned(part, left, options)
 
-    postponed.run(compiled, begun, Options(bounds=Bounds(seconds=100), postponed_states=1000), engine)
+    monkeypatch.setattr(choice, "SMALL_STATES", 1)
+    monkeypatch.setattr(choice, "run_learned", engine)
+    check_system(postponed_comparisons.compared_and_read(), bounds=Bounds(seconds=10_000))
 
-    assert limits[0] == 50
-    assert limits[-1] > 50
+    assert limits[0] <= 5_000 < limits[-1]
 
 
 def test_exceptions_in_steps_that_do_not_exist(monkeypatch):
@@ -332,11 +338,9 @@ def shown(result: Any) -> dict[str, set[tuple[Any, ...]]]:
 def test_clusters(name, monkeypatch):
     """A check of a cluster gives the same answers as one in all orders, and equally short counterexamples."""
     monkeypatch.setattr(choice, "SMALL_STATES", 50)  # otherwise these clusters are too small for this
-    monkeypatch.setattr("clusterproof.checker.checking.run.SEEN_FIRST", 100)
-    monkeypatch.setattr("clusterproof.checker.checking.run.IF_NEAR", 0)
     parts = [part for parts in CATALOGUE.values() for part in parts]
     system = attrs.evolve(SYSTEMS[name](), properties=parts)
-    every, result = (check_system(system, orders=orders) for orders in ("all", "auto"))
+    every, result = check_system(system, orders="all"), check_system(system)
 
     assert shown(result) == shown(every)
     assert any(exploration.merged for exploration in result.explorations)
@@ -345,9 +349,9 @@ def test_clusters(name, monkeypatch):
 def test_a_first_attempt_does_not_bound_the_check(monkeypatch):
     """A search with reports written last may stop at its own bound: the others see everything, so the check does."""
     monkeypatch.setattr(choice, "SMALL_STATES", 50)
-    monkeypatch.setattr("clusterproof.checker.checking.run.SEEN_FIRST", 100)
+    monkeypatch.setattr(choice, "PROOF_STATES_IF_NEAR", 200)
     parts = [part for parts in CATALOGUE.values() for part in parts]
-    result = check_system(attrs.evolve(SYSTEMS["rollback"](), properties=parts), sliced=True, whole_first=200)
+    result = check_system(attrs.evolve(SYSTEMS["rollback"](), properties=parts))
 
     assert any(exploration.merged and exploration.cut for exploration in result.explorations)
     assert result.exhaustive

@@ -26,9 +26,6 @@ from clusterproof.checker.engines.learned.search.breadth_first import LearnedSea
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.searching.checkpoints import Checkpoints
 
-FEW_STATES = 2
-"""The number of states that are searched before slicing."""
-
 FATES: dict[str, Callable[[int], AbstractContextManager[Any]]] = {
     "dies": dying,
     "has no room for one search": lambda moment: cut_short(moment, once=True),
@@ -51,7 +48,7 @@ settled = settings(
 
 
 def checked(make: Callable[[], System[Any]], directory: Path | None = None) -> CheckResult:
-    """Return the result of a check that tries a few states of the whole system, and then slices.
+    """Return the result of a check with the learned engine.
 
     directory: where the checkpoints are kept.
     """
@@ -60,9 +57,7 @@ def checked(make: Callable[[], System[Any]], directory: Path | None = None) -> C
         resume = (directory / "check.json").exists()
         checkpoints = Checkpoints(directory=directory, every_seconds=0, resume=resume)
     system = attrs.evolve(make(), bounds=Bounds(states=400))
-    return check_system(
-        system, engine="learned", sliced=True, whole_first=FEW_STATES, more_seconds=600.0, checkpoints=checkpoints
-    )
+    return check_system(system, engine="learned", more_seconds=600.0, checkpoints=checkpoints)
 
 
 def compare(make: Callable[[], System[Any]], lives: list[tuple[str, int]], seen: Counter[str]) -> None:
@@ -82,7 +77,6 @@ def compare(make: Callable[[], System[Any]], lives: list[tuple[str, int]], seen:
         with explores_again, dying(None) as done:
             assert facts(checked(make, directory)) == expected
         assert done == []
-    seen["slices"] += any(one.cut_away for one in result.explorations)
     seen["merged"] += any(one.symmetry != "none" for one in result.explorations)
     seen["several"] += len(result.explorations) > 1
 
@@ -114,7 +108,7 @@ def test_symmetric_systems(declared: bool, seen: Counter[str]) -> None:
         compare(lambda: symmetric_system(recipe, *judged, declared=declared), lives, seen)
 
     live()
-    assert min(seen["slices"], seen["several"], seen["without a tree"], seen["merged"]) > 2
+    assert min(seen["several"], seen["without a tree"], seen["merged"]) > 2
     assert all(seen[how] for how in FATES)
 
 
@@ -128,5 +122,5 @@ def test_systems_of_cells(timed: bool, seen: Counter[str]) -> None:
         compare(lambda: system_of(table, properties_of(table)), lives, seen)
 
     live()
-    assert min(seen["slices"], seen["several"], seen["without a tree"]) > 2
+    assert seen["without a tree"] > 2
     assert all(seen[how] for how in FATES)

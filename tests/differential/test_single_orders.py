@@ -72,6 +72,8 @@ def test_ctrl_c_ends_the_check(monkeypatch):
 
     monkeypatch.setattr(refutations, "refute", interrupted)
     monkeypatch.setattr(choice, "SMALL_STATES", 5)
+    monkeypatch.setattr(choice, "PROOF_STATES", 10)
+    monkeypatch.setattr(choice, "PROOF_STATES_IF_NEAR", 10)
     system = attrs.evolve(SYSTEMS["crash twice"](), properties=CATALOGUE["no-double-binding"])
 
-    assert check_system(system, whole_first=10).explorations[-1].cut == INTERRUPTED
+    assert check_system(system).explorations[-1].cut == INTERRUPTED

@@ -310,13 +310,12 @@ def starts_and_arrives(s: Two) -> Whenever:
 
 
 @pytest.mark.parametrize("fair", [None, weak, strong])
-@pytest.mark.parametrize("reduced", [{}, {"sliced": True, "whole_first": 0}], ids=["whole", "sliced"])
-def test_a_reduction_keeps_the_runs_that_put_things_off(check, reduced, fair):
+def test_a_reduction_keeps_the_runs_that_put_things_off(check, fair):
     """7: leaving out independent steps neither hides a run that only repeats them, nor invents one."""
-    result = check(two(fair, arrives, starts_and_arrives), **reduced)
+    result = check(two(fair, arrives, starts_and_arrives))
 
     assert verdicts(result) == [REFUTED if fair is None else PROVED] * 2
-    assert {one.states for one in result.explorations} == ({2} if reduced else {4})  # the spinner was left out, or not
+    assert {one.states for one in result.explorations} == {4}
 
 
 @always

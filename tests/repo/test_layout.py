@@ -45,7 +45,7 @@ LAYERS = {
         graphs processes results stages symmetry whole_files
         process_pool render searching
         walks
-        evidence remote slicing
+        evidence remote
         engines
         checking
         audit
@@ -55,7 +55,7 @@ LAYERS = {
         pytest_plugin
     """,
     "checker/engines": """
-        reference instants
+        reference searches
         learned
         single_orders
         postponed choice

@@ -10,14 +10,7 @@ from pathlib import Path
 import pytest
 from attrs import frozen
 
-from clusterproof.checker.check import check_system
 from clusterproof.checker.cli import main
-from clusterproof.checker.cli.reports import cluster_run
-from clusterproof.checker.cli.reports.shared_traces import with_origin
-from clusterproof.checker.evidence.replay import ReplayError
-from clusterproof.checker.render.itf import write_trace
-from clusterproof.checker.targets.finding import expanded, resolve
-from clusterproof.checker.targets.request import Request
 
 WEB = """\
 apiVersion: apps/v1
@@ -127,33 +120,6 @@ def test_the_outage_is_refused(kubectl: Callable[..., Ran]) -> None:
     assert kubectl(f"outage/{TRACE}", "get", "pods") == Ran(1, "", REFUSED)
     assert kubectl(f"outage/{TRACE}", "rollout", "status", "deploy/web") == Ran(1, "", REFUSED)
     assert kubectl(f"outage/{TRACE}@1", "get", "deploy").rows == [["web", "0/1", "0", "0", "0s"]]
-
-
-def test_a_trace_of_a_slice_is_taken_on_the_whole(kubectl: Callable[..., Ran], monkeypatch: pytest.MonkeyPatch) -> None:
-    """A trace that was found in a slice shows the whole cluster; if this is impossible, a line says so."""
-    Path("written.yaml").write_text(f"{WEB}---\n{SERVICE}---\n{NOBODY_MAY_GO}")
-    Path("written-check.yaml").write_text(
-        "manifests: [written.yaml]\ncluster: kind.yaml\nactions: [drain: kind-worker]\nproperties: [drain-terminates]\n"
-        "faults: {stop-control-plane: 0, crash-container: 0}\n"
-    )
-    request = Request(target="written-check.yaml")
-    subject = resolve(request)
-    result = check_system(subject.system, sliced=True, whole_first=0)
-    (trace,) = with_origin(result, expanded(request), subject).traces
-    assert trace.run["slice"]["cut"]
-    write_trace(trace, Path("written.json"))
-
-    whole = kubectl("written.json", "get", "nodes,pods,endpointslices")
-    assert (whole.code, whole.err) == (0, "")
-    assert "Ready,SchedulingDisabled" in whole.out
-
-    def fails(*_: object) -> None:
-        raise ReplayError("what was cut away would have to act first")
-
-    monkeypatch.setattr(cluster_run, "whole_run", fails)
-    assert kubectl("written.json", "get", "nodes,pods,endpointslices") == Ran(
-        0, whole.out, f"clusterproof: {cluster_run.SLICED}\n"
-    )
 
 
 def test_a_trace_is_read_from_elsewhere(

@@ -25,7 +25,6 @@ pytestmark = [
 
 PROGRAM = """
 import signal, sys
-from clusterproof.checker import check
 from clusterproof.checker.cli import main
 from clusterproof.checker.cli.reports import progress
 from clusterproof.checker.remote import cluster
@@ -34,7 +33,6 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 {}
 sys.exit(main())
 """
-SLICED_EARLY = "check.check_system.__kwdefaults__['whole_first'] = 200"
 IMPATIENT = "cluster.SILENT_SECONDS = 20"
 
 OF_THE_RUN = re.compile(r'"(seconds|peak_mib)": [0-9.]+')
@@ -94,18 +92,6 @@ def test_groups(nodes, groups):
         assert (there, traces_in("out")) == (here, traces)
 
 
-def test_slices(nodes):
-    """The slices of one workload have the same verdicts, counts and counterexamples."""
-    words = ["--set=deployment/hello-server.replicas=1", "--fault=crash-node=1", "--fault=crash-container=0"]
-    here, _ = ended(start(nodes, *words, before=SLICED_EARLY))
-    there, said = ended(start(nodes, *words, "--ray=auto", before=SLICED_EARLY))
-
-    assert there == here
-    assert {"PROVED", "REFUTED"} <= {one["verdict"] for one in there["properties"]}
-    assert "tasks ran on the cluster" in said
-    assert "this machine" not in said
-
-
 def test_stop_at_first(nodes, groups):
     """After the first refutation, the same searches count as on one machine."""
     words = [*groups, "--stop-at-first"]
@@ -118,7 +104,7 @@ def test_nothing_to_send(nodes):
     result, said = ended(start(nodes, "--fault=crash-container=0", "--ray=auto"))
 
     assert result["exit_code"] == 0
-    assert "ended before it had a task" in said
+    assert "this machine did the check" in said
 
 
 def test_ctrl_c(nodes, groups):

@@ -34,33 +34,22 @@ liveness = attrs.evolve(small, properties=[*small.properties, the_terminating_go
 """
 
 
-SLICED_EARLY = """
-import sys
-from clusterproof.checker.check import check_system
-from clusterproof.checker.cli import main
-
-check_system.__kwdefaults__["whole_first"] = 5000
-sys.exit(main(sys.argv[1:]))
-"""
-"""A program that slices systems beyond 5,000 states instead of 150,000."""
-
-PLAIN, EARLY = ["-m", "clusterproof"], ["early.py"]
 GROUPS = ["check", "-f", "k8s.yaml", "--fault", "stop-control-plane=0", "--engine", "learned"]
 
 
-def command(program: list[str], *words: str) -> list[str]:
+def command(*words: str) -> list[str]:
     """Return a command line that writes the result."""
-    return [sys.executable, *program, *words, "--json", "result.json"]
+    return [sys.executable, "-m", "clusterproof", *words, "--json", "result.json"]
 
 
-def started(program: list[str], words: list[str], directory: Path, delay_seconds: float | None = None) -> bool:
+def started(words: list[str], directory: Path, delay_seconds: float | None = None) -> bool:
     """Start or resume the check, and return whether it was killed, which happens this long after it has written
     something.
     """
     before = written(directory / "kept")
     kept = ["--resume" if before else "--checkpoint", "kept", "--checkpoint-seconds", "0"]
     process = subprocess.Popen(
-        command(program, *words, *kept),
+        command(*words, *kept),
         cwd=directory,
         stdout=subprocess.DEVNULL,
         stderr=subprocess.PIPE,
@@ -89,31 +78,30 @@ def any_check(kept: Path) -> bool:
 
 
 @pytest.mark.parametrize(
-    ("program", "words", "seed"),
+    ("words", "seed"),
     [
-        (PLAIN, ["check", "cluster.py:safety", "--engine", "learned"], 1),
-        (PLAIN, ["check", "cluster.py:liveness", "--engine", "learned"], 2),
-        (EARLY, ["check", "--property", "replicas-converge", "--orders", "all"], 3),
-        (PLAIN, [*GROUPS, "--property", "replicas-converge"], 4),
+        (["check", "cluster.py:safety", "--engine", "learned"], 1),
+        (["check", "cluster.py:liveness", "--engine", "learned"], 2),
+        (["check", "--property", "replicas-converge", "--orders", "all"], 3),
+        ([*GROUPS, "--property", "replicas-converge"], 4),
     ],
-    ids=["safety", "liveness", "slices", "groups"],
+    ids=["safety", "liveness", "cluster", "groups"],
 )
 @pytest.mark.slow
-def test_a_killed_check_is_gone_on_with(program: list[str], words: list[str], seed: int, tmp_path: Path) -> None:
+def test_a_killed_check_is_gone_on_with(words: list[str], seed: int, tmp_path: Path) -> None:
     """A check that is killed several times and resumed has the counts, verdicts and traces of an undisturbed one."""
     (tmp_path / "cluster.py").write_text(CLUSTER)
-    (tmp_path / "early.py").write_text(SLICED_EARLY)
     (tmp_path / "k8s.yaml").write_text(f"{workload('one')}---\n{workload('two', replicas=2)}")
     chance, result = random.Random(seed), tmp_path / "result.json"
-    subprocess.run(command(program, *words), cwd=tmp_path, capture_output=True, check=False, timeout=120)
+    subprocess.run(command(*words), cwd=tmp_path, capture_output=True, check=False, timeout=120)
     expected = facts_in(result.read_text())
     result.unlink()
 
     # The first kill comes at once, the others while the check explores, learns or writes; on a fast machine it ends
     # earlier.
     delays = [0.0, *(chance.uniform(0.0, 0.3) for _ in range(3))]
-    kills = [started(program, words, tmp_path, delay) for delay in delays].count(True)
-    while started(program, words, tmp_path):
+    kills = [started(words, tmp_path, delay) for delay in delays].count(True)
+    while started(words, tmp_path):
         pass
 
     assert kills >= 1
@@ -147,7 +135,7 @@ def test_an_ended_check_is_told_again(manifests: Path, capsys: pytest.CaptureFix
         ["--property", "replicas-converge", "--fault", "crash-node=1"],
         ["--property", "replicas-converge", "--timing", "untimed"],
         ["--property", "replicas-converge", "--symmetry", "off"],
-        ["--property", "replicas-converge", "--slicing", "off"],
+        ["--property", "replicas-converge", "--reductions", "off"],
         ["--property", "replicas-converge", "--fingerprint-bits", "128"],
         ["--property", "replicas-converge", "--set", "deployment/web.replicas=2"],
         ["--property", "replicas-converge", "--set", "workers=3"],

@@ -56,7 +56,7 @@ class Fleet:
 def answers(system: System[Any], **options: Any) -> dict[tuple[str, str], object]:
     """Return the verdict for every property and object, with the length of the shortest trace to a state or step."""
     found = {}
-    for one in check_system(system, sliced=False, **options).properties:
+    for one in check_system(system, **options).properties:
         holds = one.verdict in {None, Verdict.PROVED} and one.kind != "reachable"
         lengths = {len(trace.steps) for trace in one.traces if one.kind in {"always", "step"}}
         found[one.name, one.object_name] = "holds" if holds else (one.verdict, min(lengths, default=0))
@@ -118,8 +118,7 @@ def test_who_is_in_which_state(wrong, judged):
         ([1, 2, 0, 0, 1, 2, 2], False, False),
     ],
 )
-@pytest.mark.parametrize("sliced", [False, True])
-def test_who_of_many_is_in_which_state(wanted, declared, judged, sliced):
+def test_who_of_many_is_in_which_state(wanted, declared, judged):
     """This is so for six ids, too, and for seven, which have too many names to try all."""
     component, ids = Component("fleet"), [Host(f"h{number}") for number, _ in enumerate(wanted)]
 
@@ -142,7 +141,7 @@ def test_who_of_many_is_in_which_state(wanted, declared, judged, sliced):
 
     start = Fleet(hosts=Map({h: Worker() for h in ids}), ready=SetOf(ids), spare=Map(dict.fromkeys(ids, True)))
     who = {"symmetric": [Host]} if declared else {"alike": {Host: [ids]}}
-    system = System(start, components=[component], properties=[works], sliced=sliced, **who)
+    system = System(start, components=[component], properties=[works], **who)
 
     assert answers(system, engine="learned") == {("works", ""): (Verdict.REFUTED, sum(wanted) + (not judged))}
     promise = "no function depends on the order of Hosts, as symmetric=[Host] says"

@@ -27,13 +27,6 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models import two_phase_commit
 
 
-def test_a_small_system_is_explored_whole():
-    """The whole system is tried first, and if this is exhaustive, no slice is made."""
-    result = check_system(shop(nothing_is_lost, done_is_done), sliced=True)
-
-    assert [one.part for one in result.explorations] == ["whole"]
-
-
 def test_many_first_states_are_no_small_system():
     """With thousands of initial states, the learned engine begins."""
     system = planted([rise])
@@ -62,45 +55,17 @@ def test_a_large_system_is_noticed_early(monkeypatch):
     assert [one.states for one in early.explorations] == [one.states for one in late.explorations]
 
 
-def test_what_the_first_look_leaves_open_is_sliced():
-    """If the whole system is too large, its refutations are kept, and the other properties are proved on slices."""
-    whole = check_system(shop(done_is_done, only_workers_change_jobs), sliced=False)
-    result = check_system(shop(done_is_done, only_workers_change_jobs), sliced=True, whole_first=2)
-
-    assert [one.verdict for one in result.properties] == [one.verdict for one in whole.properties]
-    assert len(result.explorations) == 2
-    assert not result.explorations[0].exhaustive
-
-
-def test_a_deadlock_is_looked_for_in_the_whole():
-    """Deadlocks are searched only in the whole system, because they depend on every action."""
-    result = check_system(shop(deadlock="forbidden"), sliced=True, whole_first=0)
-
-    assert [one.part for one in result.explorations] == ["whole"]
-
-
 def test_seconds_are_shared_by_all_explorations():
     """Properties that the bound on seconds leaves unexplored are UNDETERMINED."""
-    result = check_system(shop(nothing_is_lost, done_is_done), sliced=True, bounds=Bounds(seconds=0.0))
+    result = check_system(shop(nothing_is_lost, done_is_done), bounds=Bounds(seconds=0.0))
 
     assert {one.verdict for one in result.properties} == {Verdict.UNDETERMINED}
 
 
-def test_stopping_at_the_first_refutation_skips_the_other_slices():
-    """With stop_at_first, no further slice is explored after a refutation."""
-    result = check_system(shop(nothing_is_lost, done_is_done), sliced=True, stop_at_first=True, whole_first=0)
-
-    assert len(result.explorations) == 1
-    assert [one.verdict for one in result.properties] == [Verdict.REFUTED, Verdict.UNDETERMINED]
-
-
-@pytest.mark.parametrize("whole_first", [0, 1_000])
-def test_what_is_refuted_is_told_at_once(whole_first):
+def test_what_is_refuted_is_told_at_once():
     """Refuted properties are passed on before the check ends, with their traces, and no others."""
     told = []
-    result = check_system(
-        shop(nothing_is_lost, done_is_done), sliced=True, whole_first=whole_first, on_refuted=told.extend
-    )
+    result = check_system(shop(nothing_is_lost, done_is_done), on_refuted=told.extend)
 
     assert told == [one for one in result.properties if one.verdict is Verdict.REFUTED]
     assert 0 < len(told) < len(result.properties)
@@ -116,7 +81,7 @@ def test_what_the_first_engine_refutes_is_told_before_the_second_one_begins(monk
 
     monkeypatch.setattr(choice, "SMALL_STATES", 8)
     monkeypatch.setattr(choice, "run_learned", never_ends)
-    check_system(shop(nothing_is_lost, done_is_done), sliced=False, on_refuted=told.extend)
+    check_system(shop(nothing_is_lost, done_is_done), on_refuted=told.extend)
 
     assert [one.verdict for one in before] == [Verdict.REFUTED]
 
@@ -166,19 +131,10 @@ def test_the_timing_is_part_of_the_result():
         assert result.timing == result.traces[0].timing == timing
 
 
-def test_a_first_look_counts_only_where_slices_follow():
-    """The first exploration of the whole system is marked as preliminary only if slices follow."""
-    decided = check_system(shop(nothing_is_lost), sliced=True)
-    short = check_system(shop(done_is_done, only_workers_change_jobs), sliced=True, whole_first=2)
-
-    assert [one.first_look for one in decided.explorations] == [False]
-    assert [one.first_look for one in short.explorations] == [True, False]
-
-
 def test_a_bound_of_the_user_is_no_first_look():
     """A search of the whole system that stops at the user's bound on states is not marked as preliminary."""
     system = shop(done_is_done, only_workers_change_jobs)
-    result = check_system(system, sliced=True, whole_first=100, bounds=Bounds(states=2))
+    result = check_system(system, bounds=Bounds(states=2))
 
     assert result.explorations[0].cut == "the bound of 2 states"
     assert not result.explorations[0].first_look
@@ -193,9 +149,14 @@ def test_a_verification_recalls_nothing():
         require(p.other == 0)
         p.other = 1 + next(lies) % 2
 
-    for whole_first in (0, 1, 1_000):
-        result = check_system(
-            planted([rise, drift], properties=[below_two]), sliced=True, whole_first=whole_first, verify=10
-        )
+    result = check_system(planted([rise, drift], properties=[below_two]), verify=10)
 
-        assert "drift" in next(one.reason for one in result.properties if one.verdict is Verdict.ERROR)
+    assert "drift" in next(one.reason for one in result.properties if one.verdict is Verdict.ERROR)
+
+
+@pytest.mark.parametrize("options", [{"sliced": True, "whole_first": 0}, {"sliced": False}, {"orders": "merged"}])
+def test_arguments_of_earlier_releases(options):
+    """Arguments for reductions that no longer exist are accepted, and change no answer."""
+    system = shop(nothing_is_lost, done_is_done)
+
+    assert check_system(system, **options).properties == check_system(system).properties

@@ -27,7 +27,7 @@ from small_systems import (
     walk,
 )
 
-from clusterproof import Bounds, Claims, Component, System, always, claim, state
+from clusterproof import Bounds, System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.evidence.replay import ReplayError, step_text
 from clusterproof.checker.results.verdict import Verdict
@@ -127,47 +127,6 @@ def pinned(system: System[Any]) -> dict[str, Any]:
         "says": trace.says,
         "loop_from": trace.run["loop_from"],
     }
-
-
-@state
-class Room:
-    """Two independent lamps."""
-
-    left: bool = False
-    right: bool = False
-
-
-hand = Component("hand")
-
-
-@hand.action
-def light_left(room: Room) -> None:
-    """Switch on the left lamp."""
-    room.left = True
-
-
-@hand.action
-def light_right(room: Room) -> None:
-    """Switch on the right lamp."""
-    room.right = True
-
-
-@always
-def left_is_dark(room: Room) -> Claims:
-    """Refuted, whatever the right lamp does."""
-    yield claim(not room.left, "the left lamp is off")
-
-
-def test_a_story_of_a_slice_is_told_in_the_slice() -> None:
-    """Steps that were found in a slice are replayed in this slice."""
-    room = System(Room(), components=[hand], properties=[left_is_dark])
-    trace = check_system(room, sliced=True, whole_first=0).traces[0]
-
-    assert trace.run["sliced"]
-    with pytest.raises(PropertyFailed, match="the left lamp is off"):
-        assert_fixed(room, ["hand.light_left()"], property_name="left-is-dark", sliced=True)
-    with pytest.raises(PropertyFailed, match=r"hand.light_right\(\), is not an action"):
-        assert_fixed(room, ["hand.light_right()"], property_name="left-is-dark", sliced=True)
 
 
 @pytest.mark.parametrize(

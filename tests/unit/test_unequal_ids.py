@@ -31,11 +31,6 @@ from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 
 MOST_STATES = 600
-MODES: tuple[dict[str, Any], ...] = (
-    {"sliced": False},
-    {"sliced": True, "whole_first": 0},
-    {"sliced": True, "whole_first": 0, "orders": "merged"},
-)
 
 
 @pytest.fixture(autouse=True)
@@ -44,33 +39,31 @@ def _merging_few_ids(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(division, "MOST_RENAMINGS", 1)
 
 
-def answer(one: PropertyResult, *, whole: bool) -> object:
-    """Return what must agree: the verdict, and for states and steps of the whole system the length of the trace.
+def answer(one: PropertyResult) -> object:
+    """Return what must agree: the verdict, and for states and steps the length of the trace.
 
     What holds and what is never claimed count as equal, except for `reachable`.
     """
     if one.kind != "reachable" and one.verdict in {None, Verdict.PROVED}:
         return "holds"
-    lengths = {len(trace.steps) for trace in one.traces} if whole and one.kind in {"always", "step"} else {0}
+    lengths = {len(trace.steps) for trace in one.traces} if one.kind in {"always", "step"} else {0}
     return one.verdict, min(lengths, default=0)
 
 
-def answers(result: CheckResult, *, whole: bool = True) -> dict[tuple[str, str], object]:
+def answers(result: CheckResult) -> dict[tuple[str, str], object]:
     """Return the answers for every property and object."""
-    return {(one.name, one.object_name): answer(one, whole=whole) for one in result.properties}
+    return {(one.name, one.object_name): answer(one) for one in result.properties}
 
 
 def agree(system: System[Any], seen: Counter[object]) -> None:
-    """Assert that a search with merged states has the answers of the reference engine, in every mode."""
-    expected = check_system(system, engine="reference", symmetry=False, sliced=False, bounds=Bounds(states=MOST_STATES))
+    """Assert that a search with merged states has the answers of the reference engine."""
+    expected = check_system(system, engine="reference", reductions=False, bounds=Bounds(states=MOST_STATES))
     if any(one.verdict is Verdict.UNDETERMINED for one in expected.properties):
         seen["too large"] += 1
         return
-    for mode in MODES:
-        whole = not mode["sliced"]
-        found = check_system(system, engine="learned", symmetry=True, more_seconds=600.0, **mode)
-        assert answers(found, whole=whole) == answers(expected, whole=whole), mode
-        seen["merged"] += whole and found.symmetry != "none"
+    found = check_system(system, engine="learned", symmetry=True, more_seconds=600.0)
+    assert answers(found) == answers(expected)
+    seen["merged"] += found.symmetry != "none"
     seen.update((one.kind, one.verdict) for one in expected.properties)
 
 
@@ -110,7 +103,7 @@ def test_a_claim_about_an_equal_id_is_enough():
     pass_on = Rule(guards=("one is captain",), effects=(hand_over, appoint))
     system = system_of(Voyage(rules=(pass_on,), starts=(starting(),), properties=(captains_steer,)))
 
-    result = check_system(system, engine="learned", symmetry=True, sliced=False)
+    result = check_system(system, engine="learned", symmetry=True)
 
     assert result.symmetry == "4 Sailors"
     assert [one.verdict for one in result.properties] == [Verdict.PROVED] * 4

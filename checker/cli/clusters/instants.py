@@ -9,8 +9,9 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.cli.commands.reexecution import execute_again
-from clusterproof.checker.cli.reports.cluster_run import ClusterRun, cluster_run
+from clusterproof.checker.cli.reports.cluster_run import ClusterRun
 from clusterproof.checker.cli.reports.words import counted
+from clusterproof.checker.evidence.whole_run import run_of
 from clusterproof.checker.render.itf import MAX_BYTES, TraceFileError, from_json, read_trace
 from clusterproof.checker.render.itf_reading import read_unicode
 from clusterproof.checker.results.trace import Trace
@@ -18,20 +19,10 @@ from clusterproof.checker.targets.errors import UsageError
 from clusterproof.checker.targets.finding import expanded, resolve
 from clusterproof.checker.targets.request import Request
 from clusterproof.checker.targets.subject import Preparation
-from clusterproof.compiled import Compiled
-from clusterproof.data_classes import frozen
 from clusterproof.system import System
 
 TRACE_MARK, RESULT_MARK = '"#meta"', '"exit_code"'
 LOOKED_AT = 8192  # bytes by which a file is recognised
-
-
-@frozen(kw_only=True)
-class Sight:
-    """A moment in a cluster, and a note about it; empty if there is nothing to say."""
-
-    instant: Any
-    note: str = ""
 
 
 # ---------------------------------------------------------------- traces
@@ -86,20 +77,20 @@ def read_one_trace(path: Path) -> Trace:
         raise TraceFileError(f"{path}: {error}") from None
 
 
-def instant_of_trace(path: Path, step: str, target: str) -> Sight:
+def instant_of_trace(path: Path, step: str, target: str) -> Any:
     """The state after a step of a trace, default: the last one, with the steps before it.
 
     target: as for `replay`. Raises UsageError, TraceFileError or ReplayError with one line.
     """
     trace, run = run_of_trace(path, target)
-    return Sight(instant=run.instant(step_number(path, step, len(trace.steps))), note=run.note)
+    return run.instant(step_number(path, step, len(trace.steps)))
 
 
 def run_of_trace(path: Path, target: str) -> tuple[Trace, ClusterRun]:
     """The steps of a trace in the whole cluster. Errors as above."""
     done = execute_again(read_one_trace(path), path, target)
     require_cluster(str(path), done.subject.system.initial_states[0])
-    return done.trace, cluster_run(Compiled(done.subject.system), done.compiled, done.recorded.run)
+    return done.trace, ClusterRun(run_of(done.compiled, done.recorded.run))
 
 
 def step_number(path: Path, step: str, last: int) -> int:
@@ -114,7 +105,7 @@ def step_number(path: Path, step: str, last: int) -> int:
 # ---------------------------------------------------------------- clusters
 
 
-def instant_of_target(request: Request, title: str) -> Sight:
+def instant_of_target(request: Request, title: str) -> Any:
     """The first deployed state of a cluster. Raises UsageError if it is no cluster, or is not deployed in time."""
     from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
 
@@ -127,7 +118,7 @@ def instant_of_target(request: Request, title: str) -> Sight:
     if state is None or state.kubectl.applied < state.kubectl.to_apply:
         why = subject.incomplete or preparation.cut or "it does not come to rest"
         raise UsageError(f"{subject.title}: nothing is deployed yet: {why}")
-    return Sight(instant=Instant(cluster=state, at_seconds=0 if subject.system.timing == "timed" else None))
+    return Instant(cluster=state, at_seconds=0 if subject.system.timing == "timed" else None)
 
 
 def _settled(system: System[Any], preparation: Preparation) -> Any:

@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, NoReturn
 
 from clusterproof.checker.cli.arguments import request_of
-from clusterproof.checker.cli.clusters.instants import Sight, instant_of_target, instant_of_trace, trace_at
+from clusterproof.checker.cli.clusters.instants import instant_of_target, instant_of_trace, trace_at
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.targets.errors import UsageError, unknown
 from clusterproof.checker.targets.request import is_number
@@ -34,10 +34,7 @@ def run(options: argparse.Namespace) -> int:
     except KubectlError as error:
         print(printable(str(error)), file=sys.stderr)
         return 1
-    sight = _sight(options, target)
-    if sight.note:
-        print(f"clusterproof: {sight.note}", file=sys.stderr)
-    answer = answer_in(sight.instant)
+    answer = answer_in(_instant(options, target))
     sys.stderr.write(_harmless(answer.err))
     sys.stderr.flush()
     sys.stdout.write(_harmless(answer.out))
@@ -79,7 +76,7 @@ def _rollout(asked: argparse.Namespace) -> Callable[[Any], Any]:
     return lambda instant: rollout_status(instant, words, namespace=asked.namespace, verbosity=asked.verbosity)
 
 
-def _sight(options: argparse.Namespace, target: str) -> Sight:
+def _instant(options: argparse.Namespace, target: str) -> Any:
     trace = trace_at(target) if target else None
     if trace is not None:
         return instant_of_trace(*trace, options.python)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import argparse
 import shlex
-import sys
 from pathlib import Path
 
 from clusterproof.checker.cli.clusters.api_http import TraceServer
@@ -25,8 +24,6 @@ def run(options: argparse.Namespace) -> int:
     trace, found = run_of_trace(path, options.python)
     last = len(trace.steps)
     current = step_number(path, step, last)
-    if found.note:
-        print(f"clusterproof: {found.note}", file=sys.stderr)
     with TraceServer(ApiServer(Story(last=last, instant_after=found.instant)), port) as server:
         addresses = [server.cluster_address(number) for number in range(last + 1)]
         text = kubeconfig(addresses, ["start", *map(str, trace.steps)], current)

@@ -114,5 +114,5 @@ def checked(
 
         result, subject = check_groups(subject, check, progress, machines)
     else:
-        result = joined(check.result(subject, progress.search, progress.on_refuted, machines))
+        result = joined(check.result(subject, progress.search, progress.on_refuted))
     return with_whole_bound(result, subject.most_seconds), subject

@@ -21,6 +21,9 @@ from clusterproof.checker.targets.cluster_facts import start_text
 from clusterproof.checker.targets.subject import Subject
 from clusterproof.data_classes import frozen
 
+OWN_CLOCKS = (
+    "faults strike a group of workloads only when something is due in that group; --slicing off adds other moments"
+)
 WITHOUT_ROOM = (
     "a workload may take another one's resources on a node, but each was checked separately; add --slicing off"
 )
@@ -102,6 +105,7 @@ def joined_groups(found: Sequence[GroupResult], subject: Subject, started: float
 def _together(results: Sequence[CheckResult]) -> CheckResult:
     """The combined results of all groups. An action that happened in one group has happened."""
     first, searched = results[0], [one for one in results if one.states] or results
+    own_clocks = (OWN_CLOCKS,) if first.timing == "timed" else ()
     audits = [one.audit for one in results if one.audit is not None]
     return attrs.evolve(
         first,
@@ -113,7 +117,7 @@ def _together(results: Sequence[CheckResult]) -> CheckResult:
             for each in one.properties
         ),
         explorations=tuple(each for one in results for each in one.explorations),
-        assumptions=tuple(dict.fromkeys(line for one in results for line in one.assumptions)),
+        assumptions=tuple(dict.fromkeys(line for one in results for line in one.assumptions)) + own_clocks,
         never_fired=_in_all(one.never_fired for one in searched),
         never_struck=_in_all(one.never_struck for one in searched),
         marks=tuple(sorted({mark for one in results for mark in one.marks})),

@@ -13,7 +13,6 @@ from clusterproof.checker.cli.reports.shared_traces import with_origin
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.searching.checkpoints import Checkpoints
-from clusterproof.checker.searching.machines import Machines, RemoteSystem
 from clusterproof.checker.searching.options import Progress
 from clusterproof.checker.targets.subject import Preparation, Subject
 from clusterproof.data_classes import frozen
@@ -37,9 +36,8 @@ class OneCheck:
         subject: Subject,
         progress: Callable[[Progress], None],
         on_refuted: OnRefuted | None = None,
-        machines: Machines | None = None,
     ) -> CheckResult:
-        """The result for a system. Its traces contain what is needed to run them again. machines: for its slices."""
+        """The result for a system. Its traces contain what is needed to run them again."""
         request = subject.request
         if subject.unstarted:
             return unexplored(subject)
@@ -55,7 +53,6 @@ class OneCheck:
             progress=progress,
             on_refuted=on_refuted,
             fewer_faults=subject.is_cluster,
-            remote=RemoteSystem(machines, subject.build) if machines and subject.build else None,
             **attrs.asdict(how, recurse=False),
         )
         if subject.incomplete:

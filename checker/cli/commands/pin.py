@@ -57,7 +57,6 @@ def pinned_test(done: Reexecuted, directory: Path) -> str:
         "object_name": done.trace.object_name,
         "says": done.trace.says,
         "loop_from": run["loop_from"],
-        "sliced": bool(run["sliced"]),
     }
     steps = [step_text(name, label) for name, label in run["steps"]]
     _require_failing(done, steps, arguments)
@@ -97,10 +96,10 @@ def pinned_test(done: Reexecuted, directory: Path) -> str:
 def _require_failing(done: Reexecuted, steps: list[str], arguments: Mapping[str, Any]) -> None:
     """Refuse a test that would pass at once."""
     whole = done.compiled if START_SEED in done.recorded.run else Compiled(done.subject.system)
-    about = {key: arguments[key] for key in ("says", "loop_from", "sliced")}
+    about = {key: arguments[key] for key in ("says", "loop_from")}
     parts = properties_named(whole, arguments["property_name"], arguments["object_name"])
     if not any(broken_along(whole, part, steps, **about) for part in parts):
-        raise UsageError("the steps do not break the whole system; check again with --slicing off, and pin that trace")
+        raise UsageError("the steps alone break nothing; run the check again, and pin its trace")
 
 
 # ---------------------------------------------------------------- what the test says

@@ -12,7 +12,7 @@ import attrs
 from clusterproof.checker.cli.reports.words import from_here
 from clusterproof.checker.evidence.building import RUN, as_run, build_trace
 from clusterproof.checker.evidence.differences import state_values
-from clusterproof.checker.evidence.recorded_slice import slice_from_json
+from clusterproof.checker.evidence.pinned import found_along
 from clusterproof.checker.evidence.replay import START_SEED, ReplayError, replay_steps, start_of, steps_named
 from clusterproof.checker.evidence.violation import claims_at_the_end, require_violation
 from clusterproof.checker.render.itf import TraceFileError, read_trace
@@ -39,8 +39,8 @@ _KEY = re.compile(r"\[[^\]]*\]")
 class Reexecuted:
     """A trace that was executed again.
 
-    compiled: the system, or the slice in which the trace was found. subject: the system that was built. changed: how
-    the manifests have changed since, in a line; empty if they have not.
+    recorded: as in the file; that of a slice with the steps that it lacked. subject: the system that was built.
+    changed: how the manifests have changed since, in a line; empty if they have not.
     """
 
     recorded: Trace
@@ -78,14 +78,15 @@ def execute_again(recorded: Trace, path: Path, target: str = "") -> Reexecuted:
     whole = Compiled(subject.system)
     changed = changes_since(run.get("manifests"), subject.applied)
     try:
-        compiled, found, trace = _taken_again(recorded, whole)
+        recorded = _in_whole_system(recorded, whole) if run.get("sliced") else recorded
+        found, trace = _taken_again(recorded, whole)
     except ReplayError as problem:
         raise ReplayError(f"the manifests have changed: {changed}; {problem}" if changed else str(problem)) from None
     trace = attrs.evolve(trace, starved=recorded.starved, why=_with_notes(trace.why, recorded.why))
     return Reexecuted(
         recorded=recorded,
         trace=trace,
-        compiled=compiled,
+        compiled=whole,
         rows=found.path.rows,
         subject=subject,
         changed=changed,
@@ -113,22 +114,21 @@ def _subject_of(request: Request, *, is_drawn: bool) -> Subject:
     raise ReplayError(f"the manifests have changed: {'; '.join(gone)}")
 
 
-def _taken_again(recorded: Trace, whole: Compiled) -> tuple[Compiled, Counterexample, Trace]:
+def _taken_again(recorded: Trace, compiled: Compiled) -> tuple[Counterexample, Trace]:
     """The trace, executed again, for the part of the property that it breaks. Raises ReplayError if there is none."""
     problems: list[ReplayError] = []
-    for about in _parts_of_property(recorded, whole):
-        compiled = _part(recorded, whole, about)
+    for about in _parts_of_property(recorded, compiled):
         found = _counterexample(recorded, compiled, about)
         trace = build_trace(compiled, found, recorded.states_seen)
         _compare(recorded, compiled, found, trace)
         if recorded.kind == RUN_KIND:
-            return compiled, found, as_run(trace)
+            return found, as_run(trace)
         try:
             require_violation(compiled, found)
         except ReplayError as problem:
             problems.append(problem)
         else:
-            return compiled, found, trace
+            return found, trace
     raise problems[0]
 
 
@@ -176,28 +176,31 @@ def _parts_of_property(recorded: Trace, whole: Compiled) -> list[PropertyInstanc
     return [about for about in found if about.judged.doc == recorded.doc] or found
 
 
-def _part(recorded: Trace, whole: Compiled, about: PropertyInstance) -> Compiled:
-    """The part of the system in which the trace was found."""
-    run = recorded.run
-    if run.get("slice"):
-        try:
-            return slice_from_json(whole, run["slice"])
-        except (KeyError, TypeError) as error:
-            raise UsageError(f"the trace does not say which slice it was found in: {error}") from None
-    if not run.get("sliced"):
-        return whole
-    from clusterproof.checker.slicing import slice_for
+def _in_whole_system(recorded: Trace, whole: Compiled) -> Trace:
+    """A trace that an earlier release found in a slice, with the steps of all others. Raises ReplayError."""
+    steps = steps_named(whole, _step_names(recorded.run["steps"]))
+    loop_from = _loop_from(recorded, len(steps))
+    for about in _parts_of_property(recorded, whole):
+        found = found_along(whole, about, steps, says=recorded.says, loop_from=loop_from, sliced=True)
+        if found is not None:
+            trace = build_trace(whole, found, recorded.states_seen)
+            return attrs.evolve(trace, run={**recorded.run, **trace.run}, shortest=False)
+    raise ReplayError("the steps were found in a slice, and break nothing in the whole system; run the check again")
 
-    return slice_for(whole, [about]).compiled
+
+def _loop_from(recorded: Trace, steps: int) -> int | None:
+    """After how many steps the loop begins. Raises ReplayError if the trace has no such step."""
+    loop_from: int | None = recorded.run.get("loop_from")
+    if loop_from is not None and not (type(loop_from) is int and 0 <= loop_from < steps):
+        raise ReplayError(f"the loop cannot begin at step {loop_from!r} of {steps}")
+    return loop_from
 
 
 def _counterexample(recorded: Trace, compiled: Compiled, about: PropertyInstance) -> Counterexample:
     run = recorded.run
     steps = steps_named(compiled, _step_names(run["steps"]))
     start = start_of(compiled, run)
-    loop_from = run.get("loop_from")
-    if loop_from is not None and not (type(loop_from) is int and 0 <= loop_from < len(steps)):
-        raise ReplayError(f"the loop cannot begin at step {loop_from!r} of {len(steps)}")
+    loop_from = _loop_from(recorded, len(steps))
     path = Execution(steps=tuple(steps), rows=tuple(replay_steps(compiled, start, steps)))
     return Counterexample(
         about=about,

@@ -12,11 +12,10 @@ from clusterproof.checker.cli.clusters.instants import read_one_trace, trace_at
 from clusterproof.checker.cli.commands.explore import prepared_quickly
 from clusterproof.checker.cli.commands.reexecution import Reexecuted, execute_again
 from clusterproof.checker.cli.explorer.places import Choices, Places
-from clusterproof.checker.cli.reports.cluster_run import cluster_run
 from clusterproof.checker.cli.reports.progress import ProgressLine
 from clusterproof.checker.cli.reports.words import command_of, file_command
 from clusterproof.checker.evidence.replay import ReplayError
-from clusterproof.checker.evidence.whole_run import Run
+from clusterproof.checker.evidence.whole_run import Run, run_of
 from clusterproof.checker.targets.builtins import DEFAULT, built_in_request
 from clusterproof.checker.targets.errors import UsageError, dashed
 from clusterproof.checker.targets.finding import expanded, is_cluster, resolve
@@ -24,7 +23,6 @@ from clusterproof.checker.targets.inputs import read_inputs
 from clusterproof.checker.targets.ranges import refuse_ranges
 from clusterproof.checker.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.checker.targets.subject import Preparation, Subject
-from clusterproof.compiled import Compiled
 from clusterproof.data_classes import frozen
 
 FAULTS = ("crash-node", "reboot-node", "partition-node", "stop-control-plane", "crash-container")
@@ -82,10 +80,8 @@ def _of_trace(path: Path, target: str) -> Beginning:
         again = {name: attrs.evolve(choice, budget="unbounded") for name, choice in request.faults.items()}
         request = attrs.evolve(request, faults={**with_choices(attrs.evolve(request, faults={})).faults, **again})
     subject = resolve(request, Preparation(bounds=request.all_bounds()), title=str(path))
-    run = cluster_run(Compiled(done.subject.system), done.compiled, done.recorded.run)
-    if run.note:
-        raise UsageError(f"{path}: its steps are only possible in a part of the system; check again with --slicing off")
-    return Beginning(subject=subject, command=file_command("explorer", path, target), run=run.run)
+    run = run_of(done.compiled, done.recorded.run)
+    return Beginning(subject=subject, command=file_command("explorer", path, target), run=run)
 
 
 def with_choices(request: Request) -> Request:

@@ -2,27 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from functools import cached_property
 from typing import Any
 
 from clusterproof.checker.evidence.building import seconds_of
-from clusterproof.checker.evidence.replay import ReplayError
-from clusterproof.checker.evidence.whole_run import Run, run_of, whole_run
+from clusterproof.checker.evidence.whole_run import Run
 from clusterproof.checker.searching.search import Stepped
-from clusterproof.compiled import Compiled
 from clusterproof.data_classes import frozen
 from clusterproof.instances import text_of
-
-SLICED = "the trace was found in a slice of the cluster; what the slice leaves out is shown as at the start"
 
 
 @frozen
 class ClusterRun:
-    """A run of a cluster. note: a limitation that users should know, or empty."""
+    """A run of a cluster."""
 
     run: Run
-    note: str = ""
 
     def instant(self, number: int) -> Any:
         """The moment after this many steps of the trace."""
@@ -64,14 +59,3 @@ class ClusterRun:
 
     def _is_clock(self, stepped: Stepped) -> bool:
         return stepped[0] is self.run.compiled.clock
-
-
-def cluster_run(whole: Compiled, part: Compiled, run: Mapping[str, Any]) -> ClusterRun:
-    """The run of a trace. part: the slice in which it was found, or the whole system.
-
-    Raises ReplayError if it does not replay.
-    """
-    try:
-        return ClusterRun(whole_run(whole, part, run))
-    except ReplayError:
-        return ClusterRun(run_of(part, run), SLICED)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.checker.cli.reports.acceptance import accepted_lines
 from clusterproof.checker.cli.reports.advice import next_steps
@@ -16,7 +16,7 @@ from clusterproof.checker.cli.reports.words import counted, in_files
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
-from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
+from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import statistics_rows
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
@@ -143,8 +143,7 @@ class _Details:
             f"engine {result.engine}",
         ]
         if len(result.explorations) > 1:
-            sliced = any(one.part != "whole" for one in result.explorations)
-            parts.insert(0, f"{len(result.explorations)} {'slices' if sliced else 'explorations'}")
+            parts.insert(0, f"{len(result.explorations)} explorations")
         yield from self.terminal.row("searched", ", ".join(parts), FACTS_COLUMN, indent=2)
         whole = "this scope, complete up to reductions" if result.reduced else "all states of this scope"
         extent = f"not all states: {self.outcome.cut}" if self.outcome.cut else whole
@@ -194,7 +193,6 @@ class _Details:
             ("not covered", list(result.marks_missing)),
             ("notes", list(result.diagnostics)),
             ("unused", self._idle()),
-            ("left out", [_sliced_away(one, result.never_fired) for one in result.explorations if one.cut_away]),
         )
         for heading, lines in sections:
             for number, line in enumerate(lines):
@@ -248,13 +246,6 @@ def _claim(trace: Trace) -> str:
 
 def _name(one: PropertyResult) -> str:
     return printable(f"{one.name} [{one.object_name}]" if one.object_name else one.name)
-
-
-def _sliced_away(exploration: Exploration, never_fired: Collection[str]) -> str:
-    """The actions that cannot affect some properties, by component, without those that never happened."""
-    # A name with a colon is only one instance of an action.
-    without = _by_component(name for name in exploration.cut_away if ":" not in name and name not in never_fired)
-    return f"cannot affect {', '.join(exploration.properties)}: {without or 'some instances of actions'}"
 
 
 def _by_component(names: Iterable[str]) -> str:

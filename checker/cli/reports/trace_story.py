@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from clusterproof.checker.cli.reports.cluster_run import cluster_run
+from clusterproof.checker.cli.reports.cluster_run import ClusterRun
 from clusterproof.checker.cli.reports.picture_state import picture_state
 from clusterproof.checker.evidence.differences import HIDDEN
-from clusterproof.checker.evidence.recorded_slice import slice_from_json
 from clusterproof.checker.evidence.replay import ReplayError
+from clusterproof.checker.evidence.whole_run import run_of
 from clusterproof.checker.render.html.document import Facts, Frame, Story
 from clusterproof.checker.render.phrases import RUN_KIND, WITNESS_KINDS, change_cells, ending, reasons, starved_text
 from clusterproof.checker.results.trace import Trace, TraceStep
@@ -24,7 +24,7 @@ States = Sequence[Mapping[str, Any]]
 def trace_story(trace: Trace, replay: str, whole: Compiled) -> Story:
     """The story of a trace. replay: the command that replays it. whole: its system."""
     pictures = _pictures(trace, whole)
-    states, note = pictures or (_fields(trace, whole), "")
+    states = pictures or _fields(trace, whole)
     start = 0 if any(step.at_seconds is not None for step in trace.steps) else None
     frames = [Frame(text=BEFORE, doc="" if pictures else "; ".join(trace.initial), seconds=start, state=states[0])]
     frames += [frame_of(step, state) for step, state in zip(trace.steps, states[1:], strict=True)]
@@ -37,7 +37,6 @@ def trace_story(trace: Trace, replay: str, whole: Compiled) -> Story:
         facts=(*facts, ("Never happens", starved)) if starved else facts,
         ending=ending(trace),
         replay=replay,
-        note=note,
         shown=len(frames) - 1,
     )
 
@@ -82,15 +81,14 @@ def _fields(trace: Trace, whole: Compiled) -> States:
     return [{path: value for path, value in state.items() if path not in hidden} for state in trace.states]
 
 
-def _pictures(trace: Trace, whole: Compiled) -> tuple[States, str] | None:
-    """The pictures of a cluster with their limitation, or None for other systems."""
+def _pictures(trace: Trace, whole: Compiled) -> States | None:
+    """The pictures of a cluster, or None for other systems."""
     from clusterproof.models.kubernetes.report.picture import picture
 
     if not is_cluster(whole.system):
         return None
-    part = slice_from_json(whole, trace.run["slice"]) if trace.run.get("slice") else whole
     try:
-        run = cluster_run(whole, part, trace.run)
+        run = ClusterRun(run_of(whole, trace.run))
     except ReplayError:
         return None
-    return [picture_state(picture(run.instant(number))) for number in range(len(trace.steps) + 1)], run.note
+    return [picture_state(picture(run.instant(number))) for number in range(len(trace.steps) + 1)]

@@ -36,7 +36,6 @@ from clusterproof.checker.searching.judging import LIVENESS, needs_every_state
 from clusterproof.checker.searching.options import Options
 from clusterproof.checker.searching.rows import JoinedRows
 from clusterproof.checker.searching.time_left import TimeLeft
-from clusterproof.checker.symmetry.renaming import id_types_of
 from clusterproof.claims import Property
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
@@ -101,9 +100,6 @@ class _Rounds:
         def choose(classes: Classes) -> tuple[Abouts, Classes]:
             classes = alike(self.compiled, pending, classes)
             others = absent(self.compiled, pending, classes)
-            if self.compiled.cut:  # what a slice does not contain is judged by these properties alone
-                hints = {hint for other in others for hint in id_types_of(other.judged)}
-                return pending, classes.without(hints)
             return [*pending, *others], classes
 
         self._explore(pending, choose)
@@ -156,20 +152,14 @@ class _Rounds:
     def _classes(self) -> Classes:
         """The ids that seem to be interchangeable."""
         try:
-            found = self._found_classes()
+            return self._found_classes()
         except (UserCodeError, ImpureError):  # the search meets it too, and says after which steps
             return Classes(of=())
-        allowed = self.options.mergeable
-        if allowed is None:
-            return found
-        # A slice is proved to be symmetric outside for ids of pools, and for declared ids.
-        kept = (each for each in found.of if each.hint in allowed and (each.pooled or each.declared))
-        return attrs.evolve(found, of=tuple(kept))
 
     def _found_classes(self) -> Classes:
-        """The same, from an earlier search of the same part if no other pools are known since."""
+        """The same, from an earlier search of the same system if no other pools are known since."""
         known = {} if self.compiled.recall is None else self.compiled.recall.classes
-        key = self.compiled.cut, frozenset(self.without)
+        key = frozenset(self.without)
         if key not in known or drew_elsewhere(self.compiled, known[key]):
             known[key] = find_classes(self.compiled, without=self.without)
         found: Classes = known[key]

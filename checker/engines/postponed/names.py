@@ -8,7 +8,6 @@ from typing import Any, NewType
 
 from clusterproof.checker.engines.postponed.waiting import Waiting
 from clusterproof.checker.searching.answers import Answer, EngineRun
-from clusterproof.checker.slicing.names import referred_to
 from clusterproof.checker.symmetry.id_types import id_types_in
 from clusterproof.checker.symmetry.renaming import id_types_of
 from clusterproof.claims import Property
@@ -64,5 +63,9 @@ class Names:
     @cached_property
     def _named_types(self) -> set[Any]:
         """The types of ids that others may give to other objects, depending on what postponed actions wrote."""
-        referred = referred_to(self.waiting.compiled)
+        referred: dict[int, set[Any]] = {}
+        for shape in self.waiting.compiled.schema.root.walk():
+            if shape.kind == "table":
+                for slot in (slot for entry in shape.kids.values() for slot, _ in entry.references):
+                    referred.setdefault(slot, set()).add(shape.key_type)
         return {hint for slot in self.waiting.named for hint in referred.get(slot, {None})}

@@ -57,7 +57,6 @@ def prove(
         tell(_lines({action: names}, why))
     runs: list[EngineRun] = []
     used = [Reduction.PARTIAL_ORDER, *([Reduction.LATE_TERMINATION] if last else [])]
-    options = attrs.evolve(options, bounds=attrs.evolve(options.bounds, states=options.postponed_states or None))
     while actions and abouts:
         try:
             attempt = Waiting(compiled, actions, last)

@@ -2,55 +2,47 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Sequence
 
 import attrs
 from attrs import field
 
 from clusterproof.checker.engines.learned.search.expected import expected_states
+from clusterproof.checker.engines.searches import Searches
 from clusterproof.checker.engines.single_orders import SAFETY, Engine, of_whole, refute
-from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION, INTERRUPTED, StoppedBy, stopped_by
+from clusterproof.checker.results.stop_reason import ALL_DECIDED, INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.answers import Answer, Counterexample, EngineRun, Underway, counterexamples_of
+from clusterproof.checker.searching.answers import Counterexample, EngineRun, Underway, counterexamples_of
 from clusterproof.checker.searching.judging import LIVENESS
 from clusterproof.checker.searching.options import Options
 from clusterproof.checker.searching.stopping import Cut
-from clusterproof.checker.searching.time_left import TimeLeft
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
 from clusterproof.instances import PropertyInstance
 
 TIMES_IF_NEAR = 4
-"""A system is not large if its proof seems to need at most so many times `postponed_states`."""
+"""A system is not large if its proof seems to need at most so many times its bound on states."""
 
 
 @define(eq=False)
 class Refutations:
     """Looks for counterexamples between the levels of a proof, as soon as the system turns out to be large.
 
-    begun: the search before the proof. runs: the searches in single orders. answers: what the proof has seen broken,
-    and is broken in the whole system, too. _suspected: what it has seen broken; empty once that was tried.
+    searches: gets what is found. _suspected: what proofs have seen broken; empty once that was tried. _states: how
+    many states the last proof has found.
     """
 
     compiled: Compiled
-    begun: EngineRun
-    options: Options
+    searches: Searches
     engine: Engine
-    runs: list[EngineRun] = field(init=False, factory=list)
-    answers: list[Answer] = field(init=False, factory=list)
     _suspected: dict[PropertyInstance, Sequence[Counterexample]] = field(init=False, factory=dict)
+    _states: int = field(init=False, default=0)
     _is_large: bool = field(init=False, default=False)
-    _time: TimeLeft = field(init=False)
-
-    def __attrs_post_init__(self) -> None:
-        self._time = TimeLeft(None, self.options.more_seconds)
-        self._time.note(refuted=any(each.verdict is Verdict.REFUTED for each in self.begun.answers), resumed=False)
 
     def search(self, part: Compiled, abouts: Sequence[PropertyInstance], options: Options) -> EngineRun:
         """The engine for proofs: it looks for counterexamples on the way, and notes those of its last level."""
-        options = attrs.evolve(options, states_if_near=options.postponed_if_near, between_levels=self._between_levels)
-        run = self.engine(part, abouts, options)
+        run = self.engine(part, abouts, attrs.evolve(options, between_levels=self._between_levels))
+        self._states = run.states
         for each in run.answers:
             if each.verdict is Verdict.REFUTED and each.about.judged.kind in (*SAFETY, *LIVENESS):
                 self._suspected.setdefault(each.about, each.counterexamples)
@@ -58,68 +50,42 @@ class Refutations:
 
     def _between_levels(self, search: Underway) -> None:
         """Look for counterexamples if a proof is large. Raises Cut if it need not or must not continue."""
+        self._states, searches = search.states, self.searches
         for finding in search.findings:
             if finding.places and finding.kind in SAFETY and finding.about not in self._suspected:
                 self._suspected[finding.about] = counterexamples_of(search, finding)
-        if not self._is_large and not self._seems_large([level.states for level in search.level_counts[-4:]]):
+        if not self._is_large and not _seems_large(search):
             return
-        abouts = [finding.about for finding in search.findings]
-        self.look(abouts, search.states)
-        if self.runs and stopped_by(self.runs[-1].cut) is StoppedBy.USER:
-            raise Cut(INTERRUPTED, by_chance=True)
-        if not self.still_open(abouts):
+        self.look()
+        if searches.is_stopped:
+            raise Cut(searches.why_over(), by_chance=searches.why_over() is INTERRUPTED)
+        if {finding.about for finding in search.findings}.isdisjoint(searches.still_open()):
             raise Cut(ALL_DECIDED)
-        if self._time.refuted_at is not None and self.options.stop_at_first:
-            raise Cut(FIRST_REFUTATION)
-        search.pace.refuted_at = self._time.refuted_at or search.pace.refuted_at
+        search.pace.refuted_at = searches.time.refuted_at or search.pace.refuted_at
 
-    def look(self, abouts: Iterable[PropertyInstance], states: int) -> list[EngineRun]:
-        """Try what a large proof has seen broken in so many states; the first time, also search in single orders.
+    def look(self) -> None:
+        """Try what proofs have seen broken; the first time, also search in single orders."""
+        self.try_suspected()
+        if not self._is_large:
+            self._is_large = True
+            for run in refute(self.compiled, self.searches.still_open(), self.searches.remaining(), self.engine):
+                self.searches.add(run)
 
-        Returns these searches.
-        """
-        self.try_suspected(states, self._suspected)
-        if self._is_large:
-            return []
-        self._is_large = True
-        options = self.options.after(time.monotonic() - self._time.started)
-        for run in refute(self.compiled, self.still_open(abouts), options, self.engine):
-            self.runs.append(run)
-            self._tell(run)
-        return self.runs
-
-    def try_suspected(self, states: int, abouts: Collection[PropertyInstance]) -> None:
-        """Try in the whole system what a proof with so many states has seen broken of these properties."""
+    def try_suspected(self) -> None:
+        """Try in the whole system what proofs have seen broken, unless it is refuted already."""
+        searches = self.searches
         for about, suspected in self._suspected.items():
             self._suspected[about] = ()
-            is_open = about in abouts and self.still_open([about])
-            answer = of_whole(suspected, self.compiled) if suspected and is_open else None
-            if answer is not None:
-                self.answers.append(answer)
-                self._tell(attrs.evolve(self.begun, answers=(answer,), states=states))
+            known = searches.answers.get(about)
+            is_held = known is not None and known.verdict in (Verdict.PROVED, None)
+            if suspected and (is_held or about in searches.still_open()):
+                answer = of_whole(suspected, self.compiled, searches.options.until)
+                searches.keep([answer] if answer else [], self._states)
 
-    @property
-    def refuted(self) -> list[Answer]:
-        """All that is refuted here."""
-        return [*self.answers, *(answer for run in self.runs for answer in run.answers)]
 
-    @property
-    def is_enough(self) -> bool:
-        """Whether something is refuted, and the check may not continue after that, or not any longer."""
-        return self._time.refuted_at is not None and (self.options.stop_at_first or self._time.left() == 0)
-
-    def still_open(self, abouts: Iterable[PropertyInstance]) -> list[PropertyInstance]:
-        """Those that the first search left open, unless another claim about the same object is refuted here."""
-        undecided = {each.about for each in self.begun.answers if each.verdict is Verdict.UNDETERMINED}
-        refuted = {answer.about.key for answer in self.refuted}
-        return [about for about in abouts if about in undecided and about.key not in refuted]
-
-    def _seems_large(self, found: Sequence[int]) -> bool:
-        """Whether a proof is far from its end. found: how many states it knew at the beginning of its last levels."""
-        most = TIMES_IF_NEAR * self.options.postponed_states
-        return found[-1] > self.options.postponed_states and expected_states(found, most) > most
-
-    def _tell(self, run: EngineRun) -> None:
-        """Pass refutations on at once, because the proof may take long."""
-        self._time.note(refuted=bool(run.answers), resumed=False)
-        self.options.on_first_run(run)
+def _seems_large(search: Underway) -> bool:
+    """Whether a proof is far from its end, judging by how many states it knew at the beginning of its last levels."""
+    found, bound = [level.states for level in search.level_counts[-4:]], search.options.bounds.states
+    if bound is None or found[-1] <= bound:
+        return False
+    return expected_states(found, TIMES_IF_NEAR * bound) > TIMES_IF_NEAR * bound

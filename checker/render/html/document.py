@@ -49,7 +49,6 @@ class Story:
     facts: Facts = ()
     ending: str = ""
     replay: str = ""
-    note: str = ""
     shown: int = -1
 
 

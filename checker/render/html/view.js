@@ -236,7 +236,7 @@ function storyView(story, first, onshow, menu) {
   const view = element("div", { class: "story", onkeydown },
     steps,
     element("div", { class: "moment" },
-      element("div", { class: "controls" }, back, slider, next), heading, state, story.note && element("p", { class: "note" }, story.note),
+      element("div", { class: "controls" }, back, slider, next), heading, state,
       story.facts.length ? element("section", { class: "why" }, factList(story.facts)) : null,
       story.replay && element("section", { class: "replay" }, element("h4", null, "Take these steps again"), copyable(story.replay))));
   show(now);

@@ -130,9 +130,8 @@ def test_engines_find_the_same(compiled):
     assert (first.states, first.transitions, set(first.rows)) == (second.states, second.transitions, set(second.rows))
 
 
-@pytest.mark.parametrize("sliced", [True, False])
-def test_slices_know_whom_they_wait_for(sliced):
-    """A step with last=True never happens if another one never rests, even if a slice leaves the other one out."""
+def test_waiting_for_ever():
+    """A step with last=True never happens if another one never rests."""
     c = Component("c", fair=weak)
     dials(c, "late", {"y": 0}, {"y": 1}, last=True)
 
@@ -145,7 +144,7 @@ def test_slices_know_whom_they_wait_for(sliced):
         yield claim(p.y == 1, "the dial is at 1")
 
     system = plant(c, prop=y_is_one, start={"clock": Timer()})
-    (result,) = check_system(system, sliced=sliced, whole_first=1).properties
+    (result,) = check_system(system).properties
 
     assert result.verdict is Verdict.REFUTED
 

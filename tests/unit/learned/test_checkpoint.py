@@ -74,7 +74,7 @@ def many_rooms(*more: Property[Any]) -> System[Any]:
 
 def checked(system: System[Any], depth: int | None = None, **options: Any) -> CheckResult:
     """Return the result of the learned engine, up to this depth."""
-    return check_system(system, bounds=Bounds(depth=depth), engine="learned", sliced=False, symmetry=False, **options)
+    return check_system(system, bounds=Bounds(depth=depth), engine="learned", symmetry=False, **options)
 
 
 @pytest.mark.parametrize("name", SYSTEMS)
@@ -302,7 +302,7 @@ def test_what_was_found_before_takes_no_time(tmp_path: Path, monkeypatch: pytest
     def result(*, resume: bool) -> CheckResult:
         kept = Checkpoints(directory=tmp_path / "kept", resume=resume)
         system = many_rooms(never_closes)
-        return check_system(system, engine="learned", sliced=True, whole_first=20, more_seconds=900.0, checkpoints=kept)
+        return check_system(system, engine="learned", more_seconds=900.0, checkpoints=kept)
 
     for module in (time_left, engine):
         monkeypatch.setattr(module, "time", SimpleNamespace(monotonic=lambda: now[0]))
@@ -348,14 +348,10 @@ print(canonical((Pair(Labels(words), (words, 1)), True)))
 
 @pytest.mark.slow
 def test_whenever_a_check_dies(tmp_path: Path) -> None:
-    """A check of slices with merged states that is killed at any moment and resumed has the result of an undisturbed
-    one.
-    """
+    """A check with merged states that is killed at any moment and resumed has the result of an undisturbed one."""
 
     def result(checkpoints: Checkpoints | None) -> CheckResult:
-        return check_system(
-            many_rooms(), engine="learned", sliced=True, whole_first=20, more_seconds=600.0, checkpoints=checkpoints
-        )
+        return check_system(many_rooms(), engine="learned", more_seconds=600.0, checkpoints=checkpoints)
 
     expected = facts(result(None))
     with dying(None) as moments:

@@ -201,14 +201,3 @@ def test_a_pool_that_is_seen_late_is_noticed():
 
     assert drew_elsewhere(compiled, classes)
     assert ids_of(find_classes(compiled, walked=5)) == [IDS[:2], IDS[2:]]
-
-
-def test_slices_keep_symmetry_only_where_it_is_whole():
-    """A slice that contains only some of the ids treats only these as interchangeable."""
-    compiled = Compiled(planted([grow_old], start=evolve(start(), things=Table(IDS, {i: Thing() for i in IDS}))))
-    places = {slot.path: slot.number for slot in compiled.schema.slots}
-    gone = {places["things[a]"], places["things[a].old"]}
-    kept = [slot for slot in range(len(compiled.schema.slots)) if slot not in gone]
-    instances = [each for each in compiled.instances if each.arguments != ("a",)]
-
-    assert ids_of(find_classes(compiled.sliced(kept, instances))) == [IDS[1:]]

@@ -27,10 +27,8 @@ from clusterproof import (
     step,
 )
 from clusterproof.checker.engines.learned.orbits import Classes, IdClass, SymmetryLost, SymmetryWatch, find_classes
-from clusterproof.checker.slicing.shared_calls import Recall
 from clusterproof.compiled import Compiled
 from clusterproof.models import mini_cluster
-from clusterproof.recorder import CutRead
 
 Worker = NewType("Worker", str)
 
@@ -136,37 +134,6 @@ def test_watching_is_seen_by_nobody():
 
     assert seen == []
     assert compiled.observe is not None
-
-
-def calm_down(c: Crew) -> None:
-    """Nobody leads while a worker is up."""
-    if any(c.up.values()):
-        c.leader = None
-
-
-def test_a_slice_profits_from_comparisons_of_the_whole_system():
-    """A comparison is repeated only in a slice without everything that it read, and has the same result."""
-    compiled = crew(calm_down)
-    compiled.recall = Recall()
-    _, evaluations = watch_everything(compiled)
-    tired = {slot.number for slot in compiled.schema.slots if slot.path.startswith("tired")}
-    last = next(slot.number for slot in compiled.schema.slots if slot.path == "up[cy]")
-    everything = set(range(len(compiled.schema.slots)))
-
-    part = compiled.sliced(everything - tired, compiled.instances)
-    for row, who, _ in evaluations:
-        quick, slow = SymmetryWatch(part, find_classes(part)), SymmetryWatch(part, find_classes(part))
-        part.recall = compiled.recall
-        found = quick.check(row, who)
-        part.recall = None
-        assert set(found) == set(slow.check(row, who))
-        assert (quick.thorough_looks, slow.thorough_looks) == (0, 1)
-
-    smaller = compiled.sliced(everything - {last}, compiled.instances)
-    watch = SymmetryWatch(smaller, find_classes(compiled))
-    row = next(row for row, who, found in evaluations if who.name == "calm_down" and last not in found.reads)
-    with pytest.raises(CutRead):
-        watch.check(row, next(who for who in smaller.instances if who.name == "calm_down"))
 
 
 IDS = tuple(Id(name) for name in "abc")

@@ -58,7 +58,7 @@ def is_whole(compiled: Compiled, options: Options) -> bool:
     """Whether nobody but this search uses its evaluations, so that they need not be complete."""
     others = compiled.observe, compiled.recall, options.checkpoints
     shared = any(other is not None for other in others)
-    return options.reductions and compiled.divisible and not (compiled.system.sliced or shared)
+    return options.reductions and compiled.divisible and not (compiled.system.recomputes or shared)
 
 
 def merging_saves_little(compiled: Compiled) -> bool:

@@ -95,7 +95,7 @@ class Learner:
         compiled = self.compiled
         evaluate, self._judge = functions_of(self.options, compiled.evaluate, compiled.judge)
         if self.classes is not None:
-            most_renamings = 6 if compiled.system.sliced else 24  # functions of clusters are many, and slow
+            most_renamings = 6 if compiled.system.recomputes else 24  # functions of clusters are many, and slow
             self.watch = SymmetryWatch(compiled, self.classes, most_renamings, thorough=6)
             evaluate = self.watch.watched(evaluate)
         divided = Division.of(compiled, self.options, merging=self.classes is not None)
@@ -169,8 +169,8 @@ class Learner:
         return leaf
 
     def _note_direct(self, kind: int, root: int, row: str, *, changed: bool) -> None:
-        """Record a direct call, unless it changed nothing and was not watched."""
-        if self.journal is not None and (changed or self.compiled.observe is not None):
+        """Record a direct call, unless it changed nothing."""
+        if self.journal is not None and changed:
             self.journal.note(kind, root, row)
 
     def _ways_known(self) -> tuple[int, ...]:

@@ -35,7 +35,6 @@ from clusterproof.equal_names import is_all_built_in, is_declared_to_ignore_name
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.evaluation import Evaluation, Judgement
 from clusterproof.instances import Instance, PropertyInstance
-from clusterproof.recall import Renamed
 
 _SELDOM = 16
 """Of the evaluations of a function that is declared to ignore names, one in so many is compared."""
@@ -64,7 +63,6 @@ class SymmetryWatch:
     _names: OtherNames = field(init=False)
     _all_names: AllNames = field(init=False)
     _seen: Counter[object] = field(init=False, factory=Counter)
-    _ids: tuple[object, ...] = field(init=False)
     _pools: PoolUse = field(init=False)
     _folds: PlainFolds = field(init=False)
 
@@ -73,7 +71,6 @@ class SymmetryWatch:
         self._all_names = AllNames(self.compiled, self.classes.of)
         self._pools = PoolUse(self.compiled, self.classes)
         self._folds = PlainFolds(self.compiled, self.classes.of)
-        self._ids = tuple((each.hint, each.ids) for each in self.classes.of)
         if len(self.classes.of) == 1:  # the renamings of several classes at once do not make up each other
             self._firsts = FirstIds(self.compiled, self.classes.of[0])
 
@@ -124,17 +121,13 @@ class SymmetryWatch:
     def _besides(self, row: str, instance: Instance, known: Evaluation, renamers: Sequence[Renamer]) -> tuple[int, ...]:
         """Compare an evaluation under some other names. Returns the slots that are read only then."""
         action: Any = instance.action
-        key = instance.number, self._ids, len(renamers), known.reads, _at(row, known.reads)
-        remembered = self._remembered(action, key, row)
-        if remembered is not None:
-            return remembered
 
         def compare(renamer: Renamer, known: Evaluation) -> Compared | None:
             return compared(renamer, row, instance, known)
 
         failing, besides = self._compare(action, self._given(instance), row, known, compare, renamers)
         self._refuse(f"{instance}", failing)
-        return self._remember(action, key, row, besides)
+        return besides
 
     def _compare(
         self,
@@ -172,7 +165,7 @@ class SymmetryWatch:
 
     def _is_tested(self, function: Function) -> bool:
         """Whether a function belongs to the Kubernetes model, whose tests try it under other names."""
-        return self.compiled.system.sliced and is_all_built_in(function)
+        return self.compiled.system.recomputes and is_all_built_in(function)
 
     def _is_trusted(self, function: Function) -> bool:
         """Whether a function is tested, or is an action of a system that declares all these ids interchangeable."""
@@ -278,27 +271,6 @@ class SymmetryWatch:
             failing = self._names.always[0]
         return [] if failing is None else [(each, failing) for each in self.classes.of]
 
-    # ---------------------------------------------------------------- slices
-    def _remembered(self, function: object, key: object, row: str) -> tuple[int, ...] | None:
-        """The result of the same comparison on the whole system, if a slice can use it; None if not.
-
-        A comparison depends only on what was read, under the old names and under new ones.
-        """
-        recall, cut = self.compiled.recall, self.compiled.cut
-        known = None if recall is None or not cut else recall.renamed.get(key)
-        slots = len(self.compiled.schema.slots)
-        if known is None or _at(row, known.slots) != known.found or any(slot % slots in cut for slot in known.slots):
-            return None
-        if not known.folds_alike:
-            self.unfolded.add(function)
-        return known.slots
-
-    def _remember(self, function: object, key: object, row: str, besides: tuple[int, ...]) -> tuple[int, ...]:
-        """Keep the result of a comparison on the whole system. A slice does not see all writes, so it keeps none."""
-        if self.compiled.recall is not None and not self.compiled.cut:
-            self.compiled.recall.renamed[key] = Renamed(besides, _at(row, besides), function not in self.unfolded)
-        return besides
-
     # ---------------------------------------------------------------- properties
     def check_property(
         self, about: PropertyInstance, row: str, after: str | None = None, step: Instance | None = None
@@ -319,10 +291,6 @@ class SymmetryWatch:
                 return frozenset(), ()
             known = self.compiled.judge(about, row, after, step.info if step else None)
             both = row + (after or "")
-            key = about, step and step.number, self._ids, known.reads, _at(both, known.reads)
-            remembered = self._remembered(about.judged, key, both)
-            if remembered is not None:
-                return frozenset(), remembered
 
             def compare(renamer: Renamer, known: Judgement) -> Compared | None:
                 return said(renamer, about, known, row, after, step)
@@ -331,12 +299,7 @@ class SymmetryWatch:
             failing, besides = self._compare(about.judged, given, both, known, compare, self._names.always)
         if failing:
             return frozenset(each.hint for each, _ in failing), besides
-        return frozenset(), self._remember(about.judged, key, both, besides)
-
-
-def _at(row: str, slots: Sequence[int]) -> tuple[str, ...]:
-    """What some slots contain."""
-    return tuple(row[slot] for slot in slots)
+        return frozenset(), besides
 
 
 @contextmanager

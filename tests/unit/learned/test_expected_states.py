@@ -1,4 +1,4 @@
-"""The first search of a large system goes on if its end seems near."""
+"""A search with a bound on states may go on if its end seems near."""
 
 from __future__ import annotations
 
@@ -6,10 +6,11 @@ from itertools import accumulate
 
 import pytest
 
-from clusterproof import Claims, Component, System, always, choose, claim, require, state
-from clusterproof.checker.check import check_system
-from clusterproof.checker.checking.run import IF_NEAR_FOR_EACH
+from clusterproof import Bounds, Claims, Component, System, always, choose, claim, require, state
+from clusterproof.checker.engines.choice import run_learned
 from clusterproof.checker.engines.learned.search.expected import expected_states
+from clusterproof.checker.searching.options import Options
+from clusterproof.compiled import Compiled
 
 
 @state
@@ -40,29 +41,29 @@ def counting(field: str, limit: int) -> Component:
     return component
 
 
-def searched(*components: Component, whole_first: int) -> list[tuple[int, bool]]:
-    """Return how many states each search found, and whether it was only a first look."""
-    system = System(name="counters", initial=Counters(), components=components, properties=[small])
-    result = check_system(system, sliced=True, engine="learned", whole_first=whole_first)
-    return [(one.states, one.first_look) for one in result.explorations]
+def searched(*components: Component, bound: int) -> tuple[int, bool]:
+    """Return how many states a search found that may find four times its bound, and whether these are all."""
+    compiled = Compiled(System(name="counters", initial=Counters(), components=components, properties=[small]))
+    options = Options(bounds=Bounds(states=bound), states_if_near=4 * bound)
+    run = run_learned(compiled, compiled.property_instances(small), options)
+    return run.states, run.exhaustive
 
 
 def test_a_search_whose_levels_hardly_grow_is_completed():
-    """More states than those of a first look are found if each level has about as many as the one before."""
-    assert searched(counting("a", 200), whole_first=60) == [(201, False)]
+    """More states than those of the bound are found if each level has about as many as the one before."""
+    assert searched(counting("a", 200), bound=60) == (201, True)
 
 
 def test_a_search_whose_end_does_not_come_is_given_up():
-    """For one property, a first look ends at four times its states, however little the levels grow."""
-    (first, is_first_look), last = searched(counting("a", 200), counting("b", 0), whole_first=10)
+    """A search ends at its larger bound, however little the levels grow."""
+    states, exhaustive = searched(counting("a", 200), bound=10)
 
-    assert is_first_look
-    assert IF_NEAR_FOR_EACH * 10 <= first < 201
-    assert last == (201, False)
+    assert 10 < states <= 40
+    assert not exhaustive
 
 
 def test_a_search_whose_levels_keep_growing_is_given_up():
-    """A first look ends at its number of states while each level is twice as large as the one before."""
+    """A search ends at its bound on states while each level is twice as large as the one before."""
     tree = Component("tree")
 
     @tree.action
@@ -71,16 +72,14 @@ def test_a_search_whose_levels_keep_growing_is_given_up():
         require(s.a < 200)
         s.a = 2 * s.a + choose([1, 2])
 
-    first, _ = searched(tree, whole_first=20)
-
-    assert first == (20, True)
+    assert searched(tree, bound=20) == (20, False)
 
 
 def test_a_search_whose_growth_falls_is_completed():
-    """More states than those of a first look are found if each level grows less than the one before."""
+    """More states than those of the bound are found if each level grows less than the one before."""
     components = [counting("a", 6), counting("b", 6), counting("c", 6)]
 
-    assert searched(*components, whole_first=150) == [(343, False)]
+    assert searched(*components, bound=150) == (343, True)
 
 
 @pytest.mark.parametrize("components", [9, 12])

@@ -1,4 +1,4 @@
-"""Resumed checks of slices: everything that was observed must be observed again, besides the results."""
+"""Resumed checks with merged states: values that only renaming creates get the same numbers again."""
 
 from __future__ import annotations
 
@@ -12,63 +12,10 @@ from clusterproof import Claims, Component, SetOf, System, always, claim, requir
 from clusterproof.checker.check import check_system
 from clusterproof.checker.engines.learned.learning import journal
 from clusterproof.checker.engines.learned.learning import learner as learning
-from clusterproof.checker.engines.learned.learning.learner import Learner
 from clusterproof.checker.engines.learned.orbits.all_names import AllNames
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.checkpoints import CheckpointError, Checkpoints
 
-MOST = 60
-"""The maximum of each counter. Their sum is larger than in any state of the sample before slicing."""
-
-
-@state
-class Depths:
-    """Two counters, and fields that change only when both are large."""
-
-    left: int
-    right: int
-    deep: bool = False
-    broken: bool = False
-
-
-divers = Component("divers")
-
-
-def _dive(d: Depths) -> None:
-    d.deep = d.left + d.right > 2 * MOST - 5
-
-
-@divers.action
-def go_left(d: Depths) -> None:
-    """Increase one counter."""
-    require(d.left < MOST)
-    d.left += 1
-    _dive(d)
-
-
-@divers.action
-def go_right(d: Depths) -> None:
-    """Increase the other counter."""
-    require(d.right < MOST)
-    d.right += 1
-    _dive(d)
-
-
-@divers.action
-def burst(d: Depths) -> None:
-    """Change a field in a state that no sample reaches."""
-    require(d.deep)
-    d.broken = True
-
-
-@always
-def stays_whole(d: Depths) -> Claims:
-    """Refuted by an action that the slice leaves out, until the slicing proof notices it."""
-    yield claim(d.left + d.right >= 0 and not d.broken, "it is whole")
-
-
-# ---------------------------------------------------------------- symmetry
 Guest = NewType("Guest", str)
 GUESTS = [Guest(name) for name in ("ada", "bob", "cyd")]
 LONG = 20
@@ -114,18 +61,12 @@ def is_short(d: Desk) -> Claims:
 
 
 # ---------------------------------------------------------------- tests
-def sliced(checkpoints: Checkpoints | None = None) -> CheckResult:
-    """Return the result of checking slices of the counters, after two states of the whole system."""
-    system = System(Depths(left=0, right=0), components=[divers], properties=[stays_whole])
-    return check_system(
-        system, engine="learned", sliced=True, whole_first=2, more_seconds=600.0, checkpoints=checkpoints
-    )
 
 
 def merged(checkpoints: Checkpoints | None = None) -> CheckResult:
     """Return the result of checking the desk with interchangeable guests."""
     system = System(Desk(marked=SetOf(GUESTS)), components=[desk], properties=[is_short], symmetric=[Guest])
-    return check_system(system, engine="learned", sliced=False, checkpoints=checkpoints)
+    return check_system(system, engine="learned", checkpoints=checkpoints)
 
 
 @pytest.fixture
@@ -150,30 +91,6 @@ def forget(monkeypatch: pytest.MonkeyPatch, forgotten: int) -> None:
             note(self, kind, *rest, **more)
 
     monkeypatch.setattr(journal.Journal, "note", noted)
-
-
-@pytest.mark.slow
-def test_slices_are_shown_what_functions_wrote(checkpoints: Checkpoints) -> None:
-    """A resumed check repeats direct calls, so that the slicing proof knows what the functions have written."""
-    expected = facts(sliced())
-
-    assert facts(sliced(checkpoints)) == expected
-    assert facts(sliced(resumed(checkpoints))) == expected
-    assert [one["verdict"] for one in expected["properties"]] == ["REFUTED"]
-
-
-def test_the_slices_would_be_wrong_otherwise(checkpoints: Checkpoints, monkeypatch: pytest.MonkeyPatch) -> None:
-    """If only the calls that taught the engine something were repeated, the slice would prove a refuted property."""
-    note_direct = Learner._note_direct
-
-    def only_what_taught(self: Learner, kind: int, root: int, row: str, *, changed: bool) -> None:
-        if changed:
-            note_direct(self, kind, root, row, changed=changed)
-
-    monkeypatch.setattr(Learner, "_note_direct", only_what_taught)
-    assert sliced(checkpoints).verdict is Verdict.REFUTED
-
-    assert sliced(resumed(checkpoints)).verdict is Verdict.PROVED
 
 
 def test_images_are_made_in_their_order(checkpoints: Checkpoints) -> None:

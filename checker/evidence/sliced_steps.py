@@ -1,0 +1,103 @@
+"""Completes the steps of a slice to a run of the whole system.
+
+Earlier releases searched slices of large systems. Their traces and pinned tests lack the steps of all actions that
+could not affect the property, although time waits for some of these, and fairness demands others.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+
+from attrs import field
+
+from clusterproof.checker.evidence.building import seconds_of
+from clusterproof.checker.evidence.replay import ReplayError
+from clusterproof.checker.searching.search import Stepped
+from clusterproof.compiled import Compiled
+from clusterproof.data_classes import define
+from clusterproof.instances import Instance, Step
+
+MAX_STEPS = 10_000
+"""How long a completed run may become."""
+
+
+def completed(
+    whole: Compiled, start: str, steps: Sequence[Stepped], loop_from: int | None, *, endless: bool
+) -> Iterator[tuple[list[Stepped], int | None]]:
+    """Runs with these steps and the missing ones, as far as they are possible, each with where its loop begins.
+
+    endless: the steps show what happens forever. In the first run others act as late as possible. In the second one
+    they act early, because a report may keep the name of a deleted object from being used again.
+    """
+    for eager in (False, True):
+        run, loop = _Completion(whole, start, frozenset(instance for instance, _ in steps), eager=eager), None
+        with suppress(ReplayError):
+            for stepped in steps[:loop_from]:
+                run.take(stepped)
+            if endless:
+                loop = run.repeat(() if loop_from is None else steps[loop_from:])
+        yield run.steps, loop
+
+
+@define(eq=False)
+class _Completion:
+    """A run that grows. named: the instances that act in the slice."""
+
+    whole: Compiled
+    row: str
+    named: frozenset[Instance]
+    eager: bool = field(kw_only=True)
+    steps: list[Stepped] = field(init=False, factory=list)
+
+    def take(self, stepped: Stepped) -> None:
+        """Take a step of the slice, after those that have to come first. Raises ReplayError if it is not possible."""
+        while self.eager and self._take_first(lambda step: self._is_report(step) and self._is_awaited(step)):
+            pass
+        if stepped[0] is not self.whole.clock:
+            self._take_when_possible(lambda step: (step.instance, step.label) == stepped)
+            return
+        left = seconds_of(stepped)
+        while left > 0:  # the timers of others stop the clock on the way
+            self._take_when_possible(lambda step: step.instance is self.whole.clock)
+            left -= seconds_of(self.steps[-1])
+
+    def repeat(self, loop: Sequence[Stepped]) -> int | None:
+        """Repeat a loop until a state recurs. Returns after how many steps it began, None if nothing happens."""
+        seen: dict[str, int] = {}
+        while self.row not in seen:
+            seen[self.row] = len(self.steps)
+            for stepped in loop:
+                self.take(stepped)
+            if self.eager or not loop:
+                self._keep_promises({instance for instance, _ in loop})
+        return None if seen[self.row] == len(self.steps) else seen[self.row]
+
+    def _keep_promises(self, done: set[Instance]) -> None:
+        """Let each fair instance take one step if it can, except those that are done."""
+        while self._take_first(lambda step: step.instance not in done and self.whole.is_promised(step.instance)):
+            done.add(self.steps[-1][0])
+
+    def _take_when_possible(self, is_wanted: Callable[[Step], bool]) -> None:
+        while not self._take_first(is_wanted):
+            by_others = self._take_first(lambda step: step.instance not in self.named and self._is_awaited(step))
+            if not by_others and not self._take_first(self._is_awaited):
+                raise ReplayError("a step of the slice is not possible")
+
+    def _take_first(self, is_wanted: Callable[[Step], bool]) -> bool:
+        """Take the first possible step of some kind. Returns whether there was one."""
+        step = next(filter(is_wanted, self.whole.steps(self.row).steps), None)
+        if step is None:
+            return False
+        if len(self.steps) >= MAX_STEPS:
+            raise ReplayError("the steps outside the slice do not end")
+        self.steps.append((step.instance, step.label))
+        self.row = step.row
+        return True
+
+    def _is_awaited(self, step: Step) -> bool:
+        return step.instance is not self.whole.clock and self.whole.is_awaited(self.row, step)
+
+    def _is_report(self, step: Step) -> bool:
+        action = step.instance.action
+        return step.instance not in self.named and action is not None and bool(action.recomputes)
