@@ -129,6 +129,20 @@ def more_zones(setting: Any, rows: Sequence[Any]) -> Iterator[str]:
             yield f"{some_names(_shown(names))} {needs} {zones} zones to survive the loss of one: try --zones {zones}."
 
 
+def large_zones(setting: Any, rows: Sequence[Any]) -> Iterator[str]:
+    """Says that outages after the loss of a large zone last longer than on the few workers that were simulated."""
+    from clusterproof.models.kubernetes.decisions.node_lifecycle import NODE_EVICTION_RATE
+    from clusterproof.models.kubernetes.drill.events import zones_of
+    from clusterproof.models.kubernetes.drill.scaling_down import FEWEST_ALIKE, MOST_WORKERS
+
+    workers = max(map(len, zones_of(setting.topology.nodes).values()), default=0)
+    outcomes = (row.outcomes.get("zone-lost") for row in rows)
+    if workers > MOST_WORKERS and any(each and each.grade.value == "down" for each in outcomes):
+        each, longer = (duration(round(count / NODE_EVICTION_RATE)) for count in (1, workers - FEWEST_ALIKE))
+        why = f"Kubernetes evicts the pods of one lost worker every {each}, and a zone has {workers} workers"
+        yield f"An outage after the loss of a zone may last about {longer} longer than shown: {why}."
+
+
 def after_the_load(setting: Any, applications: Sequence[Any], rows: Sequence[Any]) -> Iterator[str]:
     """Services whose pods may all be in one place when the load has fallen, though losing it looks harmless.
 

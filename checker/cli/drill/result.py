@@ -14,6 +14,7 @@ from clusterproof.checker.cli.drill.notes import (
     after_the_load,
     assumed,
     assumed_volumes,
+    large_zones,
     made_elsewhere,
     more_zones,
     not_drilled,
@@ -140,6 +141,7 @@ class DrillPlan:
             notes=[
                 *about_nothing(self.accepted, answers),
                 *more_zones(self.setting, rows),
+                *large_zones(self.setting, rows),
                 *after_the_load(self.setting, self.applications, rows),
                 *self.notes,
                 assumed(self.setting, self.applications),

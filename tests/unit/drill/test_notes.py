@@ -7,7 +7,13 @@ from types import SimpleNamespace
 import pytest
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.cli.drill.notes import assumed_volumes, more_zones, not_drilled, rules_without_effect
+from clusterproof.checker.cli.drill.notes import (
+    assumed_volumes,
+    large_zones,
+    more_zones,
+    not_drilled,
+    rules_without_effect,
+)
 from clusterproof.models.kubernetes.drill.events import BY_NAME, as_on
 from clusterproof.models.kubernetes.drill.outcome import Grade, Outcome, Row
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
@@ -83,3 +89,14 @@ def test_a_quorum_needs_three_zones(zones: int, known: bool, told: bool) -> None
 
     assert [*more_zones(setting, rows)] == ["db needs 3 zones to survive the loss of one: try --zones 3."] * told
     assert as_on(nodes, [BY_NAME["zone-lost"]])[0].says == f"one of {zones} zones is lost"
+
+
+@pytest.mark.parametrize(("workers", "grade", "told"), [(64, Grade.DOWN, 1), (12, Grade.DOWN, 0), (64, Grade.NEVER, 0)])
+def test_a_large_zone_takes_longer_to_evict(workers: int, grade: Grade, told: int) -> None:
+    """An outage that ends with an eviction may last ten seconds longer for each worker that was not simulated."""
+    nodes = [NodeSpec(name=f"worker-{n}", labels={ZONE: f"zone-{n % 2}"}) for n in range(workers)]
+    row = Row(name="Service/web", workloads=("Deployment/web",), pods=1, outcomes={"zone-lost": Outcome(grade=grade)})
+
+    lines = [*large_zones(SimpleNamespace(topology=SimpleNamespace(nodes=nodes)), [row])]
+
+    assert ["may last about 5m longer" in line for line in lines] == [True] * told
