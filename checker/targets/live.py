@@ -88,7 +88,7 @@ def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> LiveCluster:
     """The cluster that `--live` names. Raises UsageError if kubectl fails, or if the user may read no workload."""
     from concurrent.futures import ThreadPoolExecutor
 
-    from clusterproof.checker.targets.live_objects import reduced, written_objects
+    from clusterproof.models.kubernetes.manifests.live_objects import reduced, written_objects
     from clusterproof.models.kubernetes.objects.omissions import Omission, Reason
 
     stage("asking the cluster")

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Any
 
-from clusterproof.checker.targets.kubectl import Object
 from clusterproof.models.kubernetes.manifests.stored import WORKLOADS
 from clusterproof.models.kubernetes.objects.omissions import Omission, Reason
 from clusterproof.models.kubernetes.objects.operators import OTHERS_WITH_PODS
@@ -15,6 +15,7 @@ STATUS_FIELDS = ("allocatable", "completionTime", "nodeInfo", "phase")
 ROLLOUT = "Rollout"
 """The one kind of an operator that a drill reads."""
 
+Object = dict[str, Any]
 Identity = tuple[str, str, str]
 """Kind, namespace and name."""
 
