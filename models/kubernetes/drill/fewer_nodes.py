@@ -36,7 +36,7 @@ class WorkerKinds:
         self._nodes = nodes
         self._specs = [template_of(each).spec for each in workloads_of(manifests)]
         self._text = repr(manifests)
-        self._is_asked = cache(lambda key: key in (HOSTNAME, ZONE) or key in self._text)
+        self._is_asked = cache(self._label_matters)
         self._matters = cache(self._taint_matters)
         self._groups: dict[_Kind, list[objects.NodeSpec]] = {}
         alike: dict[Hashable, list[objects.NodeSpec]] = {}
@@ -91,6 +91,9 @@ class WorkerKinds:
             for spec in self._specs
             for each in hard_constraints(spec)
         )
+
+    def _label_matters(self, key: str) -> bool:
+        return key in (HOSTNAME, ZONE) or key in self._text
 
     def _taint_matters(self, taint: objects.Taint) -> bool:
         tolerations = [[each for each in spec.tolerations if tolerates_taint(each, taint)] for spec in self._specs]
