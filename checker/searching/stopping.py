@@ -58,15 +58,11 @@ class Pace:
 
     def pause(self, *, states: int, frontier: int, depth: int, refuted: bool) -> None:
         """Report the progress from time to time. Raises Cut at a limit on time or memory, or after an interruption."""
+        self.stop_in_time()
         now = time.monotonic()
-        if self.interrupted:
-            raise Cut(INTERRUPTED, by_chance=True)
         if now >= self._memory_due:
             self.grow(0)
             self._memory_due = now + MEMORY_EVERY_SECONDS
-        bound = self.options.bounds.seconds
-        if bound is not None and (now - self.started >= bound or now >= self.options.until):
-            raise Cut(seconds_bound(bound), by_chance=True)
         if self.refuted_at is None:
             self.refuted_at = now if refuted else None
         elif now - self.refuted_at >= self.options.more_seconds:
@@ -78,6 +74,14 @@ class Pace:
             self.options.progress(
                 Progress(states=states, rate=rate, frontier=frontier, depth=depth, elapsed_seconds=now - self.started)
             )
+
+    def stop_in_time(self) -> None:
+        """Raise Cut at the time limit, or after an interruption. It is cheap enough for every call of a function."""
+        if self.interrupted:
+            raise Cut(INTERRUPTED, by_chance=True)
+        bound = self.options.bounds.seconds
+        if bound is not None and time.monotonic() >= min(self.started + bound, self.options.until):
+            raise Cut(seconds_bound(bound), by_chance=True)
 
     def grow(self, more_bytes: int) -> None:
         """Request more memory. Raises Cut if the process would exceed its limit, or be ended by the system."""

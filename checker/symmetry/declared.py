@@ -6,9 +6,11 @@ renamed steps. Pools hand out ids in the renamed order, because it does not matt
 
 from __future__ import annotations
 
+import math
 import random
 import time
 from collections.abc import Iterable, Sequence
+from itertools import takewhile
 from typing import Any
 
 from clusterproof.checker.symmetry.renaming import Renamer, Renaming
@@ -18,22 +20,23 @@ from clusterproof.errors import SpecError
 from clusterproof.evaluation import Judgement
 from clusterproof.instances import Instance, PropertyInstance, Step, text_of
 
+MAX_EVALUATIONS = 20_000
+"""A system with many instances is tried on fewer states, so that these are evaluated at most so often."""
 
-def check_symmetry(compiled: Compiled, *, samples: int = 24, seconds: float = 2.0, seed: int = 0) -> None:
+
+def check_symmetry(compiled: Compiled, *, samples: int = 24, until: float = math.inf, seed: int = 0) -> None:
     """Verify the declared symmetry of a system on some reachable states.
 
-    samples: the number of states. seconds: when to stop early. Raises SpecError with the action and the ids.
+    samples: the number of states. until: see `sampled_rows`. Raises SpecError with the action and the ids.
     """
     universes = {hint: _universe(compiled, hint) for hint in compiled.system.symmetric}
     if not any(len(ids) > 1 for ids in universes.values()):
         return
     chance = random.Random(seed)  # noqa: S311  (a sample, not a secret)
-    deadline = time.monotonic() + seconds
-    for row in sampled_rows(compiled, samples, chance):
+    affordable = 1 + MAX_EVALUATIONS // (1 + len(compiled.instances))
+    for row in sampled_rows(compiled, min(samples, affordable), chance, until):
         renaming = {hint: _shuffled(ids, chance) for hint, ids in universes.items()}
         check_renaming(Renamer(compiled, renaming), row)
-        if time.monotonic() > deadline:
-            return
 
 
 def _universe(compiled: Compiled, hint: Any) -> tuple[Any, ...]:
@@ -52,8 +55,15 @@ def _shuffled(ids: Sequence[Any], chance: random.Random) -> dict[Any, Any]:
     return dict(zip(ids, to, strict=True))
 
 
-def sampled_rows(compiled: Compiled, count: int, chance: random.Random) -> Iterable[str]:
-    """Reachable rows from random walks of growing length, beginning with the initial ones."""
+def sampled_rows(compiled: Compiled, count: int, chance: random.Random, until: float = math.inf) -> Iterable[str]:
+    """Reachable rows from random walks of growing length, beginning with the initial ones.
+
+    until: the end of the time limit, by `time.monotonic`. There are no more rows then.
+    """
+    return takewhile(lambda _: time.monotonic() < until, _walked_rows(compiled, count, chance))
+
+
+def _walked_rows(compiled: Compiled, count: int, chance: random.Random) -> Iterable[str]:
     starts = compiled.initial_rows()
     yield from starts[:count]
     row, length, walked = starts[0], 8, 0

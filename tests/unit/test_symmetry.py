@@ -67,7 +67,7 @@ def party(door):
 )
 def test_symmetric_systems_pass(system):
     """Actions that treat ids alike pass the check, even with ids from a pool or in a tuple."""
-    check_symmetry(Compiled(system), samples=60, seconds=5.0)
+    check_symmetry(Compiled(system), samples=60)
 
 
 def test_an_action_that_orders_ids_is_caught():

@@ -48,7 +48,10 @@ Abouts = Sequence[PropertyInstance]
 def run(compiled: Compiled, properties: Abouts, options: Options) -> EngineRun:
     """Search a compiled system, and judge the properties."""
     unmerged = needs_every_state(compiled, properties) or not (options.symmetry and options.reductions)
-    if unmerged or merging_saves_little(compiled):
+    if options.merge_at_once and compiled.system.symmetric and not unmerged:
+        return _Rounds(compiled, tuple(properties), options).run()
+    # Merging renames each new set in all ways, which takes longer than searching the states that it would save.
+    if unmerged or merging_saves_little(compiled) or compiled.system.symmetric:
         run = run_split(compiled, properties, options)
         if run is not None:
             return run
@@ -161,7 +164,7 @@ class _Rounds:
         known = {} if self.compiled.recall is None else self.compiled.recall.classes
         key = frozenset(self.without)
         if key not in known or drew_elsewhere(self.compiled, known[key]):
-            known[key] = find_classes(self.compiled, without=self.without)
+            known[key] = find_classes(self.compiled, without=self.without, until=self.options.until)
         found: Classes = known[key]
         return found
 

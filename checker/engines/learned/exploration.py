@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -22,6 +23,7 @@ from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.searching.answers import Answer, EngineRun, FairRun, answers, error_of, has_clock
 from clusterproof.checker.searching.judging import LIVENESS, Finding
 from clusterproof.checker.searching.options import Options
+from clusterproof.checker.searching.stopping import Cut
 from clusterproof.claims import Property
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import frozen
@@ -54,7 +56,10 @@ def explore(
     """
     findings = [Finding(about) for about in properties]
     wants_graph = options.find_ends or has_clock(compiled) or any(finding.kind in LIVENESS for finding in findings)
-    search = LearnedSearch(compiled, findings, options, wants_graph, classes, limits_of(compiled))
+    try:
+        search = LearnedSearch(compiled, findings, options, wants_graph, classes, limits_of(compiled))
+    except Cut:  # the time ran out while known values were renamed; a search without merging reports that
+        return explore(compiled, properties, options.after(math.inf))
     try:
         search.run()
     except Indivisible:  # start anew, with every action in one piece

@@ -42,7 +42,7 @@ def run_split(compiled: Compiled, properties: Sequence[PropertyInstance], option
     """
     if not is_whole(compiled, options):
         return None
-    members = _members(compiled)
+    members = _members(compiled, options.until)
     if not members and max(len(shape.members) for shape in compiled.schema.root.walk()) < MANY_IDS:
         return None
     started = time.monotonic()
@@ -59,7 +59,7 @@ def run_split(compiled: Compiled, properties: Sequence[PropertyInstance], option
     return None
 
 
-def _members(compiled: Compiled) -> dict[int, set[Any]]:
+def _members(compiled: Compiled, until: float) -> dict[int, set[Any]]:
     """The sets that are worth splitting, by their slots, with the members that they have had so far."""
     schema, first = compiled.schema, compiled.initial_rows()[0]
     sets = [
@@ -70,7 +70,7 @@ def _members(compiled: Compiled) -> dict[int, set[Any]]:
     if not sets:
         return {}
     try:
-        for _ in sampled_rows(compiled, SAMPLED, random.Random(0)):  # noqa: S311  (a sample, not a secret)
+        for _ in sampled_rows(compiled, SAMPLED, random.Random(0), until):  # noqa: S311  (a sample, not a secret)
             pass
     except (SpecError, UserCodeError):  # the search meets it too, and says after which steps
         return {}

@@ -89,7 +89,7 @@ def test_arrays_keep_their_numbers_while_they_grow():
     before = numbers.number[:, numbers.first].copy()
 
     rows = reach(compiled).rows
-    assert numbers.update()
+    numbers.update()
 
     assert (numbers.number[:, numbers.first] == before).all()
     values = values_of(rows)

@@ -42,7 +42,7 @@ class Division:
         has_sets = any(len(members) >= LEAST_IDS for members in sets)
         timed = any(instance.deadline_slot >= 0 for instance in compiled.instances)
         if choosing and has_sets and is_whole(compiled, options) and not (merging or timed):
-            for instance, ids in _widths(compiled, choosing).items():
+            for instance, ids in _widths(compiled, choosing, options.until).items():
                 for number in range(ids if ids >= LEAST_IDS else 0):
                     part = attrs.evolve(instance, part=Part(number, ids))
                     divided.whole[part] = instance
@@ -74,7 +74,7 @@ def is_faster_in_parts(compiled: Compiled, options: Options) -> bool:
     return merging_saves_little(compiled) and bool(Division.of(compiled, options, merging=False).whole)
 
 
-def _widths(compiled: Compiled, instances: list[Instance]) -> dict[Instance, int]:
+def _widths(compiled: Compiled, instances: list[Instance], until: float) -> dict[Instance, int]:
     """Among how many ids each instance chooses, in some states."""
     recorder, found = compiled.evaluator.recorder, dict.fromkeys(instances, 0)
     evaluate = compiled.evaluate_with
@@ -90,7 +90,7 @@ def _widths(compiled: Compiled, instances: list[Instance]) -> dict[Instance, int
 
     compiled.evaluate_with = watched
     try:
-        for _ in sampled_rows(compiled, SAMPLED, random.Random(0)):  # noqa: S311  (a sample, not a secret)
+        for _ in sampled_rows(compiled, SAMPLED, random.Random(0), until):  # noqa: S311  (a sample, not a secret)
             pass
     except (
         SpecError,

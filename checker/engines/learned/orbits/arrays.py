@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 import numpy as np
 from attrs import field
@@ -36,10 +36,10 @@ class OrbitArrays:
         merging = merging_of(compiled, classes)
         return cls(columns, merging, tuple(Numbers(compiled, merging, seed) for seed in range(1 + wide)))
 
-    def update(self) -> None:
-        """Take in the values that have appeared; their images under renaming become values, too."""
+    def update(self, pause: Callable[[], None] = lambda: None) -> None:
+        """Take in the values that have appeared: see `Numbers.update`."""
         for numbers in self.numbers:
-            numbers.update()
+            numbers.update(pause)
 
     def arrays(self) -> Orbits:
         """Everything for the loops; to be asked for anew after every new value."""

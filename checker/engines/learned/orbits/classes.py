@@ -7,7 +7,9 @@ explains the conditions for classes of pool ids below.
 
 from __future__ import annotations
 
+import math
 import random
+import time
 from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
 from itertools import cycle, pairwise
@@ -103,18 +105,21 @@ def name_of(hint: Any) -> str:
     return getattr(hint, "__name__", str(hint))
 
 
-def find_classes(compiled: Compiled, *, walked: int | None = None, without: Collection[Any] = ()) -> Classes:
+def find_classes(
+    compiled: Compiled, *, walked: int | None = None, without: Collection[Any] = (), until: float = math.inf
+) -> Classes:
     """The interchangeable ids of a system, or of a slice of it.
 
     walked: the number of states on random walks in which pools are searched; few for large systems by default. without:
-    id types to exclude. Raises UserCodeError or SpecError if a function does so in such a state.
+    id types to exclude. until: the end of the time limit; no ids are interchangeable after it. Raises UserCodeError
+    or SpecError if a function does so in such a state.
 
     Pools that no walk used are not among the classes; `drew_elsewhere` says whether to search again.
     """
     walker = _remembering(compiled)
     most = 0 if _knows_all_pools(compiled) else ASKED // max(len(compiled.instances), 1)
-    walked = walked or max(FEWEST_WALKED, min(WALKED_STATES, most))
-    rows = list(sampled_rows(walker, walked, random.Random(0)))  # noqa: S311  (a sample, not a secret)
+    walked = walked or (max(FEWEST_WALKED, min(WALKED_STATES, most)) if _has_candidates(compiled) else 0)
+    rows = list(sampled_rows(walker, walked, random.Random(0), until))  # noqa: S311  (a sample, not a secret)
     checked = rows[:: max(1, len(rows) // CHECKED_STATES)]
     pools = frozenset(compiled.evaluator.recorder.pools)
     kept: list[IdClass] = []
@@ -124,6 +129,8 @@ def find_classes(compiled: Compiled, *, walked: int | None = None, without: Coll
         *_never_drawn(walker, pools, without, checked[::2]),
         *_seemingly_alike(compiled, pools, without),
     ):
+        if time.monotonic() >= until:
+            return Classes(of=(), pools=pools)
         if any(each.hint is candidate.hint and not set(each.ids).isdisjoint(candidate.ids) for each in kept):
             continue  # found in another way
         why = _unsuited(compiled, candidate) or ("" if candidate.declared else _tells_apart(walker, candidate, checked))
@@ -137,6 +144,11 @@ def find_classes(compiled: Compiled, *, walked: int | None = None, without: Coll
 def drew_elsewhere(compiled: Compiled, classes: Classes) -> bool:
     """Whether actions have used pools that were unknown when the classes were found."""
     return not classes.pools.issuperset(compiled.evaluator.recorder.pools)
+
+
+def _has_candidates(compiled: Compiled) -> bool:
+    """Whether ids may be interchangeable without a declaration, so that random walks have something to find out."""
+    return bool(compiled.system.alike) or any(shape.kind == "table" for shape in compiled.schema.root.walk())
 
 
 def _knows_all_pools(compiled: Compiled) -> bool:

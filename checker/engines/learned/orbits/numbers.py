@@ -16,7 +16,7 @@ Where other classes are permuted, each renaming of them has its own numbers, and
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from itertools import compress, count
 from operator import gt, ne
 
@@ -92,7 +92,6 @@ class Numbers:
         self.first = np.zeros(len(self._in_path), np.int64)
         self.cell = np.zeros(0, np.int32)
         self.number = np.zeros((len(self._renamers), 0), np.uint64)
-        self.update()
 
     def _number_cells(self) -> None:
         """Give each id a line of cells, or a place in every line."""
@@ -111,31 +110,32 @@ class Numbers:
         return sum(self._known)
 
     # ---------------------------------------------------------------- growing
-    def update(self) -> bool:
-        """Take in the values that have appeared. True when `first` has changed, or the arrays are new ones.
+    def update(self, pause: Callable[[], None] = lambda: None) -> None:
+        """Take in the values that have appeared. Their images under renaming become values, too.
 
-        The images of a value under renaming become values, too.
+        pause: is called before each value, and may raise an exception; the next call then goes on with that value.
         """
         keys: list[tuple[int, int, int, NDArray[np.uint64]]] = []
         decode, cut = self.compiled.schema.decode, self.compiled.cut
-        if [*map(len, decode)] == self._known:
-            return False
-        grown = True
-        while grown:  # naming the images of one value makes new values of other slots
-            grown = False
-            for slot in compress(count(), map(ne, map(len, decode), self._known)):
-                grown, known, self._known[slot] = True, self._known[slot], len(decode[slot])
-                if slot not in cut:
-                    keys += [(slot, value, *self._keys(slot, value)) for value in range(known, self._known[slot])]
-        moved = any(map(gt, self._known, self._places))
-        if moved:
+        try:
+            while [*map(len, decode)] != self._known:  # naming the images of one value makes new values of other slots
+                for slot in compress(count(), map(ne, map(len, decode), self._known)):
+                    for value in range(self._known[slot], len(decode[slot])):
+                        pause()
+                        keys += [] if slot in cut else [(slot, value, *self._keys(slot, value))]
+                        self._known[slot] += 1
+        finally:
+            self._store(keys)
+
+    def _store(self, keys: Sequence[tuple[int, int, int, NDArray[np.uint64]]]) -> None:
+        """Put the cells and numbers of some (slot, value) into the arrays."""
+        if any(map(gt, self._known, self._places)):
             self._make_room()
         if keys:
             places = [self.first[slot] + value for slot, value, _, _ in keys]
             salt = np.uint64((self.seed + 1) * _SALT % 2**64)
             self.cell[places] = [cell for _, _, cell, _ in keys]
             self.number[:, places] = mixed(mixed(np.array([each for *_, each in keys], np.uint64)) + salt).T
-        return moved
 
     def _keys(self, slot: int, value: int) -> tuple[int, NDArray[np.uint64]]:
         """The cell of a (slot, value), and per renaming which (slot, value) it counts as.
@@ -161,7 +161,7 @@ class Numbers:
             found.append(there << _WIDTH | ord(character))
         keys = np.array(found, np.uint64)
         for (there, image), number in images.items():
-            if image >= self._known[there] or (there == slot and image > value):  # it comes later
+            if image >= self._known[there] and (there, image) != (slot, value):  # it comes later
                 self._images[there, image] = cell, keys, number
         return cell, keys
 

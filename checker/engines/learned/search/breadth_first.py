@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 from contextlib import suppress
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import numpy as np
@@ -32,6 +33,7 @@ from clusterproof.checker.results.stop_reason import (
     USER_ERROR,
     StopReason,
     depth_bound,
+    seconds_bound,
     states_bound,
 )
 from clusterproof.checker.searching.judging import Finding
@@ -97,6 +99,7 @@ class LearnedSearch:
         self.learner = Learner(self.compiled, [*self.findings, *self.limits], self.options, classes)
         if classes is not None:
             self.orbits = OrbitArrays.of(self.compiled, self.learner.columns, classes, wide=wide)
+            self.orbits.update(Pace(self.options, []).stop_in_time)
         threads = Threads(self.options.workers)
         self.output = OutputArrays(wide=wide, graph=self.wants_graph, merging=classes is not None, threads=threads)
         self.trail = Trail(self.compiled, self.learner.ways, self.learner.initial_rows)
@@ -208,9 +211,11 @@ class LearnedSearch:
         """Show the states of the level to the properties."""
         if self.keeps_rows:
             self.kept_rows.append(self.overflow.kept(self.level))
-        self._count_full_states()
         self.marks.append(np.zeros(len(self.level), np.uint8))
         self.notes.judge_level(self.level, self.trail.first[-1], self.output)
+        if self.options.is_late:  # then some states may not be judged
+            raise Cut(seconds_bound(self.options.bounds.seconds or 0), by_chance=True)
+        self._count_full_states()
 
     def _count_full_states(self) -> None:
         """Count how many states those of the level stand for."""
@@ -277,7 +282,7 @@ class LearnedSearch:
 
     def orbit_arrays(self, orbits: OrbitArrays) -> Orbits:
         """The data for fingerprints of merged states, with all values that have appeared."""
-        self.learner.note_renaming(orbits.update)
+        self.learner.note_renaming(partial(orbits.update, self.pace.stop_in_time))
         return orbits.arrays()
 
     def most_states(self) -> int:

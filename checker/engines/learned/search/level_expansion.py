@@ -175,6 +175,7 @@ class LevelExpansion:
         faults = learner.fault_bundles.first
         roots = [(n, root) for n, root in enumerate(without_tree) if (root >= faults) == (done == kernel.FAULTS_DONE)]
         for index in todo.tolist() if roots else ():
+            search.pace.stop_in_time()
             row = learner.columns.row(search.level[index])
             for number, root in roots:
                 if not self.called[number, index]:
@@ -190,6 +191,7 @@ class LevelExpansion:
         for index, of_row in groupby(_distinct(holes), itemgetter(0)):
             row, state = learner.columns.row(search.level[index]), search.trail.first[-1] + index
             for _, root, way in of_row:
+                search.pace.stop_in_time()
                 if way < 0:
                     search.error_state = state
                     met.append((root, row, learner.ask(root, row)))

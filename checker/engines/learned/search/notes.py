@@ -41,7 +41,10 @@ class Notes:
 
     # ---------------------------------------------------------------- states
     def judge_level(self, rows: NDArray[Any], first: int, output: OutputArrays) -> None:
-        """Let the properties of states look at the states of a level; `first` is the number of the first of them."""
+        """Let the properties of states look at the states of a level; `first` is the number of the first of them.
+
+        Once the time is over, no property is called any more, so some states may stay without a judgement.
+        """
         for finding in self.learner.findings:
             if finding.about.judged is NO_DEADLOCK:
                 finding.said.add(NO_STEP)
@@ -80,7 +83,7 @@ class Notes:
     ) -> None:
         """Judge rows until nothing is missed any more."""
         learner, told = self.learner, self.learner.state_judgements
-        while len(todo):
+        while len(todo) and not learner.options.is_late:
             asked = [
                 root
                 for root, finding in enumerate(learner.state_findings)
@@ -104,6 +107,8 @@ class Notes:
         for root in learner.states.direct:
             finding = learner.state_findings[root]
             for index in range(len(rows)) if finding.error is None else ():
+                if learner.options.is_late:
+                    return
                 try:
                     leaf = learner.judge_directly(root, learner.columns.row(rows[index]))
                 except (UserCodeError, ImpureError) as error:
@@ -115,7 +120,7 @@ class Notes:
 
     def _learn_state(self, root: int, row: str, state: int) -> None:
         finding = self.learner.state_findings[root]
-        if finding.error is not None:
+        if finding.error is not None or self.learner.options.is_late:
             return
         try:
             self.learner.learn_state(root, row)
