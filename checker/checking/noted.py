@@ -11,6 +11,7 @@ from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.searching.answers import EngineRun
 from clusterproof.checker.searching.memory import peak_mib
+from clusterproof.checker.searching.options import Options
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
 
@@ -78,6 +79,25 @@ class Noted:
 
 def _promised_symmetry(part: Compiled, run: EngineRun) -> list[str]:
     """What is assumed of declared ids by which states were merged: many have too many orders to try them all."""
-    merged = {hint for one in (*run.earlier, run) for hint in one.merged}
-    names = (getattr(hint, "__name__", hint) for hint in part.system.symmetric if hint in merged)
+    names = _declared(part, run, merged=True)
     return [f"no function depends on the order of {name}s, as symmetric=[{name}] says" for name in names]
+
+
+def unused_symmetry(part: Compiled, run: EngineRun, options: Options) -> list[str]:
+    """A line if no states were merged by ids that the system declares interchangeable, although they may be."""
+    names = _declared(part, run, merged=False)
+    if not names or not options.symmetry:
+        return []
+    if run.engine == "reference":
+        why = "only --engine learned merges states"
+    elif options.merge_at_once:
+        why = "the properties need every state, or the time ran out before"
+    else:
+        why = "merging states would take longer here; --symmetry on does it anyway"
+    return [f"symmetric=[{', '.join(names)}] was not used: {why}"]
+
+
+def _declared(part: Compiled, run: EngineRun, *, merged: bool) -> list[str]:
+    """The names of the declared id types by which states were merged, or of the others."""
+    used = {hint for one in (*run.earlier, run) for hint in one.merged}
+    return [getattr(hint, "__name__", str(hint)) for hint in part.system.symmetric if (hint in used) is merged]

@@ -13,7 +13,7 @@ import attrs
 from attrs import field
 
 from clusterproof.checker.checking.exchanged import for_exchanged_states
-from clusterproof.checker.checking.noted import Noted
+from clusterproof.checker.checking.noted import Noted, unused_symmetry
 from clusterproof.checker.checking.selection import (
     OnRefuted,
     instances_of,
@@ -103,9 +103,9 @@ class Run:
         inside = [about for about in wanted if about not in results]
         if inside or not wanted:
             with contextlib.suppress(UserCodeError):  # the search finds it too, and says after which steps
-                # Where it stops depends on the time, and a checkpoint depends on which values were met, and in which
-                # order.
-                check_symmetry(self.whole if self.options.checkpoints is None else Compiled(self.system))
+                # A checkpoint depends on which values were met, and the time limit may end this test.
+                tested = self.whole if self.options.checkpoints is None else Compiled(self.system)
+                check_symmetry(tested, until=self.options.until)
             results |= self._search(inside)
             if self.time.share < 1:
                 self._try_single_faults(results)
@@ -125,6 +125,7 @@ class Run:
         self.unmerged += run.unmerged
         self.time.note(refuted=any(a.verdict is Verdict.REFUTED for a in run.answers), resumed=run.resumed)
         self.noted = Noted.of(self.whole, run)
+        self.noted.warnings = [*self.noted.warnings, *unused_symmetry(self.whole, run, self.options)]
         self.noted.assumptions[:0] = stays_within(self.whole, run)
         results = {answer.about: self._with_traces(answer, run.states_behind(answer)) for answer in run.answers}
         tell_refuted(results.values(), self.on_refuted)

@@ -28,6 +28,17 @@ def test_nothing_is_merged(command, words):
     assert "by symmetry" not in command("check", "two-phase-commit", *engine, *words).out
 
 
+def test_the_first_screen_says_if_declared_symmetry_is_not_used(command):
+    """Who asks for symmetry and gets none reads why; who turns it off or gets it reads nothing."""
+    unused, used, off = (
+        " ".join(command("check", "two-phase-commit", "--symmetry", switch, "--engine", engine).out.split())
+        for switch, engine in (("on", "auto"), ("on", "learned"), ("off", "auto"))
+    )
+
+    assert "symmetric=[ResourceManager] was not used: only --engine learned merges states" in unused
+    assert "was not used" not in used + off
+
+
 def test_what_is_no_switch(command):
     """Any other value than on or off is refused."""
     shown = command("check", "two-phase-commit", "--symmetry", "maybe")
