@@ -17,6 +17,8 @@ from clusterproof.rewriting import Rewriter
 _AMONG = "__among"
 _TRUE = ast.Constant(value=True)
 _BUILT_IN = {"all", "any"}
+_EAGER = {*_BUILT_IN, "choose", "frozenset", "list", "max", "min", "next", "set", "sorted", "sum", "tuple"}
+"""Functions that do not keep a generator."""
 
 
 def asking_less(function: Callable[..., Any]) -> Callable[..., Any]:
@@ -75,30 +77,45 @@ class _Conditions(ast.NodeTransformer):
             return node
         for loop in (each for each in inside if isinstance(each, ast.For)):
             only, name = loop.body[0], getattr(loop.target, "id", "")
-            if isinstance(only, ast.If) and loop.body == [only] and not only.orelse and _is_local(node, name):
+            is_filter = loop.body == [only] and not loop.orelse and not _is_used_later(name, loop)
+            if isinstance(only, ast.If) and not only.orelse and is_filter and _is_local(node, name):
                 loop.iter = _asked(loop.iter, name, only.test)
         return self.generic_visit(node)
 
     def _with_conditions(self, node: ast.expr, clauses: list[ast.comprehension], *matters: ast.expr) -> ast.expr:
         """matters: what else has to hold for a member of the last collection to matter."""
+        late = [each for each in clauses if _is_used_later(getattr(each.target, "id", ""), node)]
         self.generic_visit(node)
         for clause in clauses:
             conditions = [*clause.ifs, *(matters if clause is clauses[-1] else ())]
-            if conditions and isinstance(clause.target, ast.Name) and not clause.is_async:
+            if conditions and isinstance(clause.target, ast.Name) and not clause.is_async and clause not in late:
                 clause.iter = _asked(clause.iter, clause.target.id, ast.BoolOp(ast.And(), [*conditions, _TRUE]))
         return node
 
 
 def _is_local(function: ast.FunctionDef, name: str) -> bool:
-    """Whether a name is used only in loops and comprehensions over it."""
+    """Whether a name is used only in loops and comprehensions over it, and no such loop is inside another one."""
     over = [
         node
         for node in ast.walk(function)
         for each in (node, *getattr(node, "generators", ()))
         if getattr(getattr(each, "target", None), "id", "") == name and isinstance(each, (ast.For, ast.comprehension))
     ]
+    if any(isinstance(inner, ast.For) and inner in over for node in over for inner in list(ast.walk(node))[1:]):
+        return False
     inside = {id(each) for node in over for each in ast.walk(node)}
     return bool(name) and all(id(n) in inside for n in ast.walk(function) if isinstance(n, ast.Name) and n.id == name)
+
+
+def _is_used_later(name: str, loop: ast.AST) -> bool:
+    """Whether a function or a generator in a loop may read its variable late, and so see a member that was skipped."""
+    inside = list(ast.walk(loop))[1:]
+    calls = [
+        node for node in inside if isinstance(node, ast.Call) and getattr(node.func, "id", "") in {*_EAGER, _AMONG}
+    ]
+    at_once = [each for call in calls for each in (*call.args, *(keyword.value for keyword in call.keywords))]
+    late = [n for n in inside if isinstance(n, (ast.Lambda, ast.FunctionDef, ast.GeneratorExp)) and n not in at_once]
+    return any(isinstance(each, ast.Name) and each.id == name for node in late for each in ast.walk(node))
 
 
 def _asked(members: ast.expr, name: str, condition: ast.expr) -> ast.expr:

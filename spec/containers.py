@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, NoReturn, TypeVar
 from clusterproof.counting import Countable
 from clusterproof.errors import SpecError
 from clusterproof.ordered_sets import ordered
-from clusterproof.recorder import refuse_comparison
-from clusterproof.set_algebra import SetAlgebra
+from clusterproof.recorder import current_recorder, refuse_comparison
+from clusterproof.set_algebra import SetAlgebra, refuse_in_place
 from clusterproof.state_class import is_state_class
 
 K = TypeVar("K")
@@ -18,6 +18,9 @@ V = TypeVar("V")
 
 
 def _refuse_assignment() -> NoReturn:
+    if current_recorder() is not None:
+        message = "a copy or a new collection is a value, and cannot change.\n"
+        raise SpecError(message + "  change it in the state, or work with set(...) or dict(...) and assign that")
     message = "states are values: outside an action nothing can be assigned.\n"
     raise SpecError(message + "  inside an @action, assign to the state you were given")
 
@@ -174,6 +177,7 @@ class SetOf(SetAlgebra[K], Countable[K], AbstractSet[K]):
         _refuse_assignment()
 
     if not TYPE_CHECKING:
+        __iand__ = __ior__ = __isub__ = __ixor__ = refuse_in_place
 
         def __getattr__(self, name: str) -> NoReturn:
             if name in _OF_PYTHON_SETS:

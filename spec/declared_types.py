@@ -14,6 +14,7 @@ from typing import Any, Literal
 from attrs import Factory
 
 from clusterproof.data_classes import define
+from clusterproof.errors import SpecError
 from clusterproof.records import hints_of_fields, is_named_tuple
 from clusterproof.state_class import is_state_class
 
@@ -48,6 +49,8 @@ def alternatives(hint: Any) -> Iterator[Any]:
     """The types that a union consists of, without NewType and Annotated."""
     if isinstance(hint, typing.NewType):
         yield from alternatives(hint.__supertype__)
+    elif type(hint).__name__ == "TypeAliasType":  # `type Phase = ...`, from Python 3.12 on
+        yield from alternatives(hint.__value__)
     elif typing.get_origin(hint) is typing.Annotated:
         yield from alternatives(typing.get_args(hint)[0])
     elif typing.get_origin(hint) in (typing.Union, types.UnionType):
@@ -85,7 +88,10 @@ def _parts(value: Any, hint: Any) -> Iterable[tuple[Any, Any, str]]:
     origin, arguments = typing.get_origin(hint) or hint, typing.get_args(hint)
     if is_state_class(origin) or is_named_tuple(origin):
         cls: Any = type(value)
-        hints = hints_of_fields(cls).items()
+        try:
+            hints = hints_of_fields(cls).items()
+        except SpecError:  # a subclass in a function, whose annotations cannot be resolved
+            return []
         return [(getattr(value, name), each, f"{cls.__name__}.{name}") for name, each in hints if hasattr(value, name)]
     if origin is tuple and arguments and arguments[-1] is not ...:
         return [(part, inner, "") for part, inner in zip(value, arguments, strict=True)]

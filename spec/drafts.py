@@ -9,8 +9,7 @@ A value cannot change, and a row cannot hold one object twice. Where Python woul
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
-from collections.abc import Set as AbstractSet
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any, NoReturn
 
@@ -51,8 +50,14 @@ class Node:
             if self.shape.kind != "table" or self.reader.read(kid.slot, kid.path):
                 yield key, kid
 
-    def value(self, copied: dict[Node, Any] | None = None) -> Any:
-        """Its current value, which reads all of it. copied: gets the value of each node in it."""
+    def text(self) -> str:
+        """How its view is printed: its place, which reads nothing, or the value of a draft."""
+        return repr(self.value({})) if isinstance(self.reader, _DraftReader) else self.shape.path
+
+    def value(self, copied: dict[Node, Any]) -> Any:
+        """Its current value, which reads all of it. copied: the value of each node that was met."""
+        if self in copied:
+            return copied[self]
         shape, parts = self.shape, {}
         for key, kid in self.present():
             is_scalar = kid.kind == "scalar"
@@ -63,8 +68,7 @@ class Node:
             value = shape.cls(**parts)
         else:
             value = Map(parts) if shape.kind == "map" else Table(shape.kids, parts)
-        if copied is not None:
-            copied[self] = value
+        copied[self] = value
         return value
 
 
@@ -80,7 +84,7 @@ class _DraftReader(Reader):
         return self.values[slot] if slot in self.values else super().read(slot, path)
 
     def write(self, slot: int, value: Any) -> None:
-        self.values[slot] = value if type(value) is MemberSet else self.recorder.storable(value)
+        self.values[slot] = value.storable() if type(value) is MemberSet else self.recorder.storable(value)
 
 
 @define(eq=False)
@@ -88,7 +92,7 @@ class Drafts:
     """What one run of a function has done to the records and collections of the state.
 
     reader: that of the state. build: makes a node and its view. moved: for each replaced part its first view, and the
-    line. fixed: the nodes that may not change any more, and why. hashed: their values, if they were hashed. sources:
+    line. fixed: the nodes that may not change any more, and why. hashed: the values of those that were hashed. sources:
     the values that drafts were made from. stored: the first node of each of them, by its identity. changeable: sets and
     dicts among them, with their content and the line. refused: an error, which the function may have caught. used,
     spare: the drafts of this run, and of earlier ones.
@@ -101,7 +105,7 @@ class Drafts:
     _hashed: dict[Node, Any] = Factory(dict)
     _sources: dict[Node, Any] = Factory(dict)
     _stored: dict[object, tuple[Node, Any]] = Factory(dict)
-    _changeable: list[tuple[Node, Any, object, str]] = Factory(list)
+    _changeable: list[tuple[Node, Any, Any, str]] = Factory(list)
     _refused: SpecError | None = None
     _used: list[tuple[Node, _DraftReader]] = Factory(list)
     _spare: dict[Shape, list[tuple[Node, _DraftReader]]] = Factory(dict)
@@ -173,17 +177,23 @@ class Drafts:
         if first is not node:
             why = f"after {first.shape.path} and {node.shape.path} got one object. Python would change both.\n"
             self._fixed[first] = self._fixed[node] = why + "  give each its own, e.g. with copy.deepcopy(...)"
-        if node.shape.kind != "object" and not isinstance(value, (Map, SetOf)):
-            self._changeable.append((node, value, _content(value), current_line()))
+        if isinstance(value, (set, dict)):
+            self._changeable.append((node, value, value.copy(), current_line()))
 
     # ---------------------------------------------------------------- values
-    def hashed(self, node: Node) -> Any:
-        """The value of a record that goes into a set or a message."""
+    def hashed(self, node: Node) -> int:
+        """The hash of a record, which is that of its value."""
         copied: dict[Node, Any] = {}
         value = node.value(copied)
-        why = "after it went into a message, a set or a dict. Python would change it there, too.\n"
-        self._fixed |= dict.fromkeys(copied, why + "  put copy.deepcopy(...) there, or assign a new object")
-        self._hashed |= copied
+        self._hashed = copied | self._hashed
+        return hash(value)
+
+    def last_value(self, node: Node) -> Any:
+        """The value of a record that goes into a tuple or an optional field."""
+        copied: dict[Node, Any] = {}
+        value = node.value(copied)
+        why = "after it was stored in another field. Python would change both.\n"
+        self._fixed |= dict.fromkeys(copied, why + "  store copy.deepcopy(...), or assign a new object")
         return value
 
     def shallow_copy(self, node: Node) -> Any:
@@ -264,7 +274,7 @@ class Drafts:
 
     def reset(self) -> None:
         """Put every view back, for the next run."""
-        if not (self._moved or self._used or self._fixed or self._refused):
+        if not (self._moved or self._used or self._fixed or self._hashed or self._refused):
             return
         for (node, key), (first, _) in self._moved.items():
             node.kids[key] = first
@@ -279,7 +289,7 @@ class Drafts:
 
     def _refuse_changed_sources(self) -> None:
         for node, value, content, line in self._changeable:
-            if _content(value) != content:
+            if _differs(value, content):
                 message = f"a {type(value).__name__} is changed after it was assigned to {node.shape.path}. Python "
                 self._refuse(message + "would change both.\n  assign a copy, or change only the field", line)
 
@@ -303,8 +313,8 @@ def _is_default(shape: Shape, key: Any, part: Any) -> bool:
     return shape.kind == "object" and part is getattr(attrs.fields(shape.cls), key).default
 
 
-def _content(value: Mapping[Any, Any] | AbstractSet[Any]) -> object:
-    """What a set or a dict holds, without reading the views in it."""
-    if isinstance(value, Mapping):
-        return {key: (id(part),) if isinstance(part, View) else (None, part) for key, part in value.items()}
-    return frozenset(value)
+def _differs(now: Any, before: Any) -> bool:
+    """Whether a set or a dict has changed, without reading the views in it."""
+    if isinstance(now, set):
+        return bool(now != before)
+    return now.keys() != before.keys() or any(part is not before[key] for key, part in now.items())

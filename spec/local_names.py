@@ -13,19 +13,31 @@ from clusterproof.source_lines import user_frames
 from clusterproof.state_class import View
 
 
-def name_of(wanted: object) -> str:
+def name_of(wanted: object, *, besides_target: bool = False) -> str:
     """A variable of the user's running functions that holds an object and may be used again; empty if there is none.
 
-    The variables around the action are constants, as globals are.
+    The variables around the action are constants, as globals are. besides_target: leave out what the running
+    operator, such as `-=`, assigns to.
     """
     frames, seen = list(user_frames()), set[int]()
     for frame in frames:
         constants = frame.f_code.co_freevars if frame is frames[-1] else ()
+        if besides_target and frame is frames[0]:
+            if (target := _target(frame.f_code, frame.f_lasti)) is None:
+                return ""
+            constants += (target,)
         for name, value in frame.f_locals.items():
             used = name not in constants and name in _used_after(frame.f_code, frame.f_lasti)
             if used and any(part is wanted for part in _reachable(value, seen)):
                 return name
     return ""
+
+
+@lru_cache(maxsize=4096)
+def _target(code: CodeType, offset: int) -> str | None:
+    """The variable that gets the result of an instruction; None for a field or an entry."""
+    following = next(each for each in dis.get_instructions(code) if each.offset > offset)
+    return following.argrepr.partition(",")[0] if following.opname.startswith(("STORE_FAST", "STORE_DEREF")) else None
 
 
 @lru_cache(maxsize=4096)

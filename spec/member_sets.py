@@ -7,7 +7,7 @@ from collections.abc import Set as AbstractSet
 from typing import TYPE_CHECKING, Any
 
 from clusterproof.counting import Countable, is_there
-from clusterproof.ordered_sets import OrderedSet, place
+from clusterproof.ordered_sets import OrderedSet, ordered, place
 from clusterproof.parts import Members
 from clusterproof.recorder import Reader
 from clusterproof.records import without_views
@@ -73,10 +73,17 @@ class MemberSet(SetAlgebra[Any], AbstractSet[Any]):
         if self.known is not None:
             return self.known.union(members) if there else self.known.difference(members)
         changed = self.changed.copy()
-        for member in map(without_views, members):
+        for member in members:
             if changed.get(member) is not there:
                 changed.pop(member, None)  # it may be equal and not the same, as 1 and True
                 changed[member] = there
+        return MemberSet(self._reader, self._slots, changed)
+
+    def storable(self) -> MemberSet | OrderedSet[Any]:
+        """The same set, with a copy of each record of the state that was added."""
+        if self.known is not None:
+            return without_views(self.known)  # type: ignore[no-any-return]
+        changed = {ordered(without_views(member, in_set=True)): there for member, there in self.changed.items()}
         return MemberSet(self._reader, self._slots, changed)
 
     def _whole(self) -> OrderedSet[Any]:

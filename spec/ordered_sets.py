@@ -8,6 +8,7 @@ from __future__ import annotations
 import enum
 from collections.abc import Iterable, Iterator
 from collections.abc import Set as AbstractSet
+from operator import is_
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from clusterproof.records import parts_of, rebuilt, without_views
@@ -40,16 +41,16 @@ class OrderedSet(frozenset[T_co]):
         return self
 
     def __and__(self, other: AbstractSet[object]) -> OrderedSet[T_co]:
-        return OrderedSet(frozenset(self) & other)
+        return type(self)(frozenset(self) & other)
 
     def __or__(self, other: AbstractSet[Any]) -> OrderedSet[Any]:
-        return OrderedSet(frozenset(self) | other)
+        return type(self)(frozenset(self) | other)
 
     def __sub__(self, other: AbstractSet[object]) -> OrderedSet[T_co]:
-        return OrderedSet(frozenset(self) - other)
+        return type(self)(frozenset(self) - other)
 
     def __xor__(self, other: AbstractSet[Any]) -> OrderedSet[Any]:
-        return OrderedSet(frozenset(self) ^ other)
+        return type(self)(frozenset(self) ^ other)
 
     if not TYPE_CHECKING:  # in the order that frozenset uses
         __rand__, __ror__, __rxor__ = __and__, __or__, __xor__
@@ -59,19 +60,19 @@ class OrderedSet(frozenset[T_co]):
 
     def union(self, *others: Iterable[Any]) -> OrderedSet[Any]:
         """All members of the sets."""
-        return OrderedSet(frozenset.union(self, *others))
+        return type(self)(frozenset.union(self, *others))
 
     def intersection(self, *others: Iterable[object]) -> OrderedSet[T_co]:
         """The members that all other sets contain, too."""
-        return OrderedSet(frozenset.intersection(self, *others))
+        return type(self)(frozenset.intersection(self, *others))
 
     def difference(self, *others: Iterable[object]) -> OrderedSet[T_co]:
         """The members that no other set contains."""
-        return OrderedSet(frozenset.difference(self, *others))
+        return type(self)(frozenset.difference(self, *others))
 
     def symmetric_difference(self, other: Iterable[Any]) -> OrderedSet[Any]:
         """The members of exactly one of the two sets."""
-        return OrderedSet(frozenset.symmetric_difference(self, other))
+        return type(self)(frozenset.symmetric_difference(self, other))
 
 
 def has_no_order(value: object) -> bool:
@@ -85,15 +86,17 @@ def ordered(value: Any) -> Any:
     >>> ordered((1, frozenset({"b", "a"})))
     (1, frozenset({'a', 'b'}))
     """
-    if value.__class__ is frozenset:
-        return OrderedSet(map(ordered, value))
-    if isinstance(value, frozenset):  # a MemberSet says so, but is none
-        return value if issubclass(type(value), frozenset) else OrderedSet(value)
+    if value.__class__ is frozenset or isinstance(value, OrderedSet):  # a MemberSet says so, too
+        members = [*value]
+        inner = [*map(ordered, members)]
+        return value if type(value) is OrderedSet and all(map(is_, inner, members)) else OrderedSet(inner)
+    if isinstance(value, frozenset):
+        return value
     parts = parts_of(value)
     if parts is None:
         return value
     inner = [*map(ordered, parts)]
-    return value if all(one is other for one, other in zip(inner, parts, strict=True)) else rebuilt(value, inner)
+    return value if all(map(is_, inner, parts)) else rebuilt(value, inner)
 
 
 def place(value: Any) -> Any:
@@ -111,5 +114,5 @@ def place(value: Any) -> Any:
     if is_state_class(type(value)):
         return (type(value).__qualname__, tuple(map(place, parts_of(value) or ())))
     if isinstance(value, View):
-        return place(without_views(value))
+        return place(without_views(value, in_set=True))
     return (type(value).__qualname__, repr(value))

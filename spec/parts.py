@@ -19,7 +19,7 @@ from clusterproof.records import parts_of
 from clusterproof.state_class import View
 
 _STORES = {"STORE_DEREF", "STORE_GLOBAL", "STORE_NAME", "STORE_ATTR", "STORE_SUBSCR"}
-_FIXED = (str, bytes, int, float, Enum, type)
+_FIXED = (str, bytes, int, float, range, Enum, type)
 
 
 class Part(NamedTuple):
@@ -82,7 +82,7 @@ def _is_fixed(value: Any) -> bool:
     if isinstance(value, FunctionType):
         holds = value.__closure__ or value.__defaults__ or value.__kwdefaults__
         return not holds and not _remembers(value.__code__)
-    if value is None or isinstance(value, (*_FIXED, View, frozenset)):  # members are hashable; a MemberSet is not read
+    if value is None or isinstance(value, (*_FIXED, View)) or hasattr(type(value), "among"):  # a MemberSet is not read
         return True
     parts = parts_of(value)
     return parts is not None and all(map(_is_fixed, parts))

@@ -5,7 +5,6 @@ A record is an @state object that is stored as one value, such as a message in a
 
 from __future__ import annotations
 
-import copy
 import enum
 import functools
 import operator
@@ -15,7 +14,7 @@ from itertools import combinations
 from typing import Any
 
 from clusterproof.errors import SpecError
-from clusterproof.state_class import View, is_state_class
+from clusterproof.state_class import View, is_state_class, node_of
 
 _DIFFERENT = (str, bytes, int, type(None))
 """Values of these types never equal each other; True is an int."""
@@ -61,13 +60,15 @@ def rebuilt(value: Any, parts: Iterable[Any]) -> Any:
     return getattr(cls, "_make", cls)(parts)
 
 
-def without_views(value: Any) -> Any:
-    """The value with a copy of each record of the state in it, for a message."""
+def without_views(value: Any, *, in_set: bool = False) -> Any:
+    """The value with a copy of each record of the state in it, as a slot holds it.
+
+    Python could change such a record in both places, so it may not change from now on. In a set, Python could not.
+    """
     if isinstance(value, View):
-        hash(value)  # it may not change from now on
-        return copy.deepcopy(value)
+        return node_of(value).value({}) if in_set else node_of(value).drafts.last_value(node_of(value))
     parts = list(parts_of(value) or ())
-    inner = list(map(without_views, parts))
+    inner = [without_views(part, in_set=in_set or isinstance(value, frozenset)) for part in parts]
     return value if all(map(operator.is_, inner, parts)) else rebuilt(value, inner)
 
 

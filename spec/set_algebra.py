@@ -11,13 +11,29 @@ from types import CodeType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from clusterproof.errors import SpecError
+from clusterproof.local_names import name_of
 from clusterproof.ordered_sets import OrderedSet
-from clusterproof.recorder import refuse_comparison
+from clusterproof.recorder import current_recorder, refuse_comparison
 
 if TYPE_CHECKING:
     from typing import Self
 
 K = TypeVar("K")
+
+
+def refuse_in_place(changed: object, _other: object) -> Any:
+    """`-=` and the like for a set that cannot change. They make a new one, so SpecError if it has another name."""
+    if current_recorder() is not None and (name := name_of(changed, besides_target=True)):
+        message = f"`{name}` holds a set that was made from a SetOf, and cannot change in place.\n"
+        raise SpecError(message + "  make it a set of Python: set(...)")
+    return NotImplemented
+
+
+class _Combined(OrderedSet[K]):
+    """A frozenset where Python's sets would have made a set."""
+
+    __slots__ = ()
+    __iand__ = __ior__ = __isub__ = __ixor__ = refuse_in_place
 
 
 class SetAlgebra(Generic[K]):
@@ -58,23 +74,23 @@ class SetAlgebra(Generic[K]):
     # ---------------------------------------------------------------- combining
     def __and__(self, other: AbstractSet[Any]) -> OrderedSet[K]:
         those = _as_set(other)
-        return OrderedSet(k for k in self.universe if k in those and k in self)
+        return _Combined(k for k in self.universe if k in those and k in self)
 
     def __or__(self, other: AbstractSet[Any]) -> OrderedSet[Any]:
         those = _as_set(other)
-        return OrderedSet((*(k for k in self.universe if k in those or k in self), *_beyond(self, those)))
+        return _Combined((*(k for k in self.universe if k in those or k in self), *_beyond(self, those)))
 
     def __sub__(self, other: AbstractSet[Any]) -> OrderedSet[K]:
         those = _as_set(other)
-        return OrderedSet(k for k in self.universe if k not in those and k in self)
+        return _Combined(k for k in self.universe if k not in those and k in self)
 
     def __xor__(self, other: AbstractSet[Any]) -> OrderedSet[Any]:
         those = _as_set(other)
-        return OrderedSet((*(k for k in self.universe if (k in those) != (k in self)), *_beyond(self, those)))
+        return _Combined((*(k for k in self.universe if (k in those) != (k in self)), *_beyond(self, those)))
 
     def _subtracted_from(self, other: AbstractSet[Any]) -> OrderedSet[Any]:
         those = _as_set(other)
-        return OrderedSet(k for k in _ids_of(those) if k in those and k not in self)
+        return _Combined(k for k in _ids_of(those) if k in those and k not in self)
 
     def _reflected(self, left: Any, combine: Callable[[Any], Any]) -> Any:
         """The result of `left - self` and the like.
@@ -83,7 +99,7 @@ class SetAlgebra(Generic[K]):
         """
         result, caller = combine(left), sys._getframe(2)  # noqa: SLF001  (documented)
         if not isinstance(left, set) or not _is_in_place(caller.f_code, caller.f_lasti):
-            return result
+            return OrderedSet(result) if isinstance(left, frozenset) else result
         left.intersection_update(result)
         left.update(result)
         return left

@@ -93,7 +93,7 @@ def parts_for(shape: Shape, value: Any) -> Iterator[tuple[Any, Shape, Any]]:
         raise SpecError(message + f"  write a {name} with the same ids, or change the entries one by one")
     if shape.kind == "set" and not isinstance(value, SetOf):
         _refuse_strangers(shape, frozenset(value))
-    else:
+    elif not (shape.kind == "table" and isinstance(value, dict) and value.keys() <= shape.kids.keys()):
         _refuse_other_ids(shape, tuple(getattr(value, "universe", None) or getattr(value, "ids", None) or value))
     if shape.kind == "set":
         return ((key, kid, key in value) for key, kid in shape.kids.items())

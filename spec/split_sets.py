@@ -50,12 +50,11 @@ class SplitReader(Reader):
         if slot not in self.split:
             super().write(slot, value)
             return
-        slots, is_changed = self.split[slot], type(value) is MemberSet and value.known is None
+        value = value.storable() if type(value) is MemberSet else self.recorder.storable(value)
+        slots, is_changed = self.split[slot], type(value) is MemberSet
         given: Any = value
         if not is_changed and not isinstance(value, frozenset):
             raise NotSplitError
-        if not is_changed:
-            value = self.recorder.storable(value)
         self._refuse_lookalikes(slot, given.changed if is_changed else value)
         if is_changed and given.write_to(slots):
             return

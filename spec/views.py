@@ -78,13 +78,13 @@ def _object_view(node: Node) -> Any:
         "__class__": property(lambda _self: cls),  # isinstance, match and attrs.evolve see the user's class
         "__new__": lambda _own, **fields: cls(**fields),  # type(self)(...) in a method
         "__setattr__": refuse_unknown,
-        "__hash__": (lambda _self: hash(node.drafts.hashed(node))) if is_record else _no_hash,
+        "__hash__": (lambda _self: node.drafts.hashed(node)) if is_record else _no_hash,
         "__reduce_ex__": _no_pickle,
         "__eq__": equal,
         "__ne__": lambda self, other: not equal(self, other),
-        "__repr__": lambda _self: shape.path or cls.__name__,
+        "__repr__": lambda _self: node.text() or cls.__name__,
         "__copy__": lambda _self: node.drafts.shallow_copy(node),
-        "__deepcopy__": lambda _self, _memo: node.value(),
+        "__deepcopy__": lambda _self, memo: node.value(memo.setdefault(Node, {})),
     }
     for name, kid in shape.kids.items():
         members[name] = _field(node, name, kid)
@@ -141,11 +141,11 @@ class _Place(View):
     def __copy__(self) -> Any:
         return self._node.drafts.shallow_copy(self._node)
 
-    def __deepcopy__(self, _memo: object) -> Any:
-        return self._node.value()
+    def __deepcopy__(self, memo: dict[Any, Any]) -> Any:
+        return self._node.value(memo.setdefault(Node, {}))
 
     def __repr__(self) -> str:
-        return self._place.path
+        return self._node.text()
 
 
 class _MapView(_Place, Map[Any, Any]):

@@ -30,7 +30,7 @@ class Reduction(Enum):
     DEPLOYMENT_ORDER = "deployment order", Basis.ARGUMENT
     PLACEMENT_SYMMETRY = "placement symmetry", Basis.ARGUMENT
     COMPOSITION = "compositional verification", Basis.ARGUMENT
-    SET_SPLITTING = "set splitting", Basis.ARGUMENT
+    SET_SPLITTING = "set splitting", Basis.TEST
     HASH_COMPACTION = "hash compaction", Basis.PROBABILITY
 
     def __init__(self, title: str, basis: Basis) -> None:

@@ -184,7 +184,7 @@ MISUSES: dict[str, Callable[[], object]] = {
     "a dict for a SetOf": acting(lambda c: setattr(c, "lit", {A: True})),
     "an object of the state that does not fit": acting(lambda c: setattr(c, "hall", c.rooms)),
     "assigning outside an action": lambda: HOUSE.rooms.__setitem__(A, 1),
-    "changing a message": acting(lambda c: ({c.hall}, setattr(c.hall, "size", 1))),
+    "changing a stored object": acting(lambda c: (setattr(c, "notes", (c.hall,)), setattr(c.hall, "size", 1))),
     "changing a new object": acting(lambda c: setattr(Lamp(), "size", 1)),
     "lru_cache over the state": acting(functools.lru_cache(bool)),
     "a view kept in a global": read_late,
