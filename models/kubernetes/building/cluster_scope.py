@@ -46,6 +46,7 @@ from clusterproof.models.kubernetes.manifests.limits import (
     pool_size,
     refuse_many_objects,
     refuse_many_pods,
+    refuse_many_replicas,
 )
 from clusterproof.models.kubernetes.manifests.pod_security import refuse_forbidden_pods
 from clusterproof.models.kubernetes.manifests.updates import refuse_changed_fields
@@ -201,6 +202,7 @@ def _accepted(known: Sequence[objects.Manifests], version: str) -> tuple[list[ob
     stored = (without_disabled_fields(manifests, version) for manifests in known)
     everything = [with_limit_ranges(manifests, ranges) for manifests in stored]
     refuse_many_objects(everything)
+    refuse_many_replicas(everything)
     refuse_changed_fields(everything, version)
     return everything, ranges
 

@@ -12,14 +12,12 @@ from clusterproof.models.kubernetes.building.documents import name_of
 from clusterproof.models.kubernetes.building.pod_templates import admitted, lettered
 from clusterproof.models.kubernetes.decisions.cron_schedule import next_time, parse_schedule
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.jobs import JOB_NAME_LABELS
 from clusterproof.models.kubernetes.manifests.limits import pool_size
 from clusterproof.models.kubernetes.objects.jobs import CronJob, Job
 from clusterproof.models.kubernetes.state.clock import START
 from clusterproof.models.kubernetes.state.names import CronJobId, JobId, PodId
 from clusterproof.models.kubernetes.state.workload_scopes import CronJobScope, JobScope
-
-JOB_NAME_LABELS = ("batch.kubernetes.io/job-name", "job-name")
-"""Labels that the API server adds to the template. Source: pkg/registry/batch/job/strategy.go (generateSelector)"""
 
 
 def build_jobs(applied: Sequence[objects.Manifests], taken: Collection[PodId]) -> dict[JobId, JobScope]:

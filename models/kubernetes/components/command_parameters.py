@@ -10,8 +10,8 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.limits import MAX_REPLICAS
 from clusterproof.models.kubernetes.manifests.quantity import cpu_millicores
-from clusterproof.models.kubernetes.manifests.workloads import MOST_REPLICAS
 
 MOST_MILLICORES = 1_000_000
 """The limit for the CPU demand of a workload."""
@@ -49,8 +49,8 @@ def _sizes(fields: Fields) -> tuple[int, ...]:
     low, high = int(match[1]), int(match[2] or match[1])
     if low > high:
         fields.fail("replicas", f"is {text!r}; write the smaller number first")
-    if high > MOST_REPLICAS:
-        fields.fail("replicas", f"is {text!r}, and at most {MOST_REPLICAS} can be checked; write fewer")
+    if high > MAX_REPLICAS:
+        fields.fail("replicas", f"is {text!r}, and at most {MAX_REPLICAS} can be checked; write fewer")
     return tuple(range(low, high + 1))
 
 

@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.components.control_plane import scheduler_ru
 from clusterproof.models.kubernetes.components.scoring import best_nodes
 from clusterproof.models.kubernetes.decisions import scheduler as decisions
 from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_TAINT
+from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import can_score
 from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import UNSCHEDULABLE_TAINT
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.objects import Taint
@@ -102,12 +103,22 @@ def bind(c: Cluster, p: PodId) -> None:
     """POST the binding of an unbound pod to a feasible node. A pod is bound at most once."""
     pod = require(c.pods.get(p))
     require(pod.node is None and not pod.deleting and pod.phase is PodPhase.PENDING)
+    if not can_score(c.scope.template(p, pod.owner).spec):
+        require(_has_no_choice(c, p, pod))
     pod.node = _highest_score(c, p, pod) if c.scope.scheduler == "highest-score" else _any_feasible_node(c, p, pod)
     volumes.bind(c, p, pod, pod.node)
     if c.scope.preempting_pods:
         pod.nominated = None
     pod.unschedulable = False
     apiserver.update(c, pod)
+
+
+def _has_no_choice(c: Cluster, p: PodId, pod: Pod) -> bool:
+    """Whether the scheduler needs no scores. Source: schedule_one.go, schedulePod"""
+    nodes = snapshot(c, p)
+    if c.scope.preempting_pods and _fits_nominated(c, p, pod, nodes):
+        return True
+    return len(decisions.find_nodes_that_fit(placed(c, p, pod), nodes)) == 1
 
 
 def _any_feasible_node(c: Cluster, p: PodId, pod: Pod) -> NodeId:

@@ -14,12 +14,11 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError, quote
 from clusterproof.models.kubernetes.manifests.fields import Document, Fields
 from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
-from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode, parse_documents
+from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 from clusterproof.models.kubernetes.objects import CustomResource, Source
 
 API_VERSION = "apiextensions.k8s.io/v1"
 KIND = "CustomResourceDefinition"
-_NOTHING = MapNode({}, line=0, size=1, height=1)
 
 
 @frozen(kw_only=True)
@@ -43,13 +42,9 @@ class CustomResourceDefinition:
 
     def read(self, top: Fields) -> CustomResource:
         """An object of this kind, checked against its schema. Raises ManifestError if it is invalid."""
+        top.document.strict = True  # the controller would never see a misspelt field
         metadata = read_metadata(top, namespaced=self.namespaced)
-        if metadata.namespace and not self.namespaced:
-            top.required_fields("metadata", "").fail("namespace", f"{self.kind} has scope Cluster; remove it")
-        if top.has("spec"):
-            spec = read_object_value(top.required_fields("spec", ""), self.spec)
-        else:
-            spec = read_object_value(Fields(top.document, "spec", top.line, _NOTHING), self.spec)
+        spec = read_object_value(top.fields_or_empty("spec"), self.spec)
         top.close(("status",))
         return CustomResource(kind=self.kind, metadata=metadata, spec=spec, source=top.source)
 
@@ -65,7 +60,7 @@ def load_crd(path: str | Path) -> CustomResourceDefinition:
 def read_crd(text: str, file: str) -> CustomResourceDefinition:
     """The only CustomResourceDefinition in a text; source: the name of its file."""
     found = parse_documents(text, file)
-    document = Document(file, KIND)
+    document = Document(file, KIND, strict=True)
     if len(found) != 1:
         raise ManifestError(file, 1, "file", f"holds {len(found)} documents; write one {KIND}")
     return _read_definition(Fields.of(found[0], "", document))

@@ -23,7 +23,12 @@ _DESCRIPTORS = {
     "@hourly": "0 * * * *",
 }
 _STARS = ("*", "?")
-_EVERY = re.compile(r"@every (?=[0-9])(?:([0-9]{1,6})h)?(?:([0-9]{1,6})m)?(?:([0-9]{1,6})s)?", re.ASCII)
+_SECONDS = {"ns": 1e-9, "us": 1e-6, "\u00b5s": 1e-6, "\u03bcs": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600}
+_AMOUNT = re.compile(rf"([0-9]{{1,19}}(?:\.[0-9]*)?|\.[0-9]+)({'|'.join(_SECONDS)})")
+_EVERY = re.compile(rf"@every [-+]?(?:0|(?:{_AMOUNT.pattern})+)")
+"""Source: Go's time.ParseDuration"""
+
+_MAX_SECONDS = 2**63 // 10**9
 _MOST_YEARS = 5
 """Nothing later is looked for. Source: SpecSchedule.Next"""
 
@@ -46,10 +51,11 @@ class Schedule:
 
 def parse_schedule(text: str) -> Schedule:
     """Read five fields, or a word such as @hourly. Raises ValueError that says what is wrong. Source: ParseStandard"""
-    every = _EVERY.fullmatch(text)
-    if every is not None:
-        hours, minutes, seconds = (int(part or 0) for part in every.groups())
-        return Schedule(every_seconds=max(1, 3600 * hours + 60 * minutes + seconds))
+    if _EVERY.fullmatch(text):
+        seconds = sum(float(number) * _SECONDS[unit] for number, unit in _AMOUNT.findall(text))
+        if seconds > _MAX_SECONDS:
+            raise ValueError("write a shorter time")
+        return Schedule(every_seconds=1 if "-" in text else max(1, int(round(seconds, 6))))
     if text.startswith("@") and text not in _DESCRIPTORS:
         raise ValueError(f"write one of {', '.join(_DESCRIPTORS)} or @every 5m")
     parts = _DESCRIPTORS.get(text, text).split()
@@ -88,7 +94,7 @@ def _number(text: str, name: str) -> int:
     words: tuple[str, ...] = _MONTHS if name == "month" else _DAYS if name == "day of week" else ()
     if text.lower() in words:
         return words.index(text.lower()) + (name == "month")
-    if not text.isascii() or not text.isdecimal() or len(text) > 6:
+    if not re.fullmatch(r"\+?[0-9]{1,18}", text):
         raise ValueError(f"{text[:40]!r} is no {name}; write a number, or *")
     return int(text)
 

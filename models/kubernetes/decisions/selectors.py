@@ -68,16 +68,16 @@ def requirement_matches(requirement: Requirement, labels: Labels) -> bool:
 def _integer_comparison_holds(requirement: Requirement, label_value: str) -> bool:
     if len(requirement.values) != 1:
         return False
-    actual, bound = _parse_int64(label_value), _parse_int64(requirement.values[0])
+    actual, bound = parse_int64(label_value), parse_int64(requirement.values[0])
     if actual is None or bound is None:
         return False
     return actual > bound if requirement.operator == "Gt" else actual < bound
 
 
-def _parse_int64(text: str) -> int | None:
+def parse_int64(text: str) -> int | None:
     """What Go's strconv.ParseInt(text, 10, 64) accepts: an optional sign and ASCII digits, in range."""
     digits = text[1:] if text[:1] in ("+", "-") else text
-    if not (digits.isascii() and digits.isdigit()):
+    if not (digits.isascii() and digits.isdigit() and len(digits) < 100):
         return None
     value = int(text)
     return value if -(2**63) <= value < 2**63 else None

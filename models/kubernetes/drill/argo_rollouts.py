@@ -8,10 +8,11 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.models.kubernetes.building.documents import name_of
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.kinds import Readers
-from clusterproof.models.kubernetes.manifests.metadata import read_metadata
-from clusterproof.models.kubernetes.manifests.workloads import SPEC_HINT, read_equal_pods
+from clusterproof.models.kubernetes.manifests.metadata import read_unchecked_metadata
+from clusterproof.models.kubernetes.manifests.workloads import read_equal_pods
 from clusterproof.models.kubernetes.objects import Manifests, ObjectMeta, Rollout, Source
 from clusterproof.models.kubernetes.objects.other import OtherObject
 
@@ -19,12 +20,18 @@ API_VERSION = "argoproj.io/v1alpha1"
 
 
 def read_rollout(top: Fields) -> Rollout | OtherObject:
-    """A Rollout. One that takes its template from another workload (workloadRef) is not modelled."""
-    metadata = read_metadata(top)
-    spec = top.required_fields("spec", SPEC_HINT)
-    if not spec.has("template"):
-        return _unknown(metadata, top.source)
-    return read_equal_pods(Rollout, metadata, spec, top.source)
+    """A Rollout. One that takes its template from another workload (workloadRef) is not modelled.
+
+    Neither is an invalid one: the API server stores it, and only its controller complains.
+    """
+    metadata = read_unchecked_metadata(top)
+    try:
+        spec = top.fields_or_empty("spec")
+        if spec.has("template"):
+            return read_equal_pods(Rollout, metadata, spec, top.source)
+    except ManifestError as error:
+        top.document.warn(error.line, f"{error.field}:", error.message)
+    return _unknown(metadata, top.source)
 
 
 ROLLOUTS: Readers = {(API_VERSION, "Rollout"): read_rollout}

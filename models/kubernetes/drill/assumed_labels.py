@@ -7,8 +7,10 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.drill.workloads import template_of, workloads_of
+from clusterproof.models.kubernetes.manifests.names import LABEL_KEY
 
 Wanted = tuple[str, tuple[str, ...]]
 """A label and the values that it may have."""
@@ -24,7 +26,7 @@ def with_wanted_labels(topology: objects.Topology, manifests: objects.Manifests)
         wanted.setdefault(key, {}).update(dict.fromkeys(values))
     workers = [node for node in topology.nodes if node.role == "worker"] or topology.nodes
     for key, domains in _places(manifests):
-        if key not in wanted and not any(key in node.labels for node in workers):
+        if LABEL_KEY(key) and key not in wanted and not any(key in node.labels for node in workers):
             name = key.rpartition("/")[2]
             wanted[key] = dict.fromkeys(f"{name}-{number}" for number in range(1, min(domains, len(workers)) + 1))
     labelled = tuple(workers)
@@ -62,8 +64,10 @@ def wanted_labels(manifests: objects.Manifests) -> Iterator[Wanted]:
 
 
 def _of_terms(terms: Sequence[objects.NodeSelectorTerm] | None) -> Iterator[Wanted]:
-    """What the first term asks for: one of them is enough."""
-    for requirement in terms[0].match_expressions if terms else ():
+    """What the first term that can match asks for: one of them is enough."""
+    possible = (each for each in terms or () if each.match_expressions or each.match_fields)
+    first = next((each for each in possible if all(map(is_well_formed, each.match_expressions))), None)
+    for requirement in first.match_expressions if first else ():
         if requirement.operator in ("In", "Exists"):
             yield requirement.key, requirement.values or ("",)
         elif requirement.operator in ("Gt", "Lt"):

@@ -15,7 +15,6 @@ from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.quantity import cpu_millicores
-from clusterproof.models.kubernetes.manifests.workloads import MOST_REPLICAS
 from clusterproof.models.kubernetes.objects import ObjectMeta
 from clusterproof.models.kubernetes.objects.autoscalers import (
     CpuMetric,
@@ -70,8 +69,6 @@ def _autoscaler(
     most = spec.required_integer("maxReplicas", minimum=1)
     if most < least:
         spec.fail("maxReplicas", f"is {most}, below minReplicas ({least}); write at least {least}")
-    if least > MOST_REPLICAS:
-        spec.fail("minReplicas", f"is {least}, and at most {MOST_REPLICAS} can be checked; write fewer")
     autoscaler = HorizontalPodAutoscaler(
         metadata=metadata,
         target_kind=target.required_text("kind", "write for example kind: Deployment"),
@@ -108,7 +105,7 @@ def _read_metrics(spec: Fields) -> tuple[tuple[CpuMetric, ...], tuple[str, ...]]
             source.close()
         else:
             others.append(name if kind == "Resource" else kind)
-        metric.close()
+        metric.close(METRIC_FIELDS.values())
     if not found and not others:
         found.append(CpuMetric(average_utilization=DEFAULT_UTILIZATION))
     return tuple(found), tuple(others)
@@ -117,13 +114,14 @@ def _read_metrics(spec: Fields) -> tuple[tuple[CpuMetric, ...], tuple[str, ...]]
 def _read_cpu(source: Fields) -> CpuMetric:
     """Source: validateResourceMetricSource, validateMetricTarget"""
     target = source.required_fields("target", "write {type: Utilization, averageUtilization: 80} for example")
-    kind = target.choice("type", ("Utilization", "AverageValue"), None)
+    kind = target.choice("type", ("Utilization", "AverageValue", "Value"), None)
     if kind is None:
         target.fail("type", "is missing; write Utilization or AverageValue")
     utilization = target.integer("averageUtilization", None, minimum=1)
     text = target.scalar_text("averageValue")
     if (utilization is None) == (text is None):
         target.fail("averageUtilization", "write one of averageUtilization and averageValue, and no other")
+    target.ignore("value")  # the controller looks at the other two, whatever the type says
     target.close()
     if text is None:
         return CpuMetric(average_utilization=utilization)
@@ -154,6 +152,8 @@ def _read_rules(behavior: Fields, name: str, default: ScalingRules) -> ScalingRu
     rules = behavior.fields(name)
     if rules is None:
         return default
+    if rules.has("policies") and not rules.items("policies"):
+        rules.fail("policies", "is empty; write a policy, or remove it")
     read = with_defaults(
         default,
         tuple(map(_read_policy, rules.items("policies"))),

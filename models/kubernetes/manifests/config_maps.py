@@ -6,27 +6,26 @@ pkg/apis/core/validation/validation.go (ValidateConfigMap)
 
 from __future__ import annotations
 
-import re
-
-from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
+from clusterproof.models.kubernetes.manifests.names import DATA_KEY
 from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode
 from clusterproof.models.kubernetes.objects import ConfigMap
 from clusterproof.models.kubernetes.objects.other import Secret
 
-_KEY = re.compile(r"[-._a-zA-Z0-9]{1,253}", re.ASCII)
+TOKEN_TYPE = "kubernetes.io/service-account-token"  # noqa: S105
+TOKEN_KEYS = frozenset({"ca.crt", "namespace", "token"})
+"""What a controller writes into a Secret of this type. Source: pkg/controller/serviceaccount/tokens_controller.go"""
 
 
 def read_config_map(top: Fields) -> ConfigMap:
     """A ConfigMap's plain data."""
     metadata = read_metadata(top)
-    data = top.text_map("data")
+    data = {DATA_KEY.check(top, "data", key): value for key, value in top.text_map("data").items()}
     binary_keys = _keys(top, "binaryData")
-    for key in data:
-        if not _KEY.fullmatch(key) or key in (".", ".."):
-            top.fail("data", f"{quoted(key)} is not a key; write letters, digits, - _ .")
-    top.close(("binaryData", "immutable"))
+    if binary_keys:
+        top.note("binaryData", "is not modelled")
+    top.close(("immutable",))
     return ConfigMap(metadata=metadata, data=data, binary_keys=binary_keys, source=top.source)
 
 
@@ -34,12 +33,16 @@ def read_secret(top: Fields) -> Secret:
     """The keys of a Secret. Its values are neither used nor printed."""
     metadata = read_metadata(top)
     keys = _keys(top, "data") | _keys(top, "stringData")
-    top.ignore("data", "stringData", "type", "immutable")
+    if top.text("type", "") == TOKEN_TYPE:
+        keys |= TOKEN_KEYS
+    top.ignore("immutable")
     top.close()
     return Secret(metadata=metadata, keys=keys, source=top.source)
 
 
 def _keys(top: Fields, name: str) -> frozenset[str]:
-    """The keys of a mapping, with any values."""
+    """The keys of a mapping. Those with null count, because Helm stores them; only kubectl apply drops them."""
     entry = top.node.entries.get(name)
-    return frozenset(entry.node.entries) if entry is not None and isinstance(entry.node, MapNode) else frozenset()
+    if top.has(name) and entry is not None and not isinstance(entry.node, MapNode):
+        top.fail(name, "must be a mapping of keys to values")  # the usual message would print a secret
+    return frozenset(DATA_KEY.check(top, name, key) for key in top.fields_or_empty(name).node.entries)

@@ -6,19 +6,23 @@ pkg/apis/core/v1/defaults.go (SetDefaults_Pod), pkg/apis/core/validation/validat
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from clusterproof.models.kubernetes.manifests.endless_commands import is_server, waits_for_ever
 from clusterproof.models.kubernetes.manifests.errors import quoted
-from clusterproof.models.kubernetes.manifests.fields import Fields
-from clusterproof.models.kubernetes.manifests.names import is_dns_label, is_port_name
+from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
+from clusterproof.models.kubernetes.manifests.names import DATA_KEY, DNS_LABEL, DNS_SUBDOMAIN, LABEL_KEY, PORT_NAME
 from clusterproof.models.kubernetes.manifests.probes import read_pre_stop_sleep, read_probe
-from clusterproof.models.kubernetes.manifests.quantity import resource_amount
+from clusterproof.models.kubernetes.manifests.quantity import HUGE_PAGES, is_extended, resource_amount
+from clusterproof.models.kubernetes.manifests.rules import one_of, refuse_repeats, unless_disabled
 from clusterproof.models.kubernetes.objects import ConfigMapKeyRef, Container, ContainerPort
+
+Amount = Callable[[str, str], int]
+"""(resource, quantity) -> its amount. Raises ValueError for an invalid one."""
 
 PROTOCOLS = ("TCP", "UDP", "SCTP")
 VALUE_SOURCES = ("configMapKeyRef", "fieldRef", "fileKeyRef", "resourceFieldRef", "secretKeyRef")
 NOT_MODELLED = (
-    "args",
-    "command",
     "resizePolicy",
     "restartPolicyRules",
     "securityContext",
@@ -31,15 +35,14 @@ NOT_MODELLED = (
     "volumeMounts",
     "workingDir",
 )
-STRINGS = ("args", "command", "terminationMessagePath", "terminationMessagePolicy", "workingDir")
+RESTART_POLICIES = ("Always", "OnFailure", "Never")
+STANDARD_RESOURCES = ("cpu", "memory", "ephemeral-storage")
 
 
 def read_container(fields: Fields, *, init: bool = False) -> Container:
     """A container; an init container with restartPolicy Always is a sidecar."""
-    name = fields.required_text("name", "write the container's name")
-    if not is_dns_label(name):
-        fields.fail("name", f"{quoted(name)} is not a valid name; write lower-case letters, digits and dashes")
-    restart_policy = fields.choice("restartPolicy", ("Always", "OnFailure", "Never"), None)
+    name = DNS_LABEL.required(fields, "name", "write the container's name")
+    restart_policy = unless_disabled(fields, lambda: fields.choice("restartPolicy", RESTART_POLICIES, None))
     if restart_policy is not None and not init:
         fields.note("restartPolicy", "is not modelled, because the pod's policy counts")
         restart_policy = None
@@ -50,7 +53,7 @@ def read_container(fields: Fields, *, init: bool = False) -> Container:
     pre_stop_sleep_seconds, pre_stop_sleeps = read_pre_stop_sleep(fields)
     image = fields.required_text("image", "write the image to run")
     _read_pull_policy(fields, image)
-    command, arguments = fields.texts("command"), fields.texts("args")
+    command, arguments = _read_words(fields, "command"), _read_words(fields, "args")
     container = Container(
         name=name,
         image=image,
@@ -69,9 +72,16 @@ def read_container(fields: Fields, *, init: bool = False) -> Container:
         is_server=is_server(name, image, command, arguments),
         restart_policy=restart_policy,
     )
-    fields.check_strings(*STRINGS)
     fields.close(NOT_MODELLED)
     return container
+
+
+def _read_words(fields: Fields, name: str) -> tuple[str, ...]:
+    """The command or its arguments. They give hints about the program, but what it does is not modelled."""
+    words = fields.texts(name)
+    if words:
+        fields.note(name, "is not modelled")
+    return words
 
 
 def _read_pull_policy(fields: Fields, image: str) -> None:
@@ -94,55 +104,61 @@ def _refuse_in_init_container(fields: Fields) -> None:
 
 
 def read_resources(container: Fields) -> tuple[dict[str, int], dict[str, int]]:
-    """Requests and limits. A missing request equals the limit (SetDefaults_Pod)."""
-    resources = container.fields("resources")
-    if resources is None:
-        return {}, {}
-    limits = read_resource_amounts(resources, "limits")
-    given = read_resource_amounts(resources, "requests")
+    """Requests and limits. A missing request equals the limit (SetDefaults_Pod).
+
+    Source: validateResourceRequirements
+    """
+    resources = container.fields_or_empty("resources")
+    limits, given = read_container_amounts(resources, "limits"), read_container_amounts(resources, "requests")
     for resource, amount in given.items():
         if amount > limits.get(resource, amount):
             resources.fail("requests", f"the {resource} request exceeds its limit; write at most the limit")
+        if (is_extended(resource) or resource.startswith(HUGE_PAGES)) and limits.get(resource) != amount:
+            resources.fail("requests", f"{resource} cannot be overcommitted; write the same amount under limits")
     resources.close(("claims",))
     return {**limits, **given}, limits
 
 
-def read_resource_amounts(parent: Fields, name: str) -> dict[str, int]:
+def read_container_amounts(parent: Fields, name: str, amount: Amount = resource_amount) -> dict[str, int]:
+    """The amounts of resources that containers can have. Source: validateContainerResourceName"""
+    amounts = read_resource_amounts(parent, name, amount)
+    for resource in amounts:
+        is_known = resource in STANDARD_RESOURCES or resource.startswith(HUGE_PAGES) or "/" in resource
+        if not (is_known and LABEL_KEY(resource)):
+            hint = did_you_mean(resource, STANDARD_RESOURCES) or "; write cpu, memory or a name such as nvidia.com/gpu"
+            parent.fields_or_empty(name).fail(resource, f"is not a resource of containers{hint}")
+    return amounts
+
+
+def read_resource_amounts(parent: Fields, name: str, amount: Amount = resource_amount) -> dict[str, int]:
     """A mapping of resource names to quantities: cpu in millicores, memory in bytes, others as counted."""
-    read = parent.scalar_texts(name)
-    if read is None:
-        return {}
-    fields, texts = read
-    amounts = {}
-    for resource, text in texts.items():
+    fields, amounts = parent.fields_or_empty(name), {}
+    for resource in fields.names():
+        text = fields.scalar_text(resource) or ""
         try:
-            amounts[resource] = resource_amount(resource, text)
+            amounts[resource] = amount(resource, text)
         except ValueError as error:
             fields.fail(resource, f"{quoted(text)} {error}")
     return amounts
 
 
 def _read_ports(container: Fields) -> tuple[ContainerPort, ...]:
-    ports = []
-    names: set[str] = set()
-    for fields in container.items("ports"):
-        name = fields.text("name", "")
-        if name and not is_port_name(name):
-            fields.fail("name", f"{quoted(name)} is not a port name; write at most 15 lower-case letters and digits")
-        if name and name in names:
-            fields.fail("name", f"{quoted(name)} names two ports of this container; write different names")
-        names.add(name)
-        ports.append(
-            ContainerPort(
-                container_port=fields.required_integer("containerPort", minimum=1, maximum=65535),
-                name=name,
-                protocol=fields.choice("protocol", PROTOCOLS, "TCP"),
-                host_port=fields.integer("hostPort", 0, minimum=0, maximum=65535),
-                host_ip=fields.text("hostIP", ""),
-            )
-        )
-        fields.close()
-    return tuple(ports)
+    items = container.items("ports")
+    ports = tuple(map(_read_port, items))
+    refuse_repeats(((fields, port.name) for fields, port in zip(items, ports, strict=True) if port.name), "name")
+    return ports
+
+
+def _read_port(fields: Fields) -> ContainerPort:
+    port = ContainerPort(
+        name=PORT_NAME.optional(fields, "name"),
+        container_port=fields.required_integer("containerPort", minimum=1, maximum=65535),
+        protocol=fields.choice("protocol", PROTOCOLS, "TCP"),
+        host_port=fields.integer("hostPort", 0, minimum=0, maximum=65535),
+        host_ip=fields.text("hostIP", ""),
+    )
+    fields.close()
+    return port
 
 
 def _read_environment(container: Fields) -> tuple[dict[str, str], tuple[ConfigMapKeyRef, ...]]:
@@ -169,19 +185,14 @@ def _read_value_from(variable: Fields, name: str) -> ConfigMapKeyRef | None:
     value_from = variable.fields("valueFrom")
     if value_from is None:
         return None
-    given = [source for source in VALUE_SOURCES if value_from.has(source)]
-    if not given:
-        value_from.close(VALUE_SOURCES)  # a misspelt source is the more probable mistake
-        variable.fail("valueFrom", f"is empty; write one of {', '.join(VALUE_SOURCES)}")
-    if len(given) > 1:
-        value_from.fail(given[1], f"a variable has one source and {given[0]} is given too; remove one")
+    one_of(value_from, VALUE_SOURCES)
     reference = None
     fields = value_from.fields("configMapKeyRef")
     if fields is not None:
         reference = ConfigMapKeyRef(
             variable=name,
-            config_map=fields.required_text("name", "write the ConfigMap's name"),
-            key=fields.required_text("key", "write the key in the ConfigMap"),
+            config_map=DNS_SUBDOMAIN.required(fields, "name", "write the ConfigMap's name"),
+            key=DATA_KEY.required(fields, "key", "write the key in the ConfigMap"),
             optional=fields.boolean("optional", default=False),
         )
         fields.close()
@@ -192,9 +203,10 @@ def _read_value_from(variable: Fields, name: str) -> ConfigMapKeyRef | None:
 def _read_env_from(container: Fields) -> tuple[str, ...]:
     names = []
     for fields in container.items("envFrom"):
+        one_of(fields, ("configMapRef", "secretRef"))
         config_map = fields.fields("configMapRef")
         if config_map is not None:
-            name = config_map.required_text("name", "write the ConfigMap's name")
+            name = DNS_SUBDOMAIN.required(config_map, "name", "write the ConfigMap's name")
             if not config_map.boolean("optional", default=False):
                 names.append(name)
             config_map.close()

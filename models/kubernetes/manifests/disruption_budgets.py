@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
+from clusterproof.models.kubernetes.manifests.names import PATH_SEGMENT
+from clusterproof.models.kubernetes.manifests.rules import read_count_or_percent
 from clusterproof.models.kubernetes.manifests.selectors import read_label_selector
 from clusterproof.models.kubernetes.objects import PodDisruptionBudget
 
@@ -16,15 +18,15 @@ POLICIES = ("IfHealthyBudget", "AlwaysAllow")
 
 def read_disruption_budget(top: Fields) -> PodDisruptionBudget:
     """A PodDisruptionBudget. Without a spec it selects nothing, with an empty selector everything."""
-    metadata = read_metadata(top)
+    metadata = read_metadata(top, syntax=PATH_SEGMENT)
     budget = PodDisruptionBudget(metadata=metadata, source=top.source)
     spec = top.fields("spec")
     if spec is not None:
         budget = PodDisruptionBudget(
             metadata=metadata,
             selector=read_label_selector(spec, "selector"),
-            min_available=spec.count_or_percent("minAvailable"),
-            max_unavailable=spec.count_or_percent("maxUnavailable"),
+            min_available=read_count_or_percent(spec, "minAvailable"),
+            max_unavailable=read_count_or_percent(spec, "maxUnavailable"),
             unhealthy_pod_eviction_policy=_read_policy(spec),
             source=top.source,
         )

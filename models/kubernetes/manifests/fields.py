@@ -20,14 +20,13 @@ from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line, quoted, shortened
 from clusterproof.models.kubernetes.manifests.written import POD_DEFAULTS, SERVICE_DEFAULTS, canonical, plain
 from clusterproof.models.kubernetes.manifests.yaml_tree import Entry, ListNode, MapNode, Node, ScalarNode, describe
-from clusterproof.models.kubernetes.objects import IntOrPercent, Source
+from clusterproof.models.kubernetes.objects import Source
 
 TextDefault = TypeVar("TextDefault", str, None)
 NumberDefault = TypeVar("NumberDefault", int, None)
 
-INT32_MAX = 2**31 - 1
+INT32_MAX, INT64_MAX = 2**31 - 1, 2**63 - 1
 _LONGEST_WORD = 100
-_PERCENT = re.compile(r"(0|[1-9][0-9]{0,8})%", re.ASCII)
 _VARIABLE = re.compile(r"\$\{?[A-Z]")
 _PLAIN_KEY = re.compile(r"[A-Za-z_][A-Za-z0-9_-]*", re.ASCII)
 
@@ -37,11 +36,12 @@ class Document:
     """The object that is being read, with its notes.
 
     title: kind and name, as far as known, for the notes. not_modelled: the values of the reported fields, by their
-    place.
+    place. strict: whether an unknown field is refused; the API server drops it, but kind does not.
     """
 
     file: str
     title: str = ""
+    strict: bool = False
     not_modelled: dict[str, object] = field(init=False, factory=dict)
     _notes: list[tuple[int, str]] = field(init=False, factory=list)
     _warnings: list[tuple[int, str]] = field(init=False, factory=list)
@@ -55,7 +55,8 @@ class Document:
         self._warnings.append((line, self._sentence(line, path, remark)))
 
     def _sentence(self, line: int, path: str, remark: str) -> str:
-        return one_line(f"{Source(self.file, line)}: {shortened(self.title)} {shortened(path)} {remark}.")
+        end = "" if remark.endswith("?") else "."
+        return one_line(f"{Source(self.file, line)}: {shortened(self.title)} {shortened(path)} {remark}{end}")
 
     def notes(self) -> Iterator[str]:
         """The notes, in the order of the lines."""
@@ -140,7 +141,7 @@ class Fields:
 
     def has(self, name: str) -> bool:
         """Whether a field exists and is not null. This does not count as reading it."""
-        return name in self.names()
+        return name in self.node.entries and not _is_null(self.node.entries[name].node)
 
     def names(self) -> Iterator[str]:
         """The names of the existing fields that are not null."""
@@ -186,20 +187,27 @@ class Fields:
         return value
 
     def integer(
-        self, name: str, default: NumberDefault, *, minimum: int = -INT32_MAX, maximum: int = INT32_MAX
+        self, name: str, default: NumberDefault, *, minimum: int = -INT32_MAX - 1, maximum: int = INT32_MAX
     ) -> int | NumberDefault:
         """A whole number within bounds."""
         node = self._scalar(name, "a whole number", (int, float, str))
         if node is None:
             return default
-        if not isinstance(node.value, int):
+        value = _whole(node)
+        if value is None:
             written = _integer_in(node.text)
             hint = f"; write {written} without quotes" if written is not None else ""
             self.fail(name, f"must be a whole number, not {describe(node)}{hint}")
-        if not minimum <= node.value <= maximum:
-            above = f"at least {minimum}" if maximum == INT32_MAX else f"between {minimum} and {maximum}"
-            self.fail(name, f"is {node.text[:40]}; write a number {above}")
-        return node.value
+        if not minimum <= value <= maximum:
+            only_low = value < minimum and maximum >= INT32_MAX
+            bounds = f"at least {minimum}" if only_low else f"between {minimum} and {maximum}"
+            self.fail(name, f"is {node.text[:40]}; write a number {bounds}")
+        return value
+
+    def seconds(self, name: str, default: NumberDefault, *, minimum: int = -INT64_MAX - 1) -> int | NumberDefault:
+        """A duration that has 64 bits in the API. More than 68 years count as 68."""
+        value = self.integer(name, None, minimum=minimum, maximum=INT64_MAX)
+        return default if value is None else min(value, INT32_MAX)
 
     def required_integer(self, name: str, *, minimum: int, maximum: int = INT32_MAX) -> int:
         """A whole number that must exist."""
@@ -230,34 +238,23 @@ class Fields:
                 self.fail(name, f"must be a list of quantities; one is {describe(node)}")
         return tuple(node.number for node in nodes if isinstance(node, ScalarNode))
 
-    def integer_or_text(self, name: str) -> int | str | None:
+    def integer_or_text(self, name: str, expected: str = "a number or a string") -> int | str | None:
         """A number or a string, such as a port or its name."""
-        node = self._scalar(name, "a number or a string", (int, str))
-        return node.value if node is not None and isinstance(node.value, int | str) else None
-
-    def count_or_percent(self, name: str, *, percent_maximum: int | None = 100) -> IntOrPercent | None:
-        """A number from 0 or a percentage, as it is written.
-
-        Source: pkg/apis/apps/validation/validation.go (ValidatePositiveIntOrPercent, IsNotMoreThan100Percent)
-        """
-        node = self._scalar(name, 'a number or a percentage such as "25%"', (int, str))
+        node = self._scalar(name, expected, (int, float, str))
         if node is None:
             return None
-        if isinstance(node.value, int):
-            if not 0 <= node.value <= INT32_MAX:
-                self.fail(name, f"is {node.text[:40]}; write a number of at least 0")
-            return node.value
-        match = _PERCENT.fullmatch(node.text)
-        if match is None:
-            self.fail(name, f'is {quoted(node.text)}; write a number such as 1 or a percentage such as "25%"')
-        if percent_maximum is not None and int(match[1]) > percent_maximum:
-            self.fail(name, f"is {quoted(node.text)}; write at most {percent_maximum}%")
-        return node.text
+        value = node.value if isinstance(node.value, str) else _whole(node)
+        return self.fail(name, f"must be {expected}, not {describe(node)}") if value is None else value
 
     def fields(self, name: str) -> Fields | None:
         """A nested mapping."""
         entry = self._get(name)
         return None if entry is None else Fields.of(entry.node, self.place(name), self.document, entry.line)
+
+    def fields_or_empty(self, name: str) -> Fields:
+        """A nested mapping for which missing and empty are the same."""
+        line = self.line_of(name)
+        return self.fields(name) or Fields(self.document, self.place(name), line, _empty(line))
 
     def required_fields(self, name: str, hint: str) -> Fields:
         """A nested mapping that must exist."""
@@ -267,11 +264,9 @@ class Fields:
         return nested
 
     def items(self, name: str) -> tuple[Fields, ...]:
-        """A list of mappings."""
-        return tuple(
-            Fields.of(node, f"{self.place(name)}[{index}]", self.document)
-            for index, node in enumerate(self._list(name))
-        )
+        """A list of mappings; a null item is an empty one, as in Go."""
+        nodes = (_empty(node.line) if _is_null(node) else node for node in self._list(name))
+        return tuple(Fields.of(node, f"{self.place(name)}[{index}]", self.document) for index, node in enumerate(nodes))
 
     def texts(self, name: str) -> tuple[str, ...]:
         """A list of strings."""
@@ -288,8 +283,8 @@ class Fields:
         """A list of whole numbers."""
         found: list[int] = []
         for node in self._list(name):
-            value = node.value if isinstance(node, ScalarNode) else None
-            if not isinstance(value, int) or isinstance(value, bool) or abs(value) > INT32_MAX:
+            value = 0 if _is_null(node) else _whole(node)
+            if value is None or not -INT32_MAX - 1 <= value <= INT32_MAX:
                 self.fail(name, f"must be whole numbers, not {describe(node)}; write for example [1, 2]")
             found.append(value)
         return tuple(found)
@@ -309,40 +304,28 @@ class Fields:
             return {}
         return {key: nested.text(key, "") for key in nested.node.entries}
 
-    def scalar_texts(self, name: str) -> tuple[Fields, dict[str, str]] | None:
-        """A mapping of strings to scalars, each as it is written, and its fields for errors."""
-        nested = self.fields(name)
-        if nested is None:
-            return None
-        texts = {}
-        for key in nested.names():
-            node = nested._scalar(key, "a quantity", (str, int, float))  # noqa: SLF001
-            if node is not None:
-                texts[key] = node.number
-        return nested, texts
-
-    def check_strings(self, *names: str) -> None:
-        """Refuse everything except strings, or lists of them, in unused fields for which the API requires this."""
-        for name in names:
-            entry = self.node.entries.get(name)
-            _ = self.texts(name) if entry is not None and isinstance(entry.node, ListNode) else self.text(name, "")
-            self._asked.discard(name)
-
     def ignore(self, *names: str) -> None:
         """Ignore fields without any effect, such as a description."""
         self._asked.update(names)
 
-    def close(self, not_modelled: Iterable[str] = ()) -> None:
-        """Report the fields that are not modelled, and refuse those that do not exist in Kubernetes."""
+    def close(self, not_modelled: Iterable[str] = (), advice: str = "") -> None:
+        """Report the fields that are not modelled, and those that Kubernetes does not have and drops.
+
+        advice: what to do about an unknown field that resembles no other.
+        """
         known = frozenset(not_modelled)
-        for name, entry in self.node.entries.items():
+        for name in self.names():
             if name in self._asked:
                 continue
             if name not in known:
-                hint = did_you_mean(name, known | self._asked) or "; remove it"
-                self.fail(name, f"Kubernetes has no such field here{hint}")
-            if not _is_empty(entry.node) and not _is_default(name, entry.node):
+                self._unknown(name, did_you_mean(name, known | self._asked) or advice)
+            elif not _is_empty(node := self.node.entries[name].node) and not _is_default(name, node):
                 self.note(name, "is not modelled")
+
+    def _unknown(self, name: str, hint: str) -> None:
+        if self.document.strict:
+            self.fail(name, f"Kubernetes has no such field here{hint or '; remove it'}")
+        self.warn(name, f"has no effect, because Kubernetes has no such field here{hint}")
 
 
 def did_you_mean(word: str, candidates: Iterable[str]) -> str:
@@ -362,6 +345,18 @@ def _string(node: Node, refuse: Callable[[str], NoReturn]) -> str:
             return node.value
     hint = f'; write "{node.text[:60]}" with quotes' if isinstance(node, ScalarNode) else ""
     return refuse(f"must be a string, not {describe(node)}{hint}")
+
+
+def _whole(node: Node) -> int | None:
+    """The whole number in a node; kubectl sends 1.0 and 1e3 as whole numbers."""
+    value = node.value if isinstance(node, ScalarNode) else None
+    if isinstance(value, float):
+        return int(value) if value.is_integer() else None
+    return value if type(value) is int else None
+
+
+def _empty(line: int) -> MapNode:
+    return MapNode({}, line, 1, 1)
 
 
 def _integer_in(text: str) -> int | None:

@@ -6,11 +6,19 @@ https://gateway-api.sigs.k8s.io/reference/spec/#httproute
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+import json
+import re
+from collections.abc import Iterator, Sequence
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
+from clusterproof.models.kubernetes.manifests.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.objects import Service
+
+ACTION_PORT, ACTION_PREFIX = "use-annotation", "alb.ingress.kubernetes.io/actions."
+"""A backend with this port names an annotation, not a Service.
+
+Source: https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/guide/ingress/annotations/#actions
+"""
 
 
 @frozen(kw_only=True)
@@ -57,26 +65,40 @@ def missing_backends(written: Sequence[WrittenObject], services: Sequence[Servic
 
 def _of_ingress(ingress: WrittenObject) -> Iterator[Route]:
     found = [("", ingress.value("spec.defaultBackend"))]
-    for rule in _items(ingress.value("spec.rules")):
-        host = _text(_at(rule, "host"))
-        found += [
-            (host + _path(_at(path, "path")), _at(path, "backend")) for path in _items(_at(rule, "http", "paths"))
-        ]
+    for rule in items_of(ingress.value("spec.rules")):
+        host = _text(at(rule, "host"))
+        found += [(host + _path(at(path, "path")), at(path, "backend")) for path in items_of(at(rule, "http", "paths"))]
     for address, backend in found:
-        name, port = _at(backend, "service", "name"), _at(backend, "service", "port")
-        number = _at(port, "number") or _at(port, "name")
-        yield from _route(ingress, address, name, number, ingress.metadata.namespace)
+        name, port = at(backend, "service", "name"), at(backend, "service", "port")
+        number = at(port, "number") or at(port, "name")
+        if number != ACTION_PORT:
+            yield from _route(ingress, address, name, number, ingress.metadata.namespace)
+            continue
+        for target in _action_targets(ingress, _text(name)):
+            service, target_port = at(target, "serviceName"), at(target, "servicePort")
+            if isinstance(target_port, str) and re.fullmatch(r"[0-9]{1,5}", target_port):
+                target_port = int(target_port)
+            yield from _route(ingress, address, service, target_port, ingress.metadata.namespace)
+
+
+def _action_targets(ingress: WrittenObject, action: str) -> Sequence[object]:
+    """The target groups to which an action of the AWS load balancer forwards; none for a redirect or a fixed answer."""
+    try:
+        written = json.loads(ingress.metadata.annotations.get(ACTION_PREFIX + action, ""))
+    except (ValueError, RecursionError):
+        return ()
+    return items_of(at(written, "forwardConfig", "targetGroups"))
 
 
 def _of_http_route(route: WrittenObject) -> Iterator[Route]:
-    hosts = [_text(each) for each in _items(route.value("spec.hostnames"))] or [""]
-    for rule in _items(route.value("spec.rules")):
-        paths = [_path(_at(match, "path", "value")) for match in _items(_at(rule, "matches"))] or [""]
-        for backend in _items(_at(rule, "backendRefs")):
-            if _at(backend, "kind") in (None, "Service"):
-                namespace = _text(_at(backend, "namespace")) or route.metadata.namespace
+    hosts = [_text(each) for each in items_of(route.value("spec.hostnames"))] or [""]
+    for rule in items_of(route.value("spec.rules")):
+        paths = [_path(at(match, "path", "value")) for match in items_of(at(rule, "matches"))] or [""]
+        for backend in items_of(at(rule, "backendRefs")):
+            if at(backend, "kind") in (None, "Service"):
+                namespace = _text(at(backend, "namespace")) or route.metadata.namespace
                 for address in (host + path for host in hosts for path in paths):
-                    yield from _route(route, address, _at(backend, "name"), _at(backend, "port"), namespace)
+                    yield from _route(route, address, at(backend, "name"), at(backend, "port"), namespace)
 
 
 def _route(by: WrittenObject, address: str, name: object, port: object, namespace: str) -> Iterator[Route]:
@@ -93,14 +115,3 @@ def _path(value: object) -> str:
 
 def _text(value: object) -> str:
     return value if isinstance(value, str) else ""
-
-
-def _items(value: object) -> Sequence[object]:
-    return value if isinstance(value, list) else ()
-
-
-def _at(value: object, *names: str) -> object:
-    """The value below some names; None if something on the way is missing."""
-    for name in names:
-        value = value.get(name) if isinstance(value, Mapping) else None
-    return value

@@ -9,12 +9,13 @@ from __future__ import annotations
 
 from clusterproof.models.kubernetes.decisions.cron_schedule import parse_schedule
 from clusterproof.models.kubernetes.decisions.job_indexes import parse_indexes_from_string
+from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import INT32_MAX, Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata, read_template_metadata
+from clusterproof.models.kubernetes.manifests.names import DNS_LABEL, LABEL_VALUE
 from clusterproof.models.kubernetes.manifests.pods import read_pod_template
-from clusterproof.models.kubernetes.manifests.selectors import read_label_selector
-from clusterproof.models.kubernetes.manifests.workloads import MOST_REPLICAS
+from clusterproof.models.kubernetes.manifests.selectors import read_label_selector, refuse_other_labels
 from clusterproof.models.kubernetes.objects import LabelSelector, ObjectMeta, PodTemplate, Source
 from clusterproof.models.kubernetes.objects.jobs import CronJob, Job, PodFailurePolicyRule, SuccessPolicyRule
 
@@ -22,6 +23,9 @@ RESTART_POLICIES = ("OnFailure", "Never")
 REPLACEMENT_POLICIES = ("TerminatingOrFailed", "Failed")
 CONCURRENCY_POLICIES = ("Allow", "Forbid", "Replace")
 FAILURE_ACTIONS = ("Ignore", "Count", "FailIndex", "FailJob")
+JOB_NAME_LABELS = ("batch.kubernetes.io/job-name", "job-name")
+"""Labels that the API server adds to the template. Source: pkg/registry/batch/job/strategy.go (generateSelector)"""
+
 OWN_CONTROLLER = "kubernetes.io/job-controller"
 LONGEST_CRON_JOB_NAME = 52
 _SPEC_HINT = "write the spec with its template (render patches first)"
@@ -31,6 +35,8 @@ def read_job(top: Fields) -> Job:
     """A Job with its defaults."""
     metadata = read_metadata(top)
     job = _read_job_spec(top.required_fields("spec", _SPEC_HINT), metadata, top.source)
+    if job.indexed or job.selector is None:  # the name becomes the host name of the pods, or a label
+        (DNS_LABEL if job.indexed else LABEL_VALUE).check(top.fields_or_empty("metadata"), "name", metadata.name)
     top.close(("status",))
     return job
 
@@ -49,13 +55,13 @@ def _read_job_spec(spec: Fields, metadata: ObjectMeta, source: Source) -> Job:
         backoff_limit=spec.integer("backoffLimit", 6 if per_index is None else INT32_MAX, minimum=0),
         backoff_limit_per_index=per_index,
         max_failed_indexes=most_failed,
-        active_deadline_seconds=spec.integer("activeDeadlineSeconds", None, minimum=0),
+        active_deadline_seconds=spec.seconds("activeDeadlineSeconds", None, minimum=0),
         ttl_seconds_after_finished=spec.integer("ttlSecondsAfterFinished", None, minimum=0),
         suspend=spec.boolean("suspend", default=False),
-        pod_replacement_policy=_read_replacement_policy(spec, has_failure_policy=bool(failure_policy)),
+        pod_replacement_policy=_read_replacement_policy(spec),
         pod_failure_policy=failure_policy,
         success_policy=_read_success_policy(spec, completions, indexed=indexed),
-        selector=_read_selector(spec),
+        selector=_read_selector(spec, metadata.name, template),
         source=source,
     )
     manager = spec.text("managedBy", "")
@@ -72,9 +78,6 @@ def _read_size(spec: Fields) -> tuple[int, int | None, bool]:
     """
     completions = spec.integer("completions", None, minimum=0)
     parallelism = spec.integer("parallelism", None, minimum=0)
-    for name, number in (("completions", completions), ("parallelism", parallelism)):
-        if number is not None and number > MOST_REPLICAS:
-            spec.fail(name, f"is {number}, and at most {MOST_REPLICAS} can be checked; write fewer")
     indexed = spec.choice("completionMode", ("NonIndexed", "Indexed"), "NonIndexed") == "Indexed"
     if completions is None and parallelism is None:
         completions = 1
@@ -95,8 +98,9 @@ def _read_limits_of_indexes(spec: Fields, completions: int | None, *, indexed: b
     return per_index, most_failed
 
 
-def _read_replacement_policy(spec: Fields, *, has_failure_policy: bool) -> str:
+def _read_replacement_policy(spec: Fields) -> str:
     """With a podFailurePolicy, only failed pods are replaced."""
+    has_failure_policy = spec.has("podFailurePolicy")
     default = "Failed" if has_failure_policy else "TerminatingOrFailed"
     policy = spec.choice("podReplacementPolicy", REPLACEMENT_POLICIES, default)
     if has_failure_policy and policy != "Failed":
@@ -104,17 +108,20 @@ def _read_replacement_policy(spec: Fields, *, has_failure_policy: bool) -> str:
     return policy
 
 
-def _read_selector(spec: Fields) -> LabelSelector | None:
-    """A manual selector, which selects nothing here. It is refused without manualSelector.
+def _read_selector(spec: Fields, name: str, template: PodTemplate) -> LabelSelector | None:
+    """A manual selector, which selects nothing here. Without manualSelector, it may only repeat the generated one.
 
     Source: ValidateGeneratedSelector
     """
     manual = spec.boolean("manualSelector", default=False)
     selector = read_label_selector(spec, "selector")
-    if manual and selector is None:
+    if not manual:
+        if selector is not None and not matches(selector, dict.fromkeys(JOB_NAME_LABELS, name)):
+            spec.fail("selector", "is made by the API server; remove it, or write manualSelector: true")
+        return None
+    if selector is None:
         spec.fail("manualSelector", "is true, and there is no selector; write one, or remove manualSelector")
-    if not manual and selector is not None:
-        spec.fail("selector", "is made by the API server; remove it, or write manualSelector: true")
+    refuse_other_labels(spec, selector, template.labels)
     return selector
 
 
@@ -184,7 +191,8 @@ def _read_success_policy(spec: Fields, completions: int | None, *, indexed: bool
 
 
 def _read_success_rule(rule: Fields, completions: int) -> SuccessPolicyRule:
-    indexes, count = rule.text("succeededIndexes", None), rule.integer("succeededCount", None, minimum=1)
+    indexes = rule.text("succeededIndexes", None)
+    count = rule.integer("succeededCount", None, minimum=0, maximum=completions)
     if indexes is None and count is None:
         rule.fail("succeededCount", "is missing and so is succeededIndexes; write one of them")
     if indexes is not None:
@@ -213,7 +221,7 @@ def read_cron_job(top: Fields) -> CronJob:
         time_zone=spec.text("timeZone", ""),
         suspend=spec.boolean("suspend", default=False),
         concurrency_policy=spec.choice("concurrencyPolicy", CONCURRENCY_POLICIES, "Allow"),
-        starting_deadline_seconds=spec.integer("startingDeadlineSeconds", None, minimum=0),
+        starting_deadline_seconds=spec.seconds("startingDeadlineSeconds", None, minimum=0),
         successful_jobs_history_limit=spec.integer("successfulJobsHistoryLimit", 3, minimum=0),
         failed_jobs_history_limit=spec.integer("failedJobsHistoryLimit", 1, minimum=0),
         source=top.source,

@@ -12,10 +12,11 @@ from types import MappingProxyType
 from clusterproof.models.kubernetes.manifests.autoscalers import read_autoscaler, read_autoscaler_v1
 from clusterproof.models.kubernetes.manifests.config_maps import read_config_map, read_secret
 from clusterproof.models.kubernetes.manifests.disruption_budgets import read_disruption_budget
+from clusterproof.models.kubernetes.manifests.errors import shortened
 from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
 from clusterproof.models.kubernetes.manifests.jobs import read_cron_job, read_job
 from clusterproof.models.kubernetes.manifests.limit_ranges import read_limit_range
-from clusterproof.models.kubernetes.manifests.metadata import read_metadata
+from clusterproof.models.kubernetes.manifests.metadata import read_unchecked_metadata
 from clusterproof.models.kubernetes.manifests.pods import read_pod
 from clusterproof.models.kubernetes.manifests.priorities import read_priority_class
 from clusterproof.models.kubernetes.manifests.quotas import read_resource_quota
@@ -190,39 +191,32 @@ def read_object(top: Fields, custom: Readers = MappingProxyType({})) -> Modelled
     api_version = top.required_text("apiVersion", f"write {_usual_version(kind)}")
     if api_version.startswith("kustomize.config.k8s.io/"):
         top.fail("kind", "is a kustomization and not a manifest; write -k DIRECTORY to check what it makes")
-    _check_kind(top, api_version, kind)
     reader = custom.get((api_version, kind)) or READERS.get((api_version, kind))
     if reader is not None:
         return reader(top)
-    metadata = read_metadata(top, is_name=_any_name, namespaced=kind not in CLUSTER_SCOPED)
+    _check_kind(top, api_version, kind)
+    metadata = read_unchecked_metadata(top, namespaced=kind not in CLUSTER_SCOPED)
     return OtherObject(kind=kind, api_version=api_version, metadata=metadata, source=top.source)
 
 
-def _any_name(_: str) -> bool:
-    return True  # RBAC names contain colons, and custom resources may have their own rules
-
-
 def _usual_version(kind: str) -> str:
-    for api_version, kinds in CLOSED_GROUPS.items():
-        if kind in kinds:
-            return f"apiVersion: {api_version}"
-    return "for example apiVersion: apps/v1"
+    versions = [version for version, kinds in CLOSED_GROUPS.items() if kind in kinds]
+    versions += [version for version, each in READERS if each == kind]
+    return f"apiVersion: {versions[-1]}" if versions else "for example apiVersion: apps/v1"
 
 
 def _check_kind(top: Fields, api_version: str, kind: str) -> None:
-    """Refuse removed versions, kinds in the wrong group and kinds that do not exist."""
+    """Refuse a modelled kind that is misspelt or has the wrong apiVersion; warn of other kinds that do not exist."""
     if (api_version, kind) in REMOVED:
         release, instead = REMOVED[api_version, kind]
         top.fail("apiVersion", f"{api_version} {kind} was removed in Kubernetes {release}; write apiVersion: {instead}")
-    group = api_version.rpartition("/")[0]
-    if api_version not in CLOSED_GROUPS and group in ("", "apps", "batch", "policy"):
-        hint = f"; write {_usual_version(kind)}"
-        top.fail("apiVersion", f"Kubernetes has no {api_version}{hint}")
-    kinds = CLOSED_GROUPS.get(api_version)
-    if kinds is None or kind in kinds:
+    kinds = CLOSED_GROUPS.get(api_version, ())
+    may_be_custom = "." in api_version.rpartition("/")[0]
+    if may_be_custom or kind in kinds:
         return
-    for other, other_kinds in CLOSED_GROUPS.items():
-        if kind in other_kinds:
-            top.fail("apiVersion", f"{kind} is not in {api_version}; write apiVersion: {other}")
-    hint = did_you_mean(kind, kinds) or f"; it has {', '.join(kinds)}"
-    top.fail("kind", f"{api_version} has no kind {kind}{hint}")
+    if any(kind == each for _, each in READERS):
+        wrong = f"{kind} is not in {api_version}" if kinds else f"Kubernetes has no {api_version}"
+        top.fail("apiVersion", f"{wrong}; write {_usual_version(kind)}")
+    if hint := did_you_mean(kind, (each for version, each in READERS if version == api_version)):
+        top.fail("kind", f"{api_version} has no kind {kind}{hint}")
+    top.warn("kind", f"is not a kind of {shortened(api_version)} in Kubernetes{did_you_mean(kind, kinds)}")

@@ -6,9 +6,11 @@ pkg/apis/core/v1/defaults.go (SetDefaults_LimitRangeItem), pkg/apis/core/validat
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
+from clusterproof.models.kubernetes.manifests.containers import read_container_amounts, read_resource_amounts
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
+from clusterproof.models.kubernetes.manifests.quantity import rounded_amount
+from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
 from clusterproof.models.kubernetes.objects.admission import LimitRange, LimitRangeItem
 
 TYPES = ("Container", "Pod", "PersistentVolumeClaim")
@@ -17,14 +19,18 @@ TYPES = ("Container", "Pod", "PersistentVolumeClaim")
 def read_limit_range(top: Fields) -> LimitRange:
     """A LimitRange with its defaults. Limits for volumes, and ratios of limits to requests, are only reported."""
     metadata = read_metadata(top)
-    spec = top.required_fields("spec", "write the spec with limits")
+    spec = top.fields_or_empty("spec")
     items: list[LimitRangeItem] = []
     others: list[str] = []
     for fields in spec.items("limits"):
+        custom = fields.text("type", "")
+        if "/" in custom:  # a type of one's own limits nothing in Kubernetes
+            others.append(f"limits of type {custom}")
+            continue
         kind = fields.choice("type", TYPES, None)
         if kind is None:
             fields.fail("type", "is missing; write Container or Pod")
-        ratio = read_resource_amounts(fields, "maxLimitRequestRatio")
+        ratio = read_resource_amounts(fields, "maxLimitRequestRatio", rounded_amount)
         others += [f"maxLimitRequestRatio of a {kind}"] if ratio else []
         item = _read_item(fields, kind)
         if kind == "PersistentVolumeClaim":
@@ -32,6 +38,7 @@ def read_limit_range(top: Fields) -> LimitRange:
         else:
             items.append(item)
         fields.close()
+    refuse_repeats(((fields, fields.text("type", "")) for fields in spec.items("limits")), "type")
     spec.close()
     top.close()
     return LimitRange(metadata=metadata, items=tuple(items), other_limits=tuple(others), source=top.source)
@@ -39,14 +46,15 @@ def read_limit_range(top: Fields) -> LimitRange:
 
 def _read_item(fields: Fields, kind: str) -> LimitRangeItem:
     """A missing default is the maximum; a missing default request is the default, or the minimum."""
-    amounts = {name: read_resource_amounts(fields, name) for name in ("default", "defaultRequest", "min", "max")}
+    read = read_resource_amounts if kind == "PersistentVolumeClaim" else read_container_amounts
+    amounts = {name: read(fields, name, rounded_amount) for name in ("default", "defaultRequest", "min", "max")}
     least, most = amounts["min"], amounts["max"]
     for resource, amount in least.items():
         if amount > most.get(resource, amount):
             fields.fail("min", f"the minimum of {resource} exceeds its maximum; write at most the maximum")
     if kind != "Container":
         for name in ("default", "defaultRequest"):
-            if amounts[name]:
+            if amounts[name] and kind == "Pod":
                 fields.fail(name, f"a limit of type {kind} has none; remove it or write type: Container")
         return LimitRangeItem(type=kind, minimum=least, maximum=most)
     default = {**most, **amounts["default"]}

@@ -5,7 +5,7 @@ They are far above what can be checked, and low enough for quick errors.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.models.kubernetes import objects
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -16,6 +16,7 @@ MAX_LISTED_NODES = 5000
 """A drill takes a few nodes of each kind, so it reads as many as Kubernetes supports."""
 MOST_ROLLOUTS = 20
 MOST_OBJECTS = 500
+MAX_REPLICAS = 250
 MOST_PODS = 600
 """The limit for the pools of all owners together. A pool contains twice the replicas, for their replacements."""
 MOST_RULES = 100_000
@@ -79,6 +80,26 @@ def refuse_many_objects(applied: Iterable[objects.Manifests]) -> None:
     if len(found) > MOST_OBJECTS:
         message = f"there are {len(found):,} objects to check, and {MOST_OBJECTS} at most can be; check fewer at a time"
         raise _error(found[MOST_OBJECTS].source, "document", message)
+
+
+def refuse_many_replicas(applied: Iterable[objects.Manifests]) -> None:
+    """Raises ManifestError for an owner of too many pods: every pod and its replacement are part of the state."""
+    for manifests in applied:
+        for source, field, number in _sizes(manifests):
+            if number > MAX_REPLICAS:
+                place = next((each.place(field) for each in manifests.written if each.source == source), source)
+                raise _error(place, field, f"is {number}, and at most {MAX_REPLICAS} can be checked; write fewer")
+
+
+def _sizes(m: objects.Manifests) -> Iterator[tuple[objects.Source, str, int]]:
+    """(object, field, number) for each number of pods."""
+    for owners in (m.deployments, m.replica_sets, m.stateful_sets):
+        yield from ((each.source, "spec.replicas", each.replicas) for each in owners)
+    yield from ((each.source, "spec.minReplicas", each.min_replicas) for each in m.autoscalers)
+    for spec, jobs in (("spec", m.jobs), ("spec.jobTemplate.spec", [each.job for each in m.cron_jobs])):
+        for job in jobs:
+            yield job.source, f"{spec}.completions", job.completions or 0
+            yield job.source, f"{spec}.parallelism", job.parallelism
 
 
 def refuse_many_pods(pools: Iterable[tuple[Owner, int]]) -> None:

@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.manifests.environments import one_environmen
 from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.fields import Document, Fields
 from clusterproof.models.kubernetes.manifests.files import find_files, read_text
+from clusterproof.models.kubernetes.manifests.filled_keys import with_filled_keys
 from clusterproof.models.kubernetes.manifests.folder_files import FolderFiles
 from clusterproof.models.kubernetes.manifests.ingresses import missing_backends
 from clusterproof.models.kubernetes.manifests.kinds import ModelledObject, Readers, read_object
@@ -202,4 +203,4 @@ class _Loader:
             warnings=tuple(self.warnings),
             written=tuple(self.written),
         )
-        return with_priorities(read)
+        return with_filled_keys(with_priorities(read))

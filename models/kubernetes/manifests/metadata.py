@@ -5,11 +5,9 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/o
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
-from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
-from clusterproof.models.kubernetes.manifests.names import check_labels, is_dns_label, is_dns_subdomain
+from clusterproof.models.kubernetes.manifests.names import DNS_LABEL, DNS_SUBDOMAIN, Syntax, read_labels
+from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode, Node, ScalarNode
 from clusterproof.models.kubernetes.objects import ObjectMeta
 
 NOT_MODELLED = (
@@ -24,27 +22,19 @@ NOT_MODELLED = (
     "selfLink",
     "uid",
 )
+GENERATED = "xxxxx"
+"""Stands for the random characters that the API server appends to a generateName."""
 
 
-def read_metadata(
-    top: Fields, *, is_name: Callable[[str], bool] = is_dns_subdomain, namespaced: bool = True
-) -> ObjectMeta:
+def read_metadata(top: Fields, *, syntax: Syntax = DNS_SUBDOMAIN, namespaced: bool = True) -> ObjectMeta:
     """The metadata of an object; an object without a namespace is in `default`."""
     metadata = top.required_fields("metadata", "write metadata with a name")
-    if metadata.has("generateName") and not metadata.has("name"):
-        metadata.fail("generateName", "the API server would invent a name; write metadata.name instead")
-    name = metadata.required_text("name", "write the object's name")
-    if not is_name(name):
-        metadata.fail("name", f"{quoted(name)} is not a valid name; write lower-case letters, digits and dashes")
-    namespace = metadata.text("namespace", "") or ("default" if namespaced else "")
-    if namespace and not is_dns_label(namespace):
-        metadata.fail("namespace", f"{quoted(namespace)} is not a namespace; write lower-case letters, digits, dashes")
-    labels = metadata.text_map("labels")
-    check_labels(metadata, "labels", labels)
+    name = metadata.text("name", "") or _generated_name(top, metadata)
+    metadata.ignore("namespace")  # the API server removes it from an object of the whole cluster
     read = ObjectMeta(
-        name=name,
-        namespace=namespace,
-        labels=labels,
+        name=syntax.check(metadata, "name", name),
+        namespace=(DNS_LABEL.optional(metadata, "namespace") or "default") if namespaced else "",
+        labels=read_labels(metadata, "labels"),
         annotations=metadata.text_map("annotations"),
         finalizers=metadata.texts("finalizers"),
     )
@@ -52,13 +42,45 @@ def read_metadata(
     return read
 
 
+def read_unchecked_metadata(top: Fields, *, namespaced: bool = True) -> ObjectMeta:
+    """The metadata of an object that is not modelled. Only a missing name is refused."""
+    metadata = top.required_fields("metadata", "write metadata with a name")
+    texts = _scalars(metadata.node)
+    nested = {name: _scalars(entry.node) for name, entry in metadata.node.entries.items()}
+    return ObjectMeta(
+        name=texts.get("name") or _generated_name(top, metadata),
+        namespace=(texts.get("namespace") or "default") if namespaced else "",
+        labels=nested.get("labels", {}),
+        annotations=nested.get("annotations", {}),
+    )
+
+
+def _scalars(node: Node) -> dict[str, str]:
+    """The entries of a mapping that are neither null nor collections, as they are written."""
+    entries = node.entries.items() if isinstance(node, MapNode) else ()
+    return {
+        name: entry.node.text
+        for name, entry in entries
+        if isinstance(entry.node, ScalarNode) and entry.node.value is not None
+    }
+
+
+def _generated_name(top: Fields, metadata: Fields) -> str:
+    """A name for an object with generateName, such as a hook of Argo CD. Source: names.SimpleNameGenerator"""
+    prefix = metadata.text("generateName", "")
+    if not prefix:
+        metadata.fail("name", "is missing; write the object's name")
+    name = prefix[: DNS_LABEL.max_length - len(GENERATED)] + GENERATED
+    top.document.title = f"{top.text('kind', '')}/{name}"
+    return name
+
+
 def read_template_metadata(template: Fields) -> tuple[dict[str, str], dict[str, str]]:
     """The labels and annotations of a pod template. A name or namespace there has no effect."""
     metadata = template.fields("metadata")
     if metadata is None:
         return {}, {}
-    labels = metadata.text_map("labels")
-    check_labels(metadata, "labels", labels)
+    labels = read_labels(metadata, "labels")
     annotations = metadata.text_map("annotations")
     metadata.close((*NOT_MODELLED, "name", "namespace", "finalizers"))
     return labels, annotations

@@ -7,64 +7,64 @@ staging/src/k8s.io/apimachinery/pkg/util/validation/validation.go
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
 
+from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 
+
+@frozen
+class Syntax:
+    """A kind of name. advice: what it consists of, for errors."""
+
+    pattern: str
+    max_length: int
+    advice: str
+
+    def __call__(self, name: str) -> bool:
+        """Whether a name has this syntax."""
+        return len(name) <= self.max_length and re.fullmatch(self.pattern, name, re.ASCII) is not None
+
+    def check(self, fields: Fields, field: str, name: str) -> str:
+        """The name in a field. Raises ManifestError if it does not have this syntax."""
+        if not self(name):
+            fields.fail(field, f"{quoted(name)} is not {self.advice}")
+        return name
+
+    def required(self, fields: Fields, field: str, hint: str) -> str:
+        """The name in a field that must exist."""
+        return self.check(fields, field, fields.required_text(field, hint))
+
+    def optional(self, fields: Fields, field: str) -> str:
+        """The name in a field; empty if there is none."""
+        name = fields.text(field, "")
+        return name and self.check(fields, field, name)
+
+
 _LABEL = r"[a-z0-9]([-a-z0-9]*[a-z0-9])?"
-_DNS_LABEL = re.compile(_LABEL, re.ASCII)
-_DNS_SUBDOMAIN = re.compile(rf"{_LABEL}(\.{_LABEL})*", re.ASCII)
-_SERVICE_NAME = re.compile(r"[a-z]([-a-z0-9]*[a-z0-9])?", re.ASCII)
-_PORT_NAME = re.compile(r"(?=.*[a-z])(?!.*--)[a-z0-9]([-a-z0-9]*[a-z0-9])?", re.ASCII)
-_QUALIFIED = re.compile(r"[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?", re.ASCII)
+_SUBDOMAIN = rf"{_LABEL}(\.{_LABEL})*"
+_QUALIFIED = r"[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?"
+
+DNS_LABEL = Syntax(_LABEL, 63, "a valid name; write at most 63 lower-case letters, digits and dashes")
+DNS_SUBDOMAIN = Syntax(_SUBDOMAIN, 253, "a valid name; write lower-case letters, digits and dashes")
+SERVICE_NAME = Syntax(
+    rf"(?=[a-z]){_LABEL}", 63, "a valid name; write at most 63 lower-case letters, digits and dashes, a letter first"
+)
+PATH_SEGMENT = Syntax(r"(?!\.\.?$)[^/%]+", 1000, "a valid name; write one without / and %")
+PORT_NAME = Syntax(rf"(?=.*[a-z])(?!.*--){_LABEL}", 15, "a port name; write at most 15 lower-case letters and digits")
+LABEL_KEY = Syntax(
+    rf"((?=[^/]{{1,253}}/){_SUBDOMAIN}/)?{_QUALIFIED}",
+    317,
+    "a label key; write letters, digits, - _ . (app.kubernetes.io/name)",
+)
+LABEL_VALUE = Syntax(f"({_QUALIFIED})?", 63, "a label value; write at most 63 letters, digits, - _ .")
+DATA_KEY = Syntax(r"(?!\.$|\.\.)[-._a-zA-Z0-9]+", 253, "a key; write letters, digits, - _ .")
 
 
-def is_dns_label(name: str) -> bool:
-    """Lower-case letters, digits and dashes, at most 63: namespaces, containers, volumes."""
-    return len(name) <= 63 and _DNS_LABEL.fullmatch(name) is not None
-
-
-def is_dns_subdomain(name: str) -> bool:
-    """DNS labels joined by dots, at most 253: most objects."""
-    return len(name) <= 253 and _DNS_SUBDOMAIN.fullmatch(name) is not None
-
-
-def is_service_name(name: str) -> bool:
-    """A DNS label that starts with a letter: Services."""
-    return len(name) <= 63 and _SERVICE_NAME.fullmatch(name) is not None
-
-
-def is_port_name(name: str) -> bool:
-    """At most 15 lower-case letters, digits and single dashes, with at least one letter: container ports."""
-    return len(name) <= 15 and _PORT_NAME.fullmatch(name) is not None
-
-
-def is_label_key(key: str) -> bool:
-    """A name of at most 63 characters, with an optional DNS prefix before a slash."""
-    prefix, slash, name = key.rpartition("/")
-    return (not slash or is_dns_subdomain(prefix)) and len(name) <= 63 and _QUALIFIED.fullmatch(name) is not None
-
-
-def is_label_value(value: str) -> bool:
-    """Empty, or at most 63 letters, digits, dashes, underscores and dots."""
-    return not value or (len(value) <= 63 and _QUALIFIED.fullmatch(value) is not None)
-
-
-def check_labels(fields: Fields, name: str, labels: Mapping[str, str]) -> None:
-    """Refuse labels that the API server would refuse."""
-    for key, value in labels.items():
-        check_label_key(fields, name, key)
-        check_label_value(fields, name, value)
-
-
-def check_label_key(fields: Fields, name: str, key: str) -> None:
-    """Refuse a label key that the API server would refuse."""
-    if not is_label_key(key):
-        fields.fail(name, f"{quoted(key)} is not a label key; write letters, digits, - _ . (app.kubernetes.io/name)")
-
-
-def check_label_value(fields: Fields, name: str, value: str) -> None:
-    """Refuse a label value that the API server would refuse."""
-    if not is_label_value(value):
-        fields.fail(name, f"{quoted(value)} is not a label value; write at most 63 letters, digits, - _ .")
+def read_labels(parent: Fields, name: str) -> dict[str, str]:
+    """A mapping of labels, without those that are null: kubectl apply drops them."""
+    fields = parent.fields_or_empty(name)
+    return {
+        LABEL_KEY.check(parent, name, key): LABEL_VALUE.check(parent, name, fields.text(key, ""))
+        for key in fields.names()
+    }

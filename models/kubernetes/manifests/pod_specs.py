@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from attrs import evolve
@@ -11,6 +11,14 @@ from clusterproof.models.kubernetes.objects import Manifests, PodSpec
 
 WITH_TEMPLATES = ("deployments", "replica_sets", "stateful_sets", "daemon_sets", "jobs")
 """The fields of manifests whose objects have a pod template."""
+
+
+def pod_specs(manifests: Manifests) -> Iterator[tuple[str, PodSpec]]:
+    """Every pod spec, with the namespace of its pods."""
+    for field in WITH_TEMPLATES:
+        yield from ((each.metadata.namespace, each.template.spec) for each in getattr(manifests, field))
+    yield from ((each.metadata.namespace, each.job.template.spec) for each in manifests.cron_jobs)
+    yield from ((each.metadata.namespace, each.spec) for each in manifests.pods)
 
 
 def with_pod_specs(manifests: Manifests, change: Callable[[PodSpec, str], PodSpec]) -> Manifests:

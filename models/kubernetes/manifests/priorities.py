@@ -6,13 +6,13 @@ plugin/pkg/admission/priority/admission.go and pkg/apis/scheduling/validation/va
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 
 from attrs import evolve
 
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
-from clusterproof.models.kubernetes.manifests.pod_specs import WITH_TEMPLATES, with_pod_specs
+from clusterproof.models.kubernetes.manifests.pod_specs import pod_specs, with_pod_specs
 from clusterproof.models.kubernetes.objects import Manifests, PodSpec
 from clusterproof.models.kubernetes.objects.admission import PriorityClass
 
@@ -30,11 +30,11 @@ POLICIES = ("PreemptLowerPriority", "Never")
 
 def read_priority_class(top: Fields) -> PriorityClass:
     """A PriorityClass."""
-    metadata = read_metadata(top)
-    value = top.integer("value", 0, maximum=2**31 - 1, minimum=-(2**31))
+    metadata = read_metadata(top, namespaced=False)
+    value = top.integer("value", 0)
     if value > HIGHEST and metadata.name not in SYSTEM_PRIORITIES:
         top.fail("value", f"is at most {HIGHEST:,} for classes of one's own; write a smaller number")
-    top.text("description", "")
+    top.ignore("description")
     read = PriorityClass(
         metadata=metadata,
         value=value,
@@ -50,23 +50,16 @@ def with_priorities(manifests: Manifests) -> Manifests:
     """Manifests whose pods have the priorities that admission gives them. Unknown classes are reported."""
     classes = {each.metadata.name: each for each in manifests.priority_classes}
     default = next((each for each in manifests.priority_classes if each.global_default), None)
-    if not classes and not any(spec.priority_class_name for spec in _specs(manifests)):
+    if not classes and not any(spec.priority_class_name for _, spec in pod_specs(manifests)):
         return manifests
     missing = dict.fromkeys(
         f"PriorityClass/{name} is not in the manifests: its pods are assumed to have the priority that they state, or "
         "0."
-        for name in (spec.priority_class_name for spec in _specs(manifests))
+        for name in (spec.priority_class_name for _, spec in pod_specs(manifests))
         if name and name not in classes and name not in SYSTEM_PRIORITIES
     )
     admitted = with_pod_specs(manifests, lambda spec, _: _admitted(spec, classes, default))
     return evolve(admitted, not_modelled=(*manifests.not_modelled, *missing))
-
-
-def _specs(manifests: Manifests) -> Iterator[PodSpec]:
-    for field in WITH_TEMPLATES:
-        yield from (each.template.spec for each in getattr(manifests, field))
-    yield from (each.job.template.spec for each in manifests.cron_jobs)
-    yield from (each.spec for each in manifests.pods)
 
 
 def _admitted(spec: PodSpec, classes: Mapping[str, PriorityClass], default: PriorityClass | None) -> PodSpec:

@@ -10,7 +10,8 @@ import re
 
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
-from clusterproof.models.kubernetes.manifests.names import is_port_name
+from clusterproof.models.kubernetes.manifests.names import PORT_NAME
+from clusterproof.models.kubernetes.manifests.rules import one_of
 from clusterproof.models.kubernetes.objects import Probe
 
 HANDLERS = ("exec", "httpGet", "tcpSocket", "grpc")
@@ -36,24 +37,15 @@ def read_probe(container: Fields, name: str) -> Probe | None:
     )
     if name != "readinessProbe" and probe.success_threshold != 1:
         fields.fail("successThreshold", f"must be 1 in a {name}; write 1 or remove it")
-    if name == "readinessProbe" and fields.has("terminationGracePeriodSeconds"):
-        fields.fail("terminationGracePeriodSeconds", "a readinessProbe never kills; remove it")
     fields.close(("terminationGracePeriodSeconds",))
     return probe
 
 
 def _read_handler(fields: Fields) -> tuple[str, int | str | None, str]:
-    given = [name for name in HANDLERS if fields.has(name)]
-    if not given:
-        fields.close((*HANDLERS, *_TIMINGS))  # a misspelt handler is the more probable mistake
-        raise fields.error("a probe needs a handler; write httpGet, tcpSocket, grpc or exec")
-    if len(given) > 1:
-        fields.fail(given[1], f"a probe has one handler and {given[0]} is given too; remove one")
-    name = given[0]
+    name = one_of(fields, HANDLERS)
     handler = fields.required_fields(name, "write the handler")
     if name == "exec":
-        handler.texts("command")
-        handler.close()
+        _read_command(handler)
         return name, None, ""
     if name == "grpc":
         grpc_port = handler.required_integer("port", minimum=1, maximum=65535)
@@ -68,14 +60,12 @@ def _read_handler(fields: Fields) -> tuple[str, int | str | None, str]:
     return name, port, path
 
 
-_TIMINGS = (
-    "failureThreshold",
-    "initialDelaySeconds",
-    "periodSeconds",
-    "successThreshold",
-    "terminationGracePeriodSeconds",
-    "timeoutSeconds",
-)
+def _read_command(handler: Fields) -> tuple[str, ...]:
+    command = handler.texts("command")
+    if not command:
+        handler.fail("command", "is missing or empty; write the program and its arguments as a list")
+    handler.close()
+    return command
 
 
 def read_port(fields: Fields, name: str) -> int | str | None:
@@ -83,7 +73,7 @@ def read_port(fields: Fields, name: str) -> int | str | None:
     port = fields.integer_or_text(name)
     if isinstance(port, int) and not 1 <= port <= 65535:
         fields.fail(name, f"is {str(port)[:40]}; write a port between 1 and 65535")
-    if isinstance(port, str) and not is_port_name(port):
+    if isinstance(port, str) and not PORT_NAME(port):
         hint = "write the number without quotes" if port.isdigit() else "write a number or a name such as http"
         fields.fail(name, f"{quoted(port)} is not a port; {hint}")
     return port
@@ -100,7 +90,8 @@ def read_pre_stop_sleep(container: Fields) -> tuple[int | None, bool]:
     seconds, is_action = None, False
     pre_stop = lifecycle.fields("preStop")
     if pre_stop is not None:
-        seconds, is_action = _read_sleep(pre_stop), pre_stop.has("sleep")
+        is_action = one_of(pre_stop, ("exec", "httpGet", "sleep", "tcpSocket")) == "sleep"
+        seconds = _read_sleep(pre_stop)
         pre_stop.close(("exec", "httpGet", "tcpSocket"))
     lifecycle.close(("postStart", "stopSignal"))
     return seconds, is_action
@@ -125,15 +116,14 @@ def check_pre_stop_sleep(container: Fields, seconds: int | None, grace_seconds: 
 def _read_sleep(hook: Fields) -> int | None:
     sleep = hook.fields("sleep")
     if sleep is not None:
-        seconds = sleep.required_integer("seconds", minimum=0)
+        seconds = sleep.seconds("seconds", 0, minimum=0)
         sleep.close()
         return seconds
     command = hook.fields("exec")
     if command is None:
         return None
-    words = command.texts("command")
-    command.close()
-    match = _SLEEP.fullmatch(words[2].strip() if words[:1] and _is_shell(words) else " ".join(words))
+    words = _read_command(command)
+    match = _SLEEP.fullmatch(words[2].strip() if _is_shell(words) else " ".join(words))
     if match is None:
         hook.note("exec", "is not modelled, because only commands that sleep are supported")
         return None

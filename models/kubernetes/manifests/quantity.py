@@ -11,10 +11,11 @@ import re
 from fractions import Fraction
 
 LARGEST = 2**63 - 1
-"""The largest amount. The API server would reduce a larger one to this, which is certainly a mistake."""
+"""The largest amount. The API server reduces a larger one to this."""
 
-_LONGEST = 64  # characters; keeps numbers of a million digits out of int()
-_LARGEST_EXPONENT = 30
+_MAX_LENGTH = 200  # characters; keeps numbers of a million digits out of int()
+_MAX_EXPONENT = 300  # beyond it, every amount is the largest or rounds to the smallest
+_CPU = ("cpu", "requests.cpu", "limits.cpu")
 
 _SUFFIXES = {
     "n": Fraction(1, 10**9),
@@ -24,35 +25,34 @@ _SUFFIXES = {
     **{letter: Fraction(1000**power) for power, letter in enumerate("kMGTPE", start=1)},
     **{f"{letter}i": Fraction(1024**power) for power, letter in enumerate("KMGTPE", start=1)},
 }
-_QUANTITY = re.compile(r"([+-]?)(\d+\.?\d*|\.\d+)(?:[eE]([+-]?\d+)|([A-Za-z]*))", re.ASCII)
+_QUANTITY = re.compile(r"([+-]?)(\d*(?:\.\d*)?)(?:[eE]([+-]?\d+)|([A-Za-z]*))", re.ASCII)
 
 BYTE_RESOURCES = ("memory", "ephemeral-storage", "storage")
 HUGE_PAGES = "hugepages-"
 
 
 def parse_quantity(text: str) -> Fraction:
-    """The exact value of a quantity.
+    """The exact value of a quantity. Spaces around it do not count, and one without digits is 0.
 
-    Raises ValueError, with what to write instead, for values that the API server would refuse or reduce.
+    Raises ValueError, with what to write instead, for values that the API server would refuse.
     """
-    match = _QUANTITY.fullmatch(text) if len(text) <= _LONGEST else None
-    if match is None:
+    match = _QUANTITY.fullmatch(text.strip()) if text.strip() and len(text) <= _MAX_LENGTH else None
+    if match is None or not (match[2] or (match[4] or "") in _SUFFIXES):
         raise ValueError('is not a quantity; write for example 500m, 0.5, 2, "256Mi" or "1G"')
     sign, digits, exponent, suffix = match.groups()
     if exponent is None and suffix not in _SUFFIXES:
         raise ValueError(f"has the unknown suffix {suffix}; write one of {' '.join(filter(None, _SUFFIXES))}")
-    if exponent is not None and abs(int(exponent)) > _LARGEST_EXPONENT:
-        raise ValueError(f"has an exponent beyond {_LARGEST_EXPONENT}; write a smaller one")
-    scale = Fraction(10) ** int(exponent) if exponent is not None else _SUFFIXES[suffix]
-    value = Fraction(f"0{digits}".rstrip(".")) * scale
-    if value > LARGEST:
-        raise ValueError("is too large; write at most 2^63 - 1, just under 8Ei")
+    if exponent is None:
+        scale = _SUFFIXES[suffix]
+    else:
+        scale = Fraction(10) ** max(-_MAX_EXPONENT, min(int(exponent), _MAX_EXPONENT))
+    value = min(Fraction(f"0{digits}".rstrip(".")) * scale, Fraction(LARGEST))
     return -value if sign == "-" else value
 
 
 def cpu_millicores(text: str) -> int:
     """A cpu quantity in thousandths of a core, rounded up as the scheduler does (Quantity.MilliValue)."""
-    return _bounded(math.ceil(parse_quantity(text) * 1000))
+    return min(math.ceil(parse_quantity(text) * 1000), LARGEST)
 
 
 def memory_bytes(text: str) -> int:
@@ -60,25 +60,24 @@ def memory_bytes(text: str) -> int:
     return math.ceil(parse_quantity(text))
 
 
+def rounded_amount(resource: str, text: str) -> int:
+    """An amount in the unit of the model: cpu in millicores, everything else in whole bytes or pieces."""
+    return cpu_millicores(text) if resource in _CPU else memory_bytes(text)
+
+
 def resource_amount(resource: str, text: str) -> int:
-    """A request or limit in the unit of the model: cpu in millicores, memory in bytes.
+    """A request, limit or quota in the unit of the model.
 
-    Other resources must be whole numbers. Raises ValueError if the API server would refuse. Source:
-    pkg/apis/core/validation/validation.go (ValidateResourceQuantityValue)
+    Raises ValueError if the API server would refuse. Source: pkg/apis/core/validation (ValidateResourceQuantityValue)
     """
-    if parse_quantity(text) < 0:
-        raise ValueError("is negative; write 0 or more")
-    if resource == "cpu":
-        return cpu_millicores(text)
-    if resource in BYTE_RESOURCES or resource.startswith(HUGE_PAGES):
-        return memory_bytes(text)
     value = parse_quantity(text)
-    if value.denominator != 1:
+    if value < 0:
+        raise ValueError("is negative; write 0 or more")
+    if (resource == "pods" or is_extended(resource)) and math.ceil(value * 1000) % 1000:
         raise ValueError("is not whole; this resource is counted in pieces, write a whole number")
-    return int(value)
+    return rounded_amount(resource, text)
 
 
-def _bounded(value: int) -> int:
-    if value > LARGEST:
-        raise ValueError("is too large; write at most 2^63 - 1 thousandths of a core")
-    return value
+def is_extended(resource: str) -> bool:
+    """Whether a resource is not of Kubernetes itself. Source: pkg/apis/core/helper (IsExtendedResourceName)"""
+    return "/" in resource and "kubernetes.io/" not in resource and not resource.startswith("requests.")

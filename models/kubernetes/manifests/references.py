@@ -13,6 +13,8 @@ from attrs import evolve
 
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Document, Fields
+from clusterproof.models.kubernetes.manifests.names import DATA_KEY, DNS_SUBDOMAIN
+from clusterproof.models.kubernetes.manifests.volumes import volumes_of
 from clusterproof.models.kubernetes.objects import PodSpec
 from clusterproof.models.kubernetes.objects.other import KeyRef
 
@@ -27,14 +29,8 @@ def with_references(read: PodSpec, spec: Fields, claims: Collection[str] = ()) -
     mounts a missing volume.
     """
     seen = Fields.of(spec.node, spec.path, Document(spec.document.file), spec.line)  # notes are recorded elsewhere
-    volumes = seen.items("volumes")
-    names: list[str] = []
-    for volume in volumes:
-        name = volume.text("name", "")
-        if name in names:
-            volume.fail("name", f"{quoted(name)} names two volumes of this pod; write different names")
-        names.append(name)
-    names += claims
+    volumes = volumes_of(seen, claims)
+    names = dict.fromkeys([*(volume.text("name", "") for volume in volumes), *claims])
     keys: list[KeyRef] = []
     secrets: list[str] = []
     for container in (*seen.items("initContainers"), *seen.items("containers")):
@@ -77,7 +73,8 @@ def _keys_of_variables(container: Fields) -> Iterator[KeyRef]:
         for field, kind in KEYS:
             reference = value_from.fields(field)
             if reference is not None and not reference.boolean("optional", default=False):
-                yield KeyRef(kind, reference.text("name", ""), reference.text("key", ""))
+                name = DNS_SUBDOMAIN.required(reference, "name", f"write the {kind}'s name")
+                yield KeyRef(kind, name, DATA_KEY.required(reference, "key", f"write the key in the {kind}"))
 
 
 def _keys_of_files(volume: Fields, secret_name: str) -> Iterator[KeyRef]:
@@ -87,4 +84,4 @@ def _keys_of_files(volume: Fields, secret_name: str) -> Iterator[KeyRef]:
         if source is not None and not source.boolean("optional", default=False):
             name = source.text(secret_name if kind == "Secret" else "name", "")
             for item in source.items("items"):
-                yield KeyRef(kind, name, item.text("key", ""))
+                yield KeyRef(kind, name, item.required_text("key", f"write the key in the {kind}"))

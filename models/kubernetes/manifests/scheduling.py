@@ -11,8 +11,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed
+from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
-from clusterproof.models.kubernetes.manifests.names import check_label_key
+from clusterproof.models.kubernetes.manifests.names import DNS_LABEL, DNS_SUBDOMAIN, LABEL_KEY, LABEL_VALUE
+from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
 from clusterproof.models.kubernetes.manifests.selectors import NODE_OPERATORS, read_label_selector, read_requirement
 from clusterproof.models.kubernetes.objects import (
     NodeSelectorTerm,
@@ -28,6 +31,7 @@ REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
 NODE_POLICIES = ("Honor", "Ignore")
 MOST_WEIGHT = 100
+_KEY_HINT = "write a node label such as kubernetes.io/hostname"
 
 
 @frozen(kw_only=True)
@@ -76,26 +80,36 @@ def _read_node_affinity(
             required.fail("nodeSelectorTerms", "needs at least one term; write one or remove the affinity")
         required.close()
     preferred = tuple(
-        PreferredSchedulingTerm(weight=weight, preference=read_node_selector_term(term))
-        for weight, term in _preferred(node_affinity, "preference", "write the matchExpressions of nodes to prefer")
+        PreferredSchedulingTerm(weight=weight, preference=read_node_selector_term(term, preferred=True))
+        for weight, term in _preferred(node_affinity, "preference")
     )
     node_affinity.close()
     return terms, preferred
 
 
-def _preferred(affinity: Fields, name: str, hint: str) -> Iterator[tuple[int, Fields]]:
+def _preferred(affinity: Fields, name: str) -> Iterator[tuple[int, Fields]]:
     """The preferred terms of an affinity, each with its weight; name: the field that contains each of them."""
     for term in affinity.items(PREFERRED):
-        yield term.required_integer("weight", minimum=1, maximum=MOST_WEIGHT), term.required_fields(name, hint)
+        yield term.required_integer("weight", minimum=1, maximum=MOST_WEIGHT), term.fields_or_empty(name)
         term.close()
 
 
-def read_node_selector_term(term: Fields) -> NodeSelectorTerm:
-    """One term of a node selector."""
+def read_node_selector_term(term: Fields, *, preferred: bool = False) -> NodeSelectorTerm:
+    """One term of a node selector. The API server accepts some that the scheduler cannot parse."""
+    items = term.items("matchExpressions")
     read = NodeSelectorTerm(
-        match_expressions=tuple(read_requirement(item, NODE_OPERATORS) for item in term.items("matchExpressions")),
-        match_fields=tuple(read_requirement(item, ("In", "NotIn"), labels=False) for item in term.items("matchFields")),
+        match_expressions=tuple(
+            read_requirement(item, NODE_OPERATORS, None if preferred else LABEL_VALUE) for item in items
+        ),
+        match_fields=tuple(
+            read_requirement(item, ("In", "NotIn"), DNS_SUBDOMAIN) for item in term.items("matchFields")
+        ),
     )
+    for item, requirement in zip(items, read.match_expressions, strict=True):
+        if not is_well_formed(requirement):
+            effect = "the pod is not scheduled while several nodes fit" if preferred else "this term matches no node"
+            wanted = "an integer" if requirement.operator in ("Gt", "Lt") else "label values"
+            item.warn("values", f"cannot be parsed by the scheduler, so {effect}; write {wanted}")
     for requirement in read.match_fields:
         if requirement.key != "metadata.name" or len(requirement.values) != 1:
             term.fail("matchFields", "only metadata.name with one value is supported; use matchExpressions")
@@ -113,7 +127,7 @@ def _read_pod_affinity(
     required = tuple(_read_pod_affinity_term(term) for term in fields.items(REQUIRED))
     preferred = tuple(
         WeightedPodAffinityTerm(weight=weight, pod_affinity_term=_read_pod_affinity_term(term))
-        for weight, term in _preferred(fields, "podAffinityTerm", "write the labelSelector and topologyKey under it")
+        for weight, term in _preferred(fields, "podAffinityTerm")
     )
     fields.close()
     return required, preferred
@@ -121,21 +135,23 @@ def _read_pod_affinity(
 
 def _read_pod_affinity_term(term: Fields) -> PodAffinityTerm:
     read = PodAffinityTerm(
-        topology_key=_read_topology_key(term),
+        topology_key=LABEL_KEY.required(term, "topologyKey", _KEY_HINT),
         label_selector=read_label_selector(term, "labelSelector"),
-        namespaces=term.texts("namespaces"),
+        namespaces=tuple(DNS_LABEL.check(term, "namespaces", name) for name in term.texts("namespaces")),
         namespace_selector=read_label_selector(term, "namespaceSelector"),
-        match_label_keys=term.texts("matchLabelKeys"),
-        mismatch_label_keys=term.texts("mismatchLabelKeys"),
+        match_label_keys=_read_label_keys(term, "matchLabelKeys"),
+        mismatch_label_keys=_read_label_keys(term, "mismatchLabelKeys"),
     )
     term.close()
     return read
 
 
-def _read_topology_key(fields: Fields) -> str:
-    key = fields.required_text("topologyKey", "write a node label such as kubernetes.io/hostname")
-    check_label_key(fields, "topologyKey", key)
-    return key
+def _read_label_keys(fields: Fields, name: str) -> tuple[str, ...]:
+    """Keys whose values in the pod are added to the labelSelector. Source: validateLabelKeys"""
+    keys = tuple(LABEL_KEY.check(fields, name, key) for key in fields.texts(name))
+    if keys and not fields.has("labelSelector"):
+        fields.fail(name, "needs a labelSelector; write one, or labelSelector: {} for these keys alone")
+    return keys
 
 
 def read_tolerations(spec: Fields) -> tuple[Toleration, ...]:
@@ -145,15 +161,13 @@ def read_tolerations(spec: Fields) -> tuple[Toleration, ...]:
 
 def _read_toleration(fields: Fields) -> Toleration:
     toleration = Toleration(
-        key=fields.text("key", ""),
+        key=LABEL_KEY.optional(fields, "key"),
         operator=fields.choice("operator", ("Equal", "Exists"), "Equal"),
-        value=fields.text("value", ""),
+        value=LABEL_VALUE.optional(fields, "value"),
         effect=fields.choice("effect", EFFECTS, ""),
-        toleration_seconds=fields.integer("tolerationSeconds", None, minimum=-(2**63), maximum=2**63 - 1),
+        toleration_seconds=fields.seconds("tolerationSeconds", None),
     )
-    if toleration.key:
-        check_label_key(fields, "key", toleration.key)
-    elif toleration.operator != "Exists":
+    if not toleration.key and toleration.operator != "Exists":
         fields.fail("operator", "an empty key tolerates every taint only with operator Exists; write a key or Exists")
     if toleration.operator == "Exists" and toleration.value:
         fields.fail("value", "operator Exists takes no value; remove the value or write operator: Equal")
@@ -165,7 +179,11 @@ def _read_toleration(fields: Fields) -> Toleration:
 
 def read_topology_spread(spec: Fields) -> tuple[TopologySpreadConstraint, ...]:
     """The topology spread constraints of a pod."""
-    return tuple(_read_constraint(fields) for fields in spec.items("topologySpreadConstraints"))
+    items = spec.items("topologySpreadConstraints")
+    read = tuple(map(_read_constraint, items))
+    keys = (f"{each.topology_key} with {each.when_unsatisfiable}" for each in read)
+    refuse_repeats(zip(items, keys, strict=True), "topologyKey")
+    return read
 
 
 def _read_constraint(fields: Fields) -> TopologySpreadConstraint:
@@ -174,14 +192,16 @@ def _read_constraint(fields: Fields) -> TopologySpreadConstraint:
         fields.fail("whenUnsatisfiable", "is missing; write DoNotSchedule or ScheduleAnyway")
     constraint = TopologySpreadConstraint(
         max_skew=fields.required_integer("maxSkew", minimum=1),
-        topology_key=_read_topology_key(fields),
+        topology_key=fields.required_text("topologyKey", _KEY_HINT),
         when_unsatisfiable=when_unsatisfiable,
         label_selector=read_label_selector(fields, "labelSelector"),
         min_domains=fields.integer("minDomains", None, minimum=1),
         node_affinity_policy=fields.choice("nodeAffinityPolicy", NODE_POLICIES, "Honor"),
         node_taints_policy=fields.choice("nodeTaintsPolicy", NODE_POLICIES, "Ignore"),
-        match_label_keys=fields.texts("matchLabelKeys"),
+        match_label_keys=_read_label_keys(fields, "matchLabelKeys"),
     )
+    if not LABEL_KEY(constraint.topology_key):
+        fields.warn("topologyKey", f"is {quoted(constraint.topology_key)}, which no node can have as a label")
     if constraint.min_domains is not None and when_unsatisfiable != "DoNotSchedule":
         fields.fail("minDomains", "needs whenUnsatisfiable: DoNotSchedule; write that or remove minDomains")
     fields.close()

@@ -6,17 +6,16 @@ staging/src/k8s.io/apimachinery/pkg/apis/meta/v1/validation/validation.go
 
 from __future__ import annotations
 
-import re
-
 from clusterproof.models.kubernetes.decisions.selectors import matches
-from clusterproof.models.kubernetes.manifests.fields import Fields
-from clusterproof.models.kubernetes.manifests.names import check_label_key, check_label_value, check_labels
+from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
+from clusterproof.models.kubernetes.manifests.names import LABEL_KEY, LABEL_VALUE, Syntax, read_labels
 from clusterproof.models.kubernetes.objects import Labels, LabelSelector, Requirement
 
 LABEL_OPERATORS = ("In", "NotIn", "Exists", "DoesNotExist")
 NODE_OPERATORS = (*LABEL_OPERATORS, "Gt", "Lt")
 
-_INTEGER = re.compile(r"[+-]?[0-9]{1,18}", re.ASCII)
+_FIELDS = ("matchLabels", "matchExpressions")
+_UNDER_MATCH_LABELS = "; labels of this selector stand under matchLabels"
 
 
 def read_label_selector(parent: Fields, name: str) -> LabelSelector | None:
@@ -24,28 +23,20 @@ def read_label_selector(parent: Fields, name: str) -> LabelSelector | None:
     fields = parent.fields(name)
     if fields is None:
         return None
-    match_labels = fields.text_map("matchLabels")
-    check_labels(fields, "matchLabels", match_labels)
+    match_labels = read_labels(fields, "matchLabels")
     match_expressions = tuple(
         read_requirement(expression, LABEL_OPERATORS) for expression in fields.items("matchExpressions")
     )
-    hint_at_plain_selector(fields)
-    fields.close()
+    fields.close(advice=_UNDER_MATCH_LABELS)
     return LabelSelector(match_labels=match_labels, match_expressions=match_expressions)
 
 
-def hint_at_plain_selector(fields: Fields) -> None:
-    """Refuse labels directly under the selector, as in a Service, and say how to correct it."""
-    for name in fields.names():
-        if name not in ("matchLabels", "matchExpressions") and not name.lower().startswith("match"):
-            fields.fail(name, "labels of this selector stand under matchLabels; write matchLabels: above it")
+def read_requirement(fields: Fields, operators: tuple[str, ...], syntax: Syntax | None = LABEL_VALUE) -> Requirement:
+    """One expression; In and NotIn need values, Exists and DoesNotExist forbid them, Gt and Lt take one.
 
-
-def read_requirement(fields: Fields, operators: tuple[str, ...], *, labels: bool = True) -> Requirement:
-    """One expression; In and NotIn need values, Exists and DoesNotExist forbid them, Gt and Lt take one integer."""
-    key = fields.required_text("key", "write the label's key")
-    if labels:
-        check_label_key(fields, "key", key)
+    syntax: of the values; None where the API server takes any.
+    """
+    key = LABEL_KEY.required(fields, "key", "write the label's key")
     operator = fields.choice("operator", operators, None)
     if operator is None:
         fields.fail("operator", f"is missing; write one of {', '.join(operators)}")
@@ -54,10 +45,10 @@ def read_requirement(fields: Fields, operators: tuple[str, ...], *, labels: bool
         fields.fail("values", f"{operator} needs at least one value; write values: [...]")
     if operator in ("Exists", "DoesNotExist") and values:
         fields.fail("values", f"{operator} takes no values; remove them")
-    if operator in ("Gt", "Lt") and (len(values) != 1 or not _INTEGER.fullmatch(values[0])):
+    if operator in ("Gt", "Lt") and len(values) != 1:
         fields.fail("values", f'{operator} takes one integer; write values: ["4"]')
-    for value in values if labels and operator in ("In", "NotIn") else ():
-        check_label_value(fields, "values", value)
+    if syntax is not None and operator in ("In", "NotIn"):
+        values = tuple(syntax.check(fields, "values", value) for value in values)
     fields.close()
     return Requirement(key=key, operator=operator, values=values)
 
@@ -71,8 +62,19 @@ def read_workload_selector(spec: Fields, template_labels: Labels) -> LabelSelect
     if selector is None:
         spec.fail("selector", "is missing; write matchLabels that the template's labels match (render patches first)")
     if not selector.match_labels and not selector.match_expressions:
+        fields = spec.fields_or_empty("selector")
+        for name in fields.names():
+            if name not in _FIELDS:
+                fields.fail(
+                    name, f"Kubernetes has no such field here{did_you_mean(name, _FIELDS) or _UNDER_MATCH_LABELS}"
+                )
         spec.fail("selector", "is empty; write matchLabels that the template's labels match")
+    refuse_other_labels(spec, selector, template_labels)
+    return selector
+
+
+def refuse_other_labels(spec: Fields, selector: LabelSelector, template_labels: Labels) -> None:
+    """Refuse a selector that does not select the pods of its own template."""
     if not matches(selector, template_labels):
         labels = ", ".join(f"{key}={value}" for key, value in template_labels.items()) or "none"
         spec.fail("selector", f"does not match the labels of the template ({labels}); write the same labels in both")
-    return selector

@@ -10,29 +10,30 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.fields import INT32_MAX, Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
+from clusterproof.models.kubernetes.manifests.names import DNS_LABEL
 from clusterproof.models.kubernetes.manifests.pods import read_pod_template
+from clusterproof.models.kubernetes.manifests.rules import read_count_or_percent, unless_disabled
 from clusterproof.models.kubernetes.manifests.selectors import read_workload_selector
 from clusterproof.models.kubernetes.manifests.storage import read_claim_templates
-from clusterproof.models.kubernetes.manifests.workloads import SPEC_HINT, read_replicas
+from clusterproof.models.kubernetes.manifests.workloads import SPEC_HINT
 from clusterproof.models.kubernetes.objects import DaemonSet, IntOrPercent, StatefulSet
 
 STRATEGIES = ("RollingUpdate", "OnDelete")
 POLICIES = ("OrderedReady", "Parallel")
-LARGEST_ORDINAL = 10_000
-"""Kubernetes allows any number; larger ones would be unreadable."""
 
 
 def read_stateful_set(top: Fields) -> StatefulSet:
     """A StatefulSet with its defaults."""
-    metadata = read_metadata(top)
+    metadata = read_metadata(top, syntax=DNS_LABEL)
     spec = top.required_fields("spec", SPEC_HINT)
-    template = read_pod_template(spec)
+    claims = read_claim_templates(spec)
+    template = read_pod_template(spec, claims=dict.fromkeys(each.metadata.name for each in claims))
     strategy, partition, max_unavailable = _read_stateful_strategy(spec)
     stateful_set = StatefulSet(
         metadata=metadata,
-        replicas=read_replicas(spec),
+        replicas=spec.integer("replicas", 1, minimum=0),
         replicas_given=spec.has("replicas"),
         selector=read_workload_selector(spec, template.labels),
         template=template,
@@ -41,11 +42,11 @@ def read_stateful_set(top: Fields) -> StatefulSet:
         partition=partition,
         max_unavailable=max_unavailable,
         start=_read_start(spec),
-        service_name=spec.text("serviceName", ""),
-        volume_claim_templates=read_claim_templates(spec),
+        service_name=DNS_LABEL.optional(spec, "serviceName"),
+        volume_claim_templates=claims,
         volume_claims_retained=_read_retention(spec),
         min_ready_seconds=spec.integer("minReadySeconds", 0, minimum=0),
-        revision_history_limit=spec.integer("revisionHistoryLimit", 10, minimum=0),
+        revision_history_limit=_read_history_limit(spec),
         source=top.source,
     )
     spec.close()
@@ -55,27 +56,29 @@ def read_stateful_set(top: Fields) -> StatefulSet:
 
 def _read_stateful_strategy(spec: Fields) -> tuple[str, int, IntOrPercent | None]:
     """The strategy's type, partition and maxUnavailable; the last two have no effect for OnDelete."""
-    strategy = spec.fields("updateStrategy")
-    if strategy is None:
-        return "RollingUpdate", 0, None
+    strategy = spec.fields_or_empty("updateStrategy")
     kind = strategy.choice("type", STRATEGIES, "RollingUpdate")
-    rolling = _read_rolling(strategy, kind)
-    if rolling is None:
-        return kind, 0, None
+    if kind == "OnDelete" and strategy.has("rollingUpdate"):
+        strategy.fail("rollingUpdate", "may not be given with type: OnDelete; remove it or write type: RollingUpdate")
+    rolling = strategy.fields_or_empty("rollingUpdate")
     partition = rolling.integer("partition", 0, minimum=0)
-    max_unavailable = rolling.count_or_percent("maxUnavailable")
-    if max_unavailable in (0, "0%"):
-        rolling.fail("maxUnavailable", "is 0, so that no pod could ever be updated; write 1 for example")
+    max_unavailable = unless_disabled(rolling, lambda: _read_max_unavailable(rolling))
     rolling.close()
+    strategy.close()
     return kind, partition, max_unavailable
 
 
-def _read_rolling(strategy: Fields, kind: str) -> Fields | None:
-    rolling = strategy.fields("rollingUpdate")
-    if kind == "OnDelete" and rolling is not None:
-        strategy.fail("rollingUpdate", "may not be given with type: OnDelete; remove it or write type: RollingUpdate")
-    strategy.close()
-    return rolling
+def _read_max_unavailable(rolling: Fields) -> IntOrPercent | None:
+    max_unavailable = read_count_or_percent(rolling, "maxUnavailable")
+    if max_unavailable in (0, "0%"):
+        rolling.fail("maxUnavailable", "is 0, so that no pod could ever be updated; write 1 for example")
+    return max_unavailable
+
+
+def _read_history_limit(spec: Fields) -> int:
+    """A negative limit keeps all revisions. Source: stateful_set_control.go (truncateHistory)"""
+    limit = spec.integer("revisionHistoryLimit", 10)
+    return INT32_MAX if limit < 0 else limit
 
 
 def _read_retention(spec: Fields) -> tuple[str, str]:
@@ -92,12 +95,8 @@ def _read_retention(spec: Fields) -> tuple[str, str]:
 
 
 def _read_start(spec: Fields) -> int:
-    ordinals = spec.fields("ordinals")
-    if ordinals is None:
-        return 0
+    ordinals = spec.fields_or_empty("ordinals")
     start = ordinals.integer("start", 0, minimum=0)
-    if start > LARGEST_ORDINAL:
-        ordinals.fail("start", f"is {start}, and at most {LARGEST_ORDINAL} can be checked; write a smaller one")
     ordinals.close()
     return start
 
@@ -125,8 +124,6 @@ def read_daemon_set(top: Fields) -> DaemonSet:
         revision_history_limit=spec.integer("revisionHistoryLimit", 10, minimum=0),
         source=top.source,
     )
-    if spec.has("replicas"):
-        spec.fail("replicas", "a DaemonSet runs one pod on every node that fits; remove it or write kind: Deployment")
     spec.close()
     top.close(("status",))
     return daemon_set
@@ -138,10 +135,14 @@ def _read_daemon_strategy(spec: Fields) -> _DaemonStrategy:
     if strategy is None:
         return _DaemonStrategy()
     kind = strategy.choice("type", STRATEGIES, "RollingUpdate")
-    rolling = _read_rolling(strategy, kind)
-    if rolling is None:
+    rolling = strategy.fields("rollingUpdate")
+    strategy.close()
+    if rolling is None or kind == "OnDelete":
         return _DaemonStrategy(kind)
-    given_surge, given_unavailable = rolling.count_or_percent("maxSurge"), rolling.count_or_percent("maxUnavailable")
+    given_surge, given_unavailable = (
+        read_count_or_percent(rolling, "maxSurge"),
+        read_count_or_percent(rolling, "maxUnavailable"),
+    )
     surge = 0 if given_surge is None else given_surge
     unavailable = 1 if given_unavailable is None else given_unavailable
     surges, spares = surge not in (0, "0%"), unavailable not in (0, "0%")

@@ -10,6 +10,9 @@ from clusterproof.models.kubernetes.manifests.containers import read_resource_am
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
+from clusterproof.models.kubernetes.manifests.names import DNS_SUBDOMAIN, LABEL_KEY
+from clusterproof.models.kubernetes.manifests.quantity import rounded_amount
+from clusterproof.models.kubernetes.manifests.rules import one_of
 from clusterproof.models.kubernetes.manifests.scheduling import read_node_selector_term
 from clusterproof.models.kubernetes.manifests.selectors import read_label_selector
 from clusterproof.models.kubernetes.objects import NodeSelectorTerm, ObjectMeta, Requirement
@@ -62,15 +65,15 @@ def read_claim_templates(spec: Fields) -> tuple[PersistentVolumeClaim, ...]:
 def _read_claim_spec(top: Fields, metadata: ObjectMeta) -> PersistentVolumeClaim:
     spec = top.required_fields("spec", "write accessModes and resources")
     resources = spec.required_fields("resources", "write resources: {requests: {storage: 1Gi}}")
-    amounts = read_resource_amounts(resources, "requests")
-    if not amounts.get("storage"):
+    amounts = read_resource_amounts(resources, "requests", rounded_amount)
+    if amounts.get("storage", 0) <= 0:
         resources.fail("requests", "has no storage; write for example requests: {storage: 1Gi}")
     resources.close(("limits",))
     claim = PersistentVolumeClaim(
         metadata=metadata,
         access_modes=_read_access_modes(spec),
         storage_bytes=amounts["storage"],
-        storage_class=spec.text("storageClassName", None) if spec.has("storageClassName") else None,
+        storage_class=spec.text("storageClassName", None) and DNS_SUBDOMAIN.optional(spec, "storageClassName"),
         volume_name=spec.text("volumeName", ""),
         selector=read_label_selector(spec, "selector"),
         source=top.source,
@@ -100,14 +103,17 @@ def read_volume(top: Fields) -> PersistentVolume:
     terms = None if required is None else tuple(map(read_node_selector_term, required.items("nodeSelectorTerms")))
     if spec.has("local") and not terms:
         spec.fail("nodeAffinity", "is missing; a local volume needs the node that it is on")
+    capacity = read_resource_amounts(spec, "capacity").get("storage")
+    if not capacity:
+        spec.fail("capacity", "has no storage; write for example capacity: {storage: 1Gi}")
     claim = spec.fields("claimRef")
     volume = PersistentVolume(
         metadata=metadata,
         access_modes=_read_access_modes(spec),
-        storage_bytes=read_resource_amounts(spec, "capacity").get("storage", 0),
-        storage_class=spec.text("storageClassName", ""),
+        storage_bytes=capacity,
+        storage_class=DNS_SUBDOMAIN.optional(spec, "storageClassName"),
         claim=None if claim is None else (claim.text("namespace", "") or "default", claim.text("name", "")),
-        attached=any(map(spec.has, DISKS)),
+        attached=one_of(spec, (*DISKS, *SHARED_FILE_SYSTEMS, *DIRECTORIES)) in DISKS,
         nodes=terms,
         source=top.source,
     )
@@ -138,7 +144,9 @@ def read_storage_class(top: Fields) -> StorageClass:
 def _read_topology_term(term: Fields) -> NodeSelectorTerm:
     expressions = []
     for fields in term.items("matchLabelExpressions"):
-        key, values = fields.required_text("key", "write the label's key"), fields.texts("values")
+        key, values = LABEL_KEY.required(fields, "key", "write the label's key"), fields.texts("values")
+        if not values:
+            fields.fail("values", "is missing or empty; write at least one value")
         expressions.append(Requirement(key=key, operator="In", values=values))
         fields.close()
     term.close()

@@ -13,7 +13,7 @@ from attrs import Factory, evolve
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.lists import text_at
-from clusterproof.models.kubernetes.manifests.pods import ROOT_CERTIFICATE
+from clusterproof.models.kubernetes.manifests.volumes import ROOT_CERTIFICATE
 from clusterproof.models.kubernetes.manifests.yaml_tree import Entry, ListNode, MapNode, Node, ScalarNode
 from clusterproof.models.kubernetes.objects import Source
 

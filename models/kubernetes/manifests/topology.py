@@ -14,7 +14,7 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError, quote
 from clusterproof.models.kubernetes.manifests.fields import Document, Fields
 from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.limits import MOST_NODES
-from clusterproof.models.kubernetes.manifests.names import check_labels
+from clusterproof.models.kubernetes.manifests.names import LABEL_KEY, LABEL_VALUE
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 from clusterproof.models.kubernetes.objects import NodeSpec, PortMapping, Taint, Topology
 from clusterproof.models.kubernetes.objects.storage import StorageKind
@@ -86,7 +86,7 @@ def _read_file(path: Path) -> Topology:
         line = documents[1].line if documents else 1
         message = f"must hold one kind cluster configuration, not {len(documents)} documents; remove the others"
         raise ManifestError(file, line, "document", message)
-    return _read_cluster(Fields.of(documents[0], "", Document(file, "Cluster")))
+    return _read_cluster(Fields.of(documents[0], "", Document(file, "Cluster", strict=True)))
 
 
 def _read_cluster(top: Fields) -> Topology:
@@ -157,9 +157,10 @@ def _name_nodes(cluster: str, roles: tuple[str, ...], labels: tuple[dict[str, st
 
 
 def _read_labels(node: Fields) -> dict[str, str]:
-    labels = node.text_map("labels")
-    check_labels(node, "labels", labels)
-    return labels
+    return {
+        LABEL_KEY.check(node, "labels", key): LABEL_VALUE.check(node, "labels", value)
+        for key, value in node.text_map("labels").items()
+    }
 
 
 def _read_port_mappings(node: Fields, name: str) -> tuple[PortMapping, ...]:

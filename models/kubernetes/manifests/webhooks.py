@@ -9,8 +9,9 @@ from __future__ import annotations
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
-from clusterproof.models.kubernetes.manifests.names import is_dns_label
+from clusterproof.models.kubernetes.manifests.names import DNS_LABEL
 from clusterproof.models.kubernetes.manifests.pod_security import refuse_unknown_policy
+from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
 from clusterproof.models.kubernetes.manifests.selectors import read_label_selector
 from clusterproof.models.kubernetes.objects import LabelSelector
 from clusterproof.models.kubernetes.objects.admission import Namespace, Webhook, WebhookConfiguration, WebhookRule
@@ -31,7 +32,7 @@ def read_mutating_webhooks(top: Fields) -> WebhookConfiguration:
 
 def read_namespace(top: Fields) -> Namespace:
     """A Namespace."""
-    metadata = read_metadata(top, is_name=is_dns_label, namespaced=False)
+    metadata = read_metadata(top, syntax=DNS_LABEL, namespaced=False)
     refuse_unknown_policy(top.required_fields("metadata", ""), metadata.labels)
     spec = top.fields("spec")
     if spec is not None:
@@ -43,7 +44,9 @@ def read_namespace(top: Fields) -> Namespace:
 
 def _read_configuration(top: Fields, kind: str) -> WebhookConfiguration:
     metadata = read_metadata(top, namespaced=False)
-    webhooks = tuple(_read_webhook(fields, kind) for fields in top.items("webhooks"))
+    items = top.items("webhooks")
+    webhooks = tuple(_read_webhook(fields, kind) for fields in items)
+    refuse_repeats(zip(items, (each.name for each in webhooks), strict=True), "name")
     top.close()
     return WebhookConfiguration(kind=kind, metadata=metadata, webhooks=webhooks, source=top.source)
 
@@ -53,10 +56,6 @@ def _read_webhook(fields: Fields, kind: str) -> Webhook:
     name = fields.required_text("name", "write for example policy.example.com")
     if name.count(".") < 2:
         fields.fail("name", f"{quoted(name)} has fewer than three parts; write for example policy.example.com")
-    if not fields.texts("admissionReviewVersions"):
-        fields.fail("admissionReviewVersions", "is missing; write [v1]")
-    if fields.choice("sideEffects", ("None", "NoneOnDryRun"), None) is None:
-        fields.fail("sideEffects", "is missing; write None")
     service, port = _read_service(fields)
     webhook = Webhook(
         name=name,
@@ -68,10 +67,9 @@ def _read_webhook(fields: Fields, kind: str) -> Webhook:
         object_selector=read_label_selector(fields, "objectSelector") or LabelSelector(),
         conditional=bool(fields.items("matchConditions")),
     )
-    fields.choice("matchPolicy", ("Exact", "Equivalent"), "Equivalent")
-    fields.integer("timeoutSeconds", 10, minimum=1, maximum=30)
+    fields.ignore("admissionReviewVersions", "matchPolicy", "sideEffects", "timeoutSeconds")
     if kind == "MutatingWebhookConfiguration":
-        fields.choice("reinvocationPolicy", ("Never", "IfNeeded"), "Never")
+        fields.ignore("reinvocationPolicy")
     fields.close()
     return webhook
 
@@ -100,7 +98,7 @@ def _read_rule(fields: Fields) -> WebhookRule:
     """Source: validateRuleWithOperations"""
     lists = {name: fields.texts(name) for name in ("operations", "apiGroups", "apiVersions", "resources")}
     for name, words in lists.items():
-        if not words:
+        if not words or (name != "apiGroups" and not all(words)):
             fields.fail(name, 'is missing; write a list such as ["*"]')
     for operation in lists["operations"]:
         if operation not in OPERATIONS:

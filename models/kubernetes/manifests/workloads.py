@@ -11,15 +11,13 @@ from typing import TypeVar
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.pods import read_pod_template
+from clusterproof.models.kubernetes.manifests.rules import read_count_or_percent
 from clusterproof.models.kubernetes.manifests.selectors import read_workload_selector
 from clusterproof.models.kubernetes.objects import Deployment, IntOrPercent, ObjectMeta, ReplicaSet, Rollout, Source
 
 EqualPods = TypeVar("EqualPods", ReplicaSet, Rollout)
 
 DEFAULT_SHARE = "25%"
-MOST_REPLICAS = 250
-"""More cannot be checked, because every pod and its replacement are part of the state."""
-
 SPEC_HINT = "write the spec with selector and template (render patches first)"
 
 
@@ -31,7 +29,7 @@ def read_deployment(top: Fields) -> Deployment:
     strategy, max_surge, max_unavailable = _read_strategy(spec)
     deployment = Deployment(
         metadata=metadata,
-        replicas=read_replicas(spec),
+        replicas=spec.integer("replicas", 1, minimum=0),
         replicas_given=spec.has("replicas"),
         selector=read_workload_selector(spec, template.labels),
         template=template,
@@ -53,14 +51,6 @@ def read_deployment(top: Fields) -> Deployment:
     return deployment
 
 
-def read_replicas(spec: Fields) -> int:
-    """The number of replicas."""
-    replicas = spec.integer("replicas", 1, minimum=0)
-    if replicas > MOST_REPLICAS:
-        spec.fail("replicas", f"is {replicas}, and at most {MOST_REPLICAS} can be checked; write fewer")
-    return replicas
-
-
 def _read_strategy(spec: Fields) -> tuple[str, IntOrPercent, IntOrPercent]:
     """The strategy's type, maxSurge and maxUnavailable; the last two have no effect for Recreate."""
     strategy = spec.fields("strategy")
@@ -73,8 +63,8 @@ def _read_strategy(spec: Fields) -> tuple[str, IntOrPercent, IntOrPercent]:
     strategy.close()
     if rolling is None:
         return kind, DEFAULT_SHARE, DEFAULT_SHARE
-    max_surge = rolling.count_or_percent("maxSurge", percent_maximum=None)
-    max_unavailable = rolling.count_or_percent("maxUnavailable")
+    max_surge = read_count_or_percent(rolling, "maxSurge", percent_maximum=None)
+    max_unavailable = read_count_or_percent(rolling, "maxUnavailable")
     if _is_zero(max_surge) and _is_zero(max_unavailable):
         rolling.fail("maxUnavailable", "is 0 and so is maxSurge, so nothing could ever change; write 1 for one")
     rolling.close()
@@ -104,7 +94,7 @@ def read_equal_pods(kind: type[EqualPods], metadata: ObjectMeta, spec: Fields, s
     template = read_pod_template(spec)
     return kind(
         metadata=metadata,
-        replicas=read_replicas(spec),
+        replicas=spec.integer("replicas", 1, minimum=0),
         replicas_given=spec.has("replicas"),
         selector=read_workload_selector(spec, template.labels),
         template=template,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from types import MappingProxyType
 
@@ -128,6 +128,18 @@ def plain(node: Node, defaults: Defaults = NO_DEFAULTS) -> object:
                 if value is not None and (name not in defaults or value != defaults[name]):
                     found[name] = value
             return found or None
+
+
+def at(value: object, *names: str) -> object:
+    """The part of a plain value below some names; None if something on the way is missing."""
+    for name in names:
+        value = value.get(name) if isinstance(value, Mapping) else None
+    return value
+
+
+def items_of(value: object) -> Sequence[object]:
+    """The items of a plain value; none if it is no list."""
+    return value if isinstance(value, list) else ()
 
 
 def canonical(value: object) -> str:

@@ -40,10 +40,10 @@ def test_nodes_are_as_large_as_needed(kind: str, cpu: int, cores: int) -> None:
 def test_devices_and_mistakes() -> None:
     """Nodes have the GPUs that pods ask for, but are not made large enough for a pod of 100 cores."""
     spec = "replicas: 1\n  selector: {matchLabels: {app: web}}"
-    text = PODS.format("apps/v1", "Deployment", spec, "Always", "1, example.com/gpu: 1")
+    text = PODS.format("apps/v1", "Deployment", spec, "Always", "1}, limits: {example.com/gpu: 1")
     gpu, mistake = (
         with_room(managed_topology(1), load_document_texts([("web.yaml", each)])).nodes[0].allocatable
-        for each in (text, text.replace("cpu: 1, example.com/gpu: 1", "cpu: 100"))
+        for each in (text, PODS.format("apps/v1", "Deployment", spec, "Always", "100"))
     )
 
     assert gpu["example.com/gpu"] == 2

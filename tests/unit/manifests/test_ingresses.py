@@ -84,3 +84,24 @@ spec:
         ("example.org/cart", "other", "cart"),
     ]
     assert ["HTTPRoute/shop sends requests to Service/cart" in line for line in read.warnings] == [True]
+
+
+@pytest.mark.parametrize(
+    ("action", "targets"),
+    [
+        ('{"type": "redirect"}', []),
+        ("no JSON", []),
+        ('{"forwardConfig": {"targetGroups": [{"serviceName": "web", "servicePort": "80"}]}}', [("web", 80)]),
+    ],
+)
+def test_an_action_of_the_aws_load_balancer_is_no_service(action: str, targets: list[tuple[str, int]]) -> None:
+    """With the port use-annotation, requests go where the annotation forwards them, or to no Service."""
+    ingress = f"""
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {{name: shop, annotations: {{alb.ingress.kubernetes.io/actions.old: '{action}'}}}}
+spec: {{defaultBackend: {{service: {{name: old, port: {{name: use-annotation}}}}}}}}
+"""
+    manifests = load_document_texts([("shop.yaml", f"{ingress}---{SERVICE}")])
+
+    assert ([(each.service, each.port) for each in routes(manifests.written)], manifests.warnings) == (targets, ())

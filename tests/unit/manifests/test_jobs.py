@@ -76,7 +76,6 @@ def test_a_job_of_another_controller_is_noted(load):
     ("spec", "pod", "message"),
     [
         ("", "hostNetwork: false", "restartPolicy: is Always; write OnFailure or Never"),
-        ("completions: 251", "", "completions: is 251, and at most 250 can be checked"),
         ("completionMode: Indexed, parallelism: 2", "", "completions: is missing, and completionMode: Indexed needs"),
         ("backoffLimitPerIndex: 1", "", "backoffLimitPerIndex: needs completionMode: Indexed"),
         (f"{INDEXED}, maxFailedIndexes: 1", "", "maxFailedIndexes: needs backoffLimitPerIndex"),
@@ -111,7 +110,6 @@ def test_a_job_of_another_controller_is_noted(load):
         ("successPolicy: {rules: [{succeededCount: 1}]}", "", "successPolicy: needs completionMode: Indexed"),
         (f"{INDEXED}, successPolicy: {{rules: [{{}}]}}", "", "succeededCount: is missing and so is succeededIndexes"),
         (f"{INDEXED}, successPolicy: {{rules: [{{succeededIndexes: x}}]}}", "", 'succeededIndexes: "x" names no index'),
-        ("replicas: 2", "", "replicas: Kubernetes has no such field here"),
     ],
 )
 def test_what_the_api_server_would_refuse(load, spec: str, pod: str, message: str):

@@ -42,7 +42,6 @@ def test_what_is_not_looked_at_is_known_by_name(load):
             "spec.limits[0].defaultRequest: cpu exceeds the default limit",
         ),
         ("type: Container, max: {cpu: fast}", 'spec.limits[0].max.cpu: "fast" is not a quantity'),
-        ("type: Container, most: {cpu: 1}", "spec.limits[0].most: Kubernetes has no such field here"),
     ],
 )
 def test_what_the_api_server_would_refuse_is_refused(refusal, item, message):

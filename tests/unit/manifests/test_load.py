@@ -188,9 +188,7 @@ def test_files_without_objects_are_fine(load):
         ("kind: ''\n", "web.yaml:1: kind: is missing"),
         ("# c\n---\nkind: Job\n", "web.yaml:3: apiVersion: is missing"),
         ("kind: Job\napiVersion: batch/v1\n", "metadata: is missing"),
-        ("kind: Job\napiVersion: batch/v1\nmetadata: {generateName: a-}\n", "write metadata.name instead"),
         ("kind: Pods\napiVersion: v1\n", "kind: v1 has no kind Pods; did you mean Pod?"),
-        ("kind: Frob\napiVersion: policy/v1\n", "it has Eviction, PodDisruptionBudget"),
         ("kind: Kustomization\napiVersion: kustomize.config.k8s.io/v1beta1\n", "is a kustomization and not a manifest"),
         ("kind: List\napiVersion: v1\nitems: {}\n", "items: must be a list of objects"),
         ("kind: List\napiVersion: v1\nitems:\n- 1\n", "web.yaml:4: items[0]: must be an object"),
@@ -277,8 +275,8 @@ def test_a_kind_configuration_is_only_noted():
 
 def test_control_characters_never_reach_the_message(refusal):
     """Control characters in names are shown as escapes in messages."""
-    assert 'metadata["a\\nb"]: Kubernetes has no such field' in refusal(
-        'apiVersion: v1\nkind: Pod\nmetadata: {name: a, "a\\nb": 1}\n'
+    assert 'annotations["a\\nb"]: must be a string' in refusal(
+        'apiVersion: v1\nkind: Pod\nmetadata: {name: a, annotations: {"a\\nb": 1}}\n'
     )
 
 

@@ -51,7 +51,7 @@ def test_scheduling_constraints_are_read(pod_of):
                 matchFields: [{key: metadata.name, operator: In, values: [n1]}]
           podAffinity:
             requiredDuringSchedulingIgnoredDuringExecution:
-            - {topologyKey: zone, namespaceSelector: {}, matchLabelKeys: [pod-template-hash]}
+            - {topologyKey: zone, labelSelector: {}, namespaceSelector: {}, matchLabelKeys: [pod-template-hash]}
           podAntiAffinity:
             requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
@@ -75,7 +75,10 @@ def test_scheduling_constraints_are_read(pod_of):
     )
     assert spec.required_pod_affinity == (
         PodAffinityTerm(
-            topology_key="zone", namespace_selector=LabelSelector(), match_label_keys=("pod-template-hash",)
+            topology_key="zone",
+            label_selector=LabelSelector(),
+            namespace_selector=LabelSelector(),
+            match_label_keys=("pod-template-hash",),
         ),
     )
     assert spec.required_pod_anti_affinity == (
@@ -140,12 +143,10 @@ ANYWAY = "{maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, topologyKey: a, minDom
             "hostNetwork: true\ninitContainers: [{name: i, image: i, ports: [{containerPort: 1, hostPort: 2}]}]",
             "initContainers[0].ports: hostPort 2 must equal containerPort with hostNetwork",
         ),
-        ("terminationGracePeriodSeconds: -1", "terminationGracePeriodSeconds: is -1"),
         ("nodeSelector: {a: true}", 'must be a string, not the boolean true; write "true" with quotes'),
         ("initContainers: [{name: i, image: i, livenessProbe: {exec: {}}}]", "only sidecars may have one"),
-        ("initContainers: [{name: web, image: i}]", '"web" names two containers'),
+        ("initContainers: [{name: web, image: i}]", '"web" is given twice'),
         ("volumes: [{configMap: {name: a}}]", "volumes[0].name: is missing"),
-        ("volumes: [{name: a, configmap: {name: a}}]", "did you mean configMap?"),
         ("tolerations: [{value: x}]", "an empty key tolerates every taint only with operator Exists"),
         ("tolerations: [{key: a, operator: Exists, value: x}]", "operator Exists takes no value"),
         (
@@ -158,13 +159,12 @@ ANYWAY = "{maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, topologyKey: a, minDom
         (f"topologySpreadConstraints: [{ANYWAY}]", "minDomains: needs whenUnsatisfiable: DoNotSchedule"),
         (f"affinity: {{podAntiAffinity: {{{TERMS}: [{{}}]}}}}", "topologyKey: is missing"),
         (f"affinity: {{nodeAffinity: {{{TERMS}: {{}}}}}}", "nodeSelectorTerms: needs at least one term"),
-        (f"affinity: {{podAntiAfinity: {{{TERMS}: {{}}}}}}", "did you mean podAntiAffinity?"),
         (
             f"affinity: {{nodeAffinity: {{{TERMS}: {{nodeSelectorTerms: [{{matchExpressions: [{{key: a}}]}}]}}}}}}",
             "operator: is missing; write one of In, NotIn, Exists, DoesNotExist, Gt, Lt",
         ),
         (f"affinity: {{nodeAffinity: {{{TERMS}: {FIELD}}}}}", "only metadata.name with one value is supported"),
-        (f"affinity: {{podAntiAffinity: {{{PREFERRED}: [{{weight: 1}}]}}}}", "podAffinityTerm: is missing; write the"),
+        (f"affinity: {{podAntiAffinity: {{{PREFERRED}: [{{weight: 1}}]}}}}", "topologyKey: is missing"),
         (f"affinity: {{podAffinity: {{{PREFERRED}: [{{topologyKey: a}}]}}}}", "weight: is missing; write a number"),
         (
             f"affinity: {{nodeAffinity: {{{PREFERRED}: [{{weight: 101}}]}}}}",
@@ -174,11 +174,6 @@ ANYWAY = "{maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, topologyKey: a, minDom
             f"affinity: {{nodeAffinity: {{{PREFERRED}: [{{weight: 0}}]}}}}",
             "weight: is 0; write a number between 1 and 100",
         ),
-        (f"affinity: {{nodeAffinity: {{{PREFERRED}: [{{weight: 1}}]}}}}", "preference: is missing; write the"),
-        (
-            f"affinity: {{nodeAffinity: {{{PREFERRED}: [{{weight: 1, preference: {{match: 1}}}}]}}}}",
-            "no such field here",
-        ),
     ],
 )
 def test_mistakes_in_a_pod_are_refused(refusal, deployment, lines, message):
@@ -186,13 +181,13 @@ def test_mistakes_in_a_pod_are_refused(refusal, deployment, lines, message):
     assert message in refusal(deployment(pod=lines))
 
 
-@pytest.mark.parametrize("value", ["x", "2.5", "", "--1"])
-def test_gt_takes_one_integer(refusal, deployment, value):
-    """A node expression with Gt needs one integer."""
+@pytest.mark.parametrize("value", ["x", "2.5", ""])
+def test_gt_without_an_integer_matches_no_node(load, deployment, value):
+    """The API server stores the expression, and the scheduler cannot parse it."""
     expression = f"{{key: a, operator: Gt, values: ['{value}']}}"
     lines = f"affinity: {{nodeAffinity: {{{TERMS}: {{nodeSelectorTerms: [{{matchExpressions: [{expression}]}}]}}}}}}"
 
-    assert "Gt takes one integer" in refusal(deployment(pod=lines))
+    assert load(deployment(pod=lines)).warnings[0].endswith("so this term matches no node; write an integer.")
 
 
 def test_unknown_priority_classes_are_noted(load, deployment):

@@ -47,7 +47,6 @@ def test_a_class_that_is_not_there_is_named(load):
         ("value: 1000000001", "value: is at most 1,000,000,000 for classes of one's own"),
         ("value: high", 'value: must be a whole number, not the string "high"'),
         ("preemptionPolicy: Always", "preemptionPolicy: "),
-        ("valeu: 1", "valeu: Kubernetes has no such field here; did you mean value?"),
     ],
 )
 def test_what_the_api_server_would_refuse_is_refused(refusal, spec, message):

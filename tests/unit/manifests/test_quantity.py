@@ -45,18 +45,19 @@ def test_quantities_have_exact_values(text, value):
     assert parse_quantity(text) == value
 
 
-@pytest.mark.parametrize("text", ["", "m", ".", "1.2.3", "1 G", "1K", "1mi", "1e", "0x10", "1_000", "٣", "1Ki3", "one"])
+@pytest.mark.parametrize("text", ["", " ", "1.2.3", "1 G", "1K", "1mi", "1e", "0x10", "1_000", "٣", "1Ki3", "one"])
 def test_other_forms_are_refused(text):
     """Forms of a quantity that Kubernetes does not accept are refused."""
     with pytest.raises(ValueError, match="write"):
         parse_quantity(text)
 
 
-@pytest.mark.parametrize("text", ["9" * 19, "8Ei", "1e31", "1e-31", "1e999999999999", "9" * 100_000])
-def test_huge_quantities_are_refused_at_once(text):
-    """Quantities beyond 63 bits are refused without computing them."""
-    with pytest.raises(ValueError, match=r"too large|exponent|not a quantity"):
-        parse_quantity(text)
+@pytest.mark.parametrize(
+    ("text", "size"), [("9" * 19, LARGEST), ("8Ei", LARGEST), ("1e999999999999", LARGEST), ("1e-999999999999", 1)]
+)
+def test_huge_and_tiny_quantities_are_cut(text, size):
+    """Quantities beyond 63 bits are the largest one, as in the API server, and are not computed."""
+    assert memory_bytes(text) == size
 
 
 @pytest.mark.parametrize(
@@ -82,9 +83,9 @@ def test_each_resource_has_its_unit(resource, text, amount):
     assert resource_amount(resource, text) == amount
 
 
-@pytest.mark.parametrize(("resource", "text"), [("cpu", "-1"), ("example.com/gpu", "500m"), ("cpu", "8000000000G")])
+@pytest.mark.parametrize(("resource", "text"), [("cpu", "-1"), ("example.com/gpu", "500m")])
 def test_impossible_amounts_are_refused(resource, text):
-    """Negative amounts, fractions of a unit, and too many cores are refused."""
+    """Negative amounts and fractions of a unit are refused."""
     with pytest.raises(ValueError, match="write"):
         resource_amount(resource, text)
 

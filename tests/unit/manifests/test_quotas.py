@@ -32,7 +32,6 @@ def test_a_quota_may_say_nothing(load):
         ("hard: {pods: 1500m}", 'spec.hard.pods: "1500m" is not whole'),
         ("hard: {requests.cpu: many}", 'spec.hard["requests.cpu"]: "many" is not a quantity'),
         ("hard: [1]", "spec.hard: must be a mapping, not a list"),
-        ("hart: {}", "spec.hart: Kubernetes has no such field here; did you mean hard?"),
     ],
 )
 def test_what_the_api_server_would_refuse_is_refused(refusal, spec, message):

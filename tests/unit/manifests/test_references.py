@@ -28,7 +28,7 @@ def keys(container: str, spec: str = "") -> list[str]:
     [
         ("volumeMounts: [{name: data, mountPath: /d}]", "", 'there is no volume "data"; add it to spec.volumes'),
         ("volumeMounts: [{name: dta, mountPath: /d}]", VOLUMES, 'no volume "dta"; write one of data, cache'),
-        ("", VOLUMES.replace("cache", "data"), "names two volumes of this pod"),
+        ("", VOLUMES.replace("cache", "data"), "is given twice"),
         ("volumeDevices: [{name: disk, devicePath: /d}]", VOLUMES, 'there is no volume "disk"'),
     ],
 )

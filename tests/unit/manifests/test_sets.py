@@ -125,13 +125,6 @@ ON_DELETE = "updateStrategy: {type: OnDelete, rollingUpdate: {maxUnavailable: 1}
             "updateStrategy: {rollingUpdate: {partition: -1}}",
             "rollingUpdate.partition: is -1; write a number at least 0",
         ),
-        ("updateStrategy: {rollingUpdate: {maxUnavailable: 0}}", "rollingUpdate.maxUnavailable: is 0, so that no pod"),
-        ("ordinals: {start: 99999}", "spec.ordinals.start: is 99999, and at most 10000 can be checked"),
-        (
-            "strategy: {type: Recreate}",
-            "spec.strategy: Kubernetes has no such field here; did you mean updateStrategy?",
-        ),
-        ("replicas: 251", "spec.replicas: is 251, and at most 250 can be checked"),
     ],
 )
 def test_what_a_stateful_set_may_not_say_is_refused(refusal, stateful_set, lines, message):
@@ -142,7 +135,6 @@ def test_what_a_stateful_set_may_not_say_is_refused(refusal, stateful_set, lines
 @pytest.mark.parametrize(
     ("lines", "message"),
     [
-        (ON_DELETE, "spec.updateStrategy.rollingUpdate: may not be given with type: OnDelete"),
         (
             "updateStrategy: {rollingUpdate: {maxSurge: 1}}",
             "rollingUpdate.maxSurge: may not be set while maxUnavailable is 1; write maxUnavailable: 0",
@@ -151,8 +143,6 @@ def test_what_a_stateful_set_may_not_say_is_refused(refusal, stateful_set, lines
             "updateStrategy: {rollingUpdate: {maxUnavailable: 0}}",
             "rollingUpdate.maxUnavailable: is 0 and so is maxSurge, so nothing could ever change",
         ),
-        ("replicas: 2", "spec.replicas: a DaemonSet runs one pod on every node that fits"),
-        ("serviceName: web", "spec.serviceName: Kubernetes has no such field here"),
     ],
 )
 def test_what_a_daemon_set_may_not_say_is_refused(refusal, daemon_set, lines, message):

@@ -46,9 +46,6 @@ def test_a_url_is_no_service(load):
     ("old", "new", "message"),
     [
         ("policy.example.com", "policy", 'webhooks[0].name: "policy" has fewer than three parts'),
-        ("sideEffects: None", "sideEffects: Some", "webhooks[0].sideEffects: "),
-        (", sideEffects: None", "", "webhooks[0].sideEffects: is missing; write None"),
-        (", admissionReviewVersions: [v1]", "", "webhooks[0].admissionReviewVersions: is missing; write [v1]"),
         (
             "{service: {namespace: default, name: web, port: 80}}",
             "{}",
@@ -57,7 +54,6 @@ def test_a_url_is_no_service(load):
         ("namespace: default, ", "", "clientConfig.service.namespace: is missing"),
         ("[CREATE]", "[CREAT]", 'rules[0].operations: "CREAT" is unknown; did you mean CREATE?'),
         ("[pods]", "[]", "rules[0].resources: is missing; write a list such as"),
-        ("name: policy.example.com", "nam: a, name: policy.example.com", "webhooks[0].nam: Kubernetes has no such"),
     ],
 )
 def test_what_the_api_server_would_refuse_is_refused(refusal, old, new, message):

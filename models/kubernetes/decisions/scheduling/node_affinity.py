@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 from clusterproof.models.kubernetes.decisions.scheduling.normalize_score import default_normalize_score
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.decisions.selectors import matches_labels, requirement_matches
+from clusterproof.models.kubernetes.decisions.selectors import matches_labels, parse_int64, requirement_matches
 from clusterproof.models.kubernetes.objects import NodeSelectorTerm, NodeSpec, PodSpec, Requirement
 
 NOT_SELECTED = "node(s) didn't match Pod's node affinity/selector"
@@ -37,6 +37,15 @@ def node_affinity_score(pod: PlacedPod, nodes: Sequence[NodeInfo], _all_nodes: S
     return default_normalize_score(weights)
 
 
+def can_score(pod: PodSpec) -> bool:
+    """Whether the scheduler can parse the preferred terms. If not, every attempt to choose among nodes fails.
+
+    Source: node_affinity.go, PreScore
+    """
+    terms = (each.preference for each in pod.preferred_node_affinity)
+    return all(is_well_formed(requirement) for term in terms for requirement in term.match_expressions)
+
+
 def added_node_affinity(terms: Sequence[NodeSelectorTerm], node: NodeInfo) -> str | None:
     """Refuse a node that the affinity in the scheduler's own configuration does not select (addedAffinity)."""
     return None if any(term_matches(term, node.spec) for term in terms) else NOT_SELECTED_BY_SCHEDULER
@@ -58,7 +67,7 @@ def term_matches(term: NodeSelectorTerm, node: NodeSpec) -> bool:
     """All expressions and fields hold; an empty or malformed term matches no node."""
     if not term.match_expressions and not term.match_fields:
         return False
-    if not all(_is_well_formed(requirement) for requirement in term.match_expressions):
+    if not all(is_well_formed(requirement) for requirement in term.match_expressions):
         return False
     fields = {"metadata.name": node.name}
     return all(requirement_matches(requirement, node.labels) for requirement in term.match_expressions) and all(
@@ -66,7 +75,7 @@ def term_matches(term: NodeSelectorTerm, node: NodeSpec) -> bool:
     )
 
 
-def _is_well_formed(requirement: Requirement) -> bool:
+def is_well_formed(requirement: Requirement) -> bool:
     """Whether the API machinery can parse the expression.
 
     Source: staging/src/k8s.io/apimachinery/pkg/labels/selector.go, NewRequirement
@@ -77,7 +86,7 @@ def _is_well_formed(requirement: Requirement) -> bool:
             return bool(values) and all(len(value) <= 63 and LABEL_VALUE.fullmatch(value) for value in values)
         case "Exists" | "DoesNotExist":
             return not values
-    return requirement.operator in ("Gt", "Lt") and len(values) == 1
+    return requirement.operator in ("Gt", "Lt") and len(values) == 1 and parse_int64(values[0]) is not None
 
 
 def _field_matches(requirement: Requirement, fields: dict[str, str]) -> bool:

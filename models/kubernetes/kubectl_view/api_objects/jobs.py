@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from clusterproof.models.kubernetes.building.jobs import JOB_NAME_LABELS
 from clusterproof.models.kubernetes.components import job_controller
 from clusterproof.models.kubernetes.kubectl_view.api_objects.fields import counted, given
 from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import TIME_FORMAT, Instant
@@ -19,6 +18,7 @@ from clusterproof.models.kubernetes.kubectl_view.api_objects.metadata import (
 )
 from clusterproof.models.kubernetes.kubectl_view.api_objects.pod_specs import pod_template
 from clusterproof.models.kubernetes.kubectl_view.api_objects.selectors import label_selector
+from clusterproof.models.kubernetes.manifests.jobs import JOB_NAME_LABELS
 from clusterproof.models.kubernetes.objects.jobs import Job as Manifest
 from clusterproof.models.kubernetes.objects.jobs import PodFailurePolicyRule, SuccessPolicyRule
 from clusterproof.models.kubernetes.state import Cluster, PodPhase

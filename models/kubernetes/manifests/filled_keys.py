@@ -1,0 +1,98 @@
+"""Keys that pods need, and that something in the cluster writes into a Secret or ConfigMap after it is applied."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import TypeVar
+
+from attrs import evolve
+
+from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
+from clusterproof.models.kubernetes.manifests.pod_specs import pod_specs
+from clusterproof.models.kubernetes.manifests.written import WrittenObject, at, items_of
+from clusterproof.models.kubernetes.objects import ConfigMap, Manifests
+from clusterproof.models.kubernetes.objects.other import Secret
+
+Settings = TypeVar("Settings", ConfigMap, Secret)
+Identity = tuple[str, str, str]
+"""The kind, namespace and name of a Secret or ConfigMap."""
+
+MARKS: Mapping[str, str] = {
+    "cert-manager.io/allow-direct-injection": "cert-manager",
+    "cert-manager.io/certificate-name": "cert-manager",
+    "config.openshift.io/inject-": "OpenShift",
+    "reflector.v1.k8s.emberstack.com/reflects": "Reflector",
+    "replicator.v1.mittwald.de/replicate-from": "kubernetes-replicator",
+    "sealedsecrets.bitnami.com/": "Sealed Secrets",
+    "secret-generator.v1.mittwald.de/": "kubernetes-secret-generator",
+    "service.alpha.openshift.io/inject-cabundle": "OpenShift",
+    "service.beta.openshift.io/inject-cabundle": "OpenShift",
+}
+"""How an annotation or label begins -> the controller that it asks to fill the object."""
+
+TARGETS = ("spec.secretName", "spec.target.name", "spec.destination.name", "metadata.name")
+"""Where a Certificate, ExternalSecret, SealedSecret or the like names the Secret that it writes; the first counts."""
+
+HOOKS = ("helm.sh/hook", "argocd.argoproj.io/hook")
+_RESOURCES = {"configmaps": "ConfigMap", "secrets": "Secret"}
+_WRITING = ("patch", "update", "*")
+_WORD = re.compile(r"[a-z0-9][-a-z0-9.]*")
+
+
+def with_filled_keys(manifests: Manifests) -> Manifests:
+    """The manifests with the needed keys in objects that something fills. That is a guess, so a warning names each."""
+    needed: dict[Identity, set[str]] = {}
+    for namespace, spec in pod_specs(manifests):
+        for each in spec.required_keys:
+            needed.setdefault((each.kind, namespace, each.name), set()).add(each.key)
+    if not needed:
+        return manifests
+    writers = {target: _writer(each) for each in manifests.written for target in _targets(each)}
+    warnings: list[str] = []
+
+    def filled(each: Settings, kind: str, keys: frozenset[str]) -> frozenset[str]:
+        identity = kind, each.metadata.namespace, each.metadata.name
+        missing = needed.get(identity, set()) - keys
+        writer = missing and (_marked_for(each) or writers.get(identity))
+        if not writer and (keys or kind != "Secret" or not missing):
+            return frozenset()
+        guess = f"{writer or 'it is empty, so a controller'} is assumed to fill it in"
+        lacks = f"{kind}/{each.metadata.name} lacks {shortened(', '.join(sorted(missing)))}"
+        warnings.append(one_line(f"{each.source}: {lacks}; {guess}."))
+        return frozenset(missing)
+
+    secrets = tuple(evolve(each, keys=each.keys | filled(each, "Secret", each.keys)) for each in manifests.secrets)
+    config_maps = tuple(
+        evolve(each, binary_keys=each.binary_keys | filled(each, "ConfigMap", each.binary_keys.union(each.data)))
+        for each in manifests.config_maps
+    )
+    return evolve(manifests, secrets=secrets, config_maps=config_maps, warnings=(*manifests.warnings, *warnings))
+
+
+def _marked_for(each: ConfigMap | Secret) -> str:
+    """The controller that an annotation or label asks to fill an object; empty if there is none."""
+    names = (*each.metadata.annotations, *each.metadata.labels)
+    return next((writer for mark, writer in MARKS.items() if any(name.startswith(mark) for name in names)), "")
+
+
+def _writer(each: WrittenObject) -> str:
+    return f"{'a user of ' if each.kind == 'Role' else ''}{each.kind}/{each.metadata.name}"
+
+
+def _targets(each: WrittenObject) -> Iterator[Identity]:
+    """What an object writes to, or lets its users write to."""
+    namespace = each.metadata.namespace
+    if each.kind == "Role":
+        for rule in items_of(each.value("rules")):
+            if any(verb in _WRITING for verb in items_of(at(rule, "verbs"))):
+                kinds = (kind for name, kind in _RESOURCES.items() if name in items_of(at(rule, "resources")))
+                yield from (
+                    (kind, namespace, str(name)) for kind in kinds for name in items_of(at(rule, "resourceNames"))
+                )
+    elif each.kind == "Job" and any(hook in each.metadata.annotations for hook in HOOKS):
+        for container in items_of(each.value("spec.template.spec.containers")):
+            words = _WORD.findall(f"{at(container, 'command')} {at(container, 'args')}")
+            yield from ((kind, namespace, word) for word in words for kind in _RESOURCES.values())
+    elif "/" in each.api_version and each.kind.endswith(("Certificate", "Secret")):
+        yield "Secret", namespace, str(next(filter(None, map(each.value, TARGETS)), ""))
