@@ -46,6 +46,9 @@ MIN_LENGTH = 300
 RUNS_PER_START = 2
 """Runs share an initial state, because a deployment takes as long as a run."""
 
+OVERTIME = 0.05
+"""If the search for other properties has used up the time limit, the audit may take this share of it in addition."""
+
 SHORTENING_SECONDS, SHORTENING_STATES = 5.0, 1_000
 
 REPORT_IT = "the audit found this after a proof: please report it as a bug of clusterproof"
@@ -58,6 +61,8 @@ def audited(result: CheckResult, system: System[Any], bounds: Bounds) -> CheckRe
     What a run breaks is REFUTED, and the other proofs that used a reduction are UNDETERMINED then.
     """
     started = time.monotonic()
+    if bounds.seconds is not None:
+        bounds = attrs.evolve(bounds, seconds=max(bounds.seconds, OVERTIME * result.seconds))
     until = math.inf if bounds.seconds is None else started + bounds.seconds
     with noted_interrupts() as interrupted:
         pace = Pace(Options(bounds=bounds, until=until), interrupted)

@@ -1,0 +1,11 @@
+"""Comparisons see the answers of the reductions themselves."""
+
+from __future__ import annotations
+
+import pytest
+
+
+@pytest.fixture(autouse=True)
+def without_audit(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Leave proofs as they are: the audit would correct a wrong one before a test sees it."""
+    monkeypatch.setattr("clusterproof.checker.results.result.PropertyResult.needs_audit", False)
