@@ -219,6 +219,7 @@ class Evaluator:
         except (Disabled, PoolExhausted):
             enabled = False
         self._checked(self._drafts.refuse_mistakes)
+        self.schema.foreign.refuse_changes(self._before.row or "", recorder.who, action.function)
         went_on = enabled and recorder.emptied  # the function swallowed it, for example with a bare `except:`
         if recorder.part is not None and (recorder.indivisible or went_on):
             raise Indivisible(recorder.who)

@@ -20,6 +20,7 @@ from clusterproof.containers import Map, SetOf, Table
 from clusterproof.data_classes import frozen
 from clusterproof.declared_types import DeclaredTypes
 from clusterproof.errors import SpecError
+from clusterproof.foreign_objects import ForeignObjects
 from clusterproof.ordered_sets import OrderedSet, ordered, place
 from clusterproof.records import hints_of_fields, identity_of, parts_of, refuse_lookalikes, types_in
 from clusterproof.serial_numbers import SerialNumber, SerialText
@@ -61,6 +62,7 @@ class Schema:
         self.ambiguous: set[Any] = set()
         self.latches: set[int] = set()
         self.types = DeclaredTypes()
+        self.foreign = ForeignObjects()
         self._entry_slot = -1
         self.ids_in: dict[int, set[Any]] = {}  # for each slot with values: the id types in its type hint
         self.split: dict[int, dict[Any, int]] = {}  # for the slot of each split set the slots of its members
@@ -91,6 +93,7 @@ class Schema:
                 raise SpecError(message + "  limit it, e.g. min(n + 1, 3), or make it a Serial")
             code = codes[key] = chr(len(codes))
             self.decode[slot].append(ordered(value))
+            self.foreign.watch(slot, code, self.slots[slot].path, value)
             if self.seen[slot] is not self.decode[slot]:
                 self.seen[slot].append(None if value is None else SerialNumber(value))
         return code
@@ -106,12 +109,6 @@ class Schema:
                 self.types.checked.add((slot, character))
                 value = self.decode[slot][ord(character)]
                 self.types.check(slot, self.slots[slot].path, value, lines.get(slot) or otherwise)
-
-    def reserve(self, slot: int, value: Any) -> str:
-        """A character for a value that need not be hashable or comparable."""
-        code = self._encode[slot][value.__class__, id(value)] = chr(len(self._encode[slot]))
-        self.decode[slot].append(value)
-        return code
 
     def value_at(self, row: str, slot: int) -> Any:
         """The value of one slot of a row."""

@@ -6,7 +6,7 @@ import inspect
 import os
 import traceback
 from collections.abc import Iterator
-from types import FrameType
+from types import CodeType, FrameType
 
 from clusterproof.surroundings import BUILT_IN
 
@@ -27,13 +27,20 @@ def user_frames() -> Iterator[FrameType]:
 
 def current_line() -> str:
     """The running line of the user, e.g. "lock.py:23"; empty in a built-in model."""
-    return next((_shown(frame, frame.f_lineno) for frame in user_frames()), "")
+    return next((_shown(frame.f_code, frame.f_lineno) for frame in user_frames()), "")
 
 
 def line_of(error: BaseException) -> str:
     """The last line of the user before an exception; empty if there is none."""
-    lines = [_shown(frame, line) for frame, line in traceback.walk_tb(error.__traceback__) if _is_of_user(frame)]
+    frames = traceback.walk_tb(error.__traceback__)
+    lines = [_shown(frame.f_code, line) for frame, line in frames if _is_of_user(frame)]
     return lines[-1] if lines else ""
+
+
+def first_line(function: object) -> str:
+    """The line where a function begins; empty for other callables."""
+    code = getattr(function, "__code__", None)
+    return "" if code is None else _shown(code, code.co_firstlineno)
 
 
 def at(line: str) -> str:
@@ -46,5 +53,5 @@ def _is_of_user(frame: FrameType) -> bool:
     return not is_library and not frame.f_code.co_filename.startswith("<attrs")
 
 
-def _shown(frame: FrameType, line: int) -> str:
-    return f"{os.path.basename(frame.f_code.co_filename)}:{line}"  # noqa: PTH119  (a Path is slow for every write)
+def _shown(code: CodeType, line: int) -> str:
+    return f"{os.path.basename(code.co_filename)}:{line}"  # noqa: PTH119  (a Path is slow for every write)

@@ -185,7 +185,7 @@ def test_exceptions_of_the_specification_are_errors(check):
 
     assert in_action.verdict is in_property.verdict is ERROR
     assert in_action.reason.startswith("chaos.divide() raised ZeroDivisionError")
-    assert in_property.reason.endswith("(after chaos.count(), chaos.count())")
+    assert "(after chaos.count(), chaos.count())\n  at small_systems.py:" in in_property.reason
     assert kept.verdict is UNDETERMINED
 
 

@@ -149,6 +149,36 @@ def test_a_message_holds_a_copy_of_a_record():
     assert [each.lamp for each in network.waiting(after(act, Shop()))] == [Lamp(size=0), Lamp(size=1)]
 
 
+class Ledger:
+    """An ordinary class."""
+
+    def __init__(self) -> None:
+        self.total, self.entries = 0, [1]
+
+    @functools.cached_property
+    def first(self) -> int:
+        """A cache."""
+        return self.entries[0]
+
+
+def test_an_object_of_an_ordinary_class_is_a_constant():
+    """It can be read. A change would be no step, so it is an error."""
+
+    def read(c: Any) -> None:
+        c.rooms[A] = c.notes[0].first + 4
+
+    def count(c: Any) -> None:
+        c.notes[0].total += 1
+
+    def append(c: Any) -> None:
+        c.notes[0].entries.append(2)
+
+    assert after(read, evolve(HOUSE, notes=(Ledger(),))).rooms[A] == 5
+    for act in (count, append):
+        with pytest.raises(SpecError, match=rf"changes an object in notes(.|\n)*:{act.__code__.co_firstlineno}$"):
+            after(act, evolve(HOUSE, notes=(Ledger(),)))
+
+
 # --- what Python would do, and a state cannot
 
 
