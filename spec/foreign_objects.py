@@ -59,12 +59,13 @@ def _content(value: Any, seen: set[int]) -> Iterator[list[Any]]:
     if value.__class__ in SIMPLE or id(value) in seen or isinstance(value, (enum.Enum, type, FunctionType, ModuleType)):
         return
     seen.add(id(value))
+    cls: Any = type(value)
     parts = parts_of(value)
     if isinstance(value, _CONTAINERS):
         yield (parts := [*value, *value.values()] if isinstance(value, dict) else [*value])
-    elif parts is None and not _is_of_library(type(value)):
+    elif parts is None and not _is_of_library(cls):
         parts = _attributes(value)
-        if parts and type(value).__setattr__ is object.__setattr__:
+        if parts and cls.__setattr__ is object.__setattr__:
             yield parts
     for part in parts or ():
         yield from _content(part, seen)
