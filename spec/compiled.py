@@ -19,11 +19,10 @@ from clusterproof.claims import Property, StepInfo
 from clusterproof.components import Action, Component, unbounded
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
-from clusterproof.evaluation import NO_SLOTS, Evaluation, Evaluator, Judgement, Outcome
+from clusterproof.evaluation import Evaluation, Evaluator, Judgement, Outcome
 from clusterproof.instances import Instance, PropertyInstance, Step, Steps, text_of
 from clusterproof.promises import Fairness, Group, groups_of
 from clusterproof.recall import Recall
-from clusterproof.recorder import CutRead
 from clusterproof.renumbering import Renumbering
 from clusterproof.schema import Schema
 from clusterproof.surroundings import is_built_in
@@ -41,14 +40,13 @@ Observer = Callable[[str, Instance | PropertyInstance, Evaluation | Judgement], 
 class Compiled:
     """A system prepared for the engines.
 
-    starts: the rows to start from, if not those of the initial states. cut: slots that a slice leaves out; their
-    characters are blank, and reading one raises CutRead. derived_slots: what a step may change besides the slots that
-    it writes: serial numbers and deadlines. next_serial: the next number to issue; with n held numbers, none is above
-    2n. action_names: the names of the instances. nameless, unknown: see Recorder. observe: is called after every
-    evaluation, also one that was remembered. recall: evaluations that searches share. evaluate_with, enabled_with,
-    judge_with: how to evaluate one instance, all of them, or a property on a row; a cache may replace them. constraint:
-    what holds in the states from which the search goes on. groups: instances with one promise of fairness together.
-    divisible: actions may be evaluated in parts.
+    starts: the rows to start from, if not those of the initial states. derived_slots: what a step may change besides
+    the slots that it writes: serial numbers and deadlines. next_serial: the next number to issue; with n held numbers,
+    none is above 2n. action_names: the names of the instances. observe: is called after every evaluation, also one that
+    was remembered. recall: evaluations that searches share. evaluate_with, enabled_with, judge_with: how to evaluate
+    one instance, all of them, or a property on a row; a cache may replace them. constraint: what holds in the states
+    from which the search goes on. groups: instances with one promise of fairness together. divisible: actions may be
+    evaluated in parts.
     """
 
     system: System[Any]
@@ -57,9 +55,6 @@ class Compiled:
     instances: tuple[Instance, ...] = field(init=False)
     clock: Instance = field(init=False)
     starts: Sequence[str] = field(init=False, default=())
-    cut: frozenset[int] = field(init=False, default=NO_SLOTS)
-    nameless: frozenset[Any] = field(init=False, default=frozenset())
-    unknown: frozenset[int] = field(init=False, default=NO_SLOTS)
     observe: Observer | None = field(init=False, default=None)
     recall: Recall | None = field(init=False, default=None)
     action_names: frozenset[str] = field(init=False)
@@ -101,12 +96,12 @@ class Compiled:
         """Prepare what every step needs: timers, serial numbers (slot -> held), and steps with a deadline."""
         self.action_names = frozenset(instance.name for instance in self.instances)
         self._some_act_last = any(instance.last for instance in self.instances)
-        there = [slot for slot in self.schema.slots if slot.number not in self.cut]
+        there = self.schema.slots
         self.timer_slots = tuple(slot.number for slot in there if slot.role == "timer")
         serials = {s.number: s.role == "held serial" for s in there if s.role in ("serial", "held serial")}
         self._serials = Renumbering(self.schema, serials)
         self.next_serial = 2 * sum(serials.values()) + 1
-        self._waiting = tuple(i for i in self.instances if i.deadline_slot >= 0 and i.deadline_slot not in self.cut)
+        self._waiting = tuple(i for i in self.instances if i.deadline_slot >= 0)
         self.derived_slots = (*serials, *(i.deadline_slot for i in self._waiting))
         self.evaluate_with = self.evaluate
         self.enabled_with = self.enabled
@@ -231,7 +226,7 @@ class Compiled:
             for slot in extra:
                 value = budgets[slot.field_path[1:]] if slot.role == "budget" else None
                 row += self.schema.encode(slot.number, value)
-            rows[self._settle(self.renumber(self._blank(row)), None)] = None
+            rows[self._settle(self.renumber(row), None)] = None
         return list(rows)
 
     def _untimed(self, row: str) -> str:
@@ -241,39 +236,20 @@ class Compiled:
         armed = [s for s in self.timer_slots if (timer := self.schema.value_at(row, s)) is not None and timer.armed]
         return patch(row, tuple((slot, self.schema.encode(slot, Timer(0))) for slot in armed))
 
-    def _blank(self, row: str) -> str:
-        if not self.cut:
-            return row
-        return "".join("\0" if slot in self.cut else character for slot, character in enumerate(row))
-
     def evaluate(self, row: str, instance: Instance) -> Evaluation:
         """What an instance reads on a row, and its outcomes. Calls the function unless the result is remembered."""
         if instance.action is None:
             raise SpecError("the clock is no function of the specification")
         evaluation = None if self.recall is None else self.recall.evaluation(row, instance)
         if evaluation is None:
-            self._tell_recorder()
             self.evaluator.recorder.part = instance.part
             who, budget = str(instance), instance.budget_slot
             evaluation = self.evaluator.run_action(instance.action, instance.arguments, row, who, budget)
-            self._refuse_cut(evaluation.reads)
-            if self.recall is not None and not self.evaluator.recorder.drew:
+            if self.recall is not None and not self.evaluator.recorder.drew:  # see `pool_order` of Recorder
                 self.recall.keep(row, instance, evaluation)
         if self.observe is not None:
             self.observe(row, instance, evaluation)
         return evaluation
-
-    def _tell_recorder(self) -> None:
-        recorder = self.evaluator.recorder
-        recorder.cut, recorder.nameless, recorder.unknown = self.cut, self.nameless, self.unknown
-
-    def _refuse_cut(self, reads: tuple[int, ...]) -> None:
-        """Raise CutRead again if the function swallowed it, for example with a bare `except:`."""
-        if self.cut:
-            slots = len(self.schema.slots)
-            for slot in reads:
-                if slot % slots in self.cut:
-                    raise CutRead(slot % slots)
 
     def enabled(self, row: str) -> Iterator[tuple[Instance, Evaluation]]:
         """The instances with an outcome on a row, or with an exhausted pool, in order."""
@@ -353,7 +329,7 @@ class Compiled:
         """The row after an outcome, with true serial numbers; None if nothing changes."""
         writes = outcome.writes
         if outcome.issues:
-            issued = [(s, self.schema.encode(s, self.next_serial)) for s in outcome.issues if s not in self.cut]
+            issued = [(s, self.schema.encode(s, self.next_serial)) for s in outcome.issues]
             writes = (*writes, *issued)
         for slot, character in writes:
             if row[slot] != character:
@@ -418,9 +394,7 @@ class Compiled:
         """What a property says about a row, or about a step."""
         judgement = None if self.recall is None else self.recall.judgement(about, row + (after or ""), step)
         if judgement is None:
-            self._tell_recorder()
             judgement = self.evaluator.judge(about.judged, about.arguments, row, after, step)
-            self._refuse_cut(judgement.reads)
             if self.recall is not None:
                 self.recall.keep_judgement(about, row + (after or ""), step, judgement)
         if self.observe is not None:
@@ -432,22 +406,18 @@ class Compiled:
     ) -> Judgement:
         """The same with the objects to blame, which `judge` leaves out where it is work to find them."""
         recorder = self.evaluator.recorder
-        self._tell_recorder()
         recorder.explaining = True
         try:
             return self.evaluator.judge(about.judged, about.arguments, row, after, step)
         finally:
             recorder.explaining = False
 
-    def sliced(
-        self, kept: Iterable[int], instances: Iterable[Instance], nameless: frozenset[Any] = frozenset()
-    ) -> Compiled:
-        """The same system with only these slots and instances."""
+    def with_instances(self, instances: Iterable[Instance]) -> Compiled:
+        """The same system in which these instances act, and without a memory of its own."""
         part = object.__new__(Compiled)
         part.system, part.schema, part.evaluator, part.clock = self.system, self.schema, self.evaluator, self.clock
         part.instances = tuple(instances)
-        part.cut = frozenset(range(len(self.schema.slots))) - frozenset(kept)
-        part.nameless, part.unknown, part.observe, part.starts = nameless, NO_SLOTS, None, ()
+        part.observe, part.starts = None, ()
         part.divisible = False
         part.recall, part.constraint, part.groups = self.recall, self.constraint, self.groups
         part._prepare()

@@ -150,7 +150,7 @@ class _Scan:
         try:
             recorder.reads = {}
             for identity in self.ids:
-                part = None if known is None else known.find(identity, row, recorder.cut)
+                part = None if known is None else known.find(identity, row)
                 if part is None:
                     amount = self._amount(identity)
                     part = Part(identity, tuple(recorder.reads), amount)

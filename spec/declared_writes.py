@@ -58,7 +58,7 @@ class DeclaredWrites:
         return frozenset().union(*(self._field(name, named) for name in action.recomputes or ()))
 
     def refuse_others(self, written: Iterable[int], action: Action[Any], arguments: tuple[Any, ...], who: str) -> None:
-        """Raise SpecError if a slot was written that the action does not declare: slices rely on the declaration."""
+        """Raise SpecError if a slot was written that the action does not declare: proofs rely on the declaration."""
         fields = self.fields(action, arguments)
         if fields is None:
             return

@@ -38,15 +38,13 @@ NO_SLOTS: frozenset[int] = frozenset()
 class Outcome:
     """One outcome of an action: the label of its choices, and its writes as (slot, character).
 
-    issues: the slots that get the next serial number. marks: the situations that `cover` recorded. dropped: writes to
-    slots that a slice leaves out, as (slot, value).
+    issues: the slots that get the next serial number. marks: the situations that `cover` recorded.
     """
 
     label: str
     writes: tuple[tuple[int, str], ...]
     issues: tuple[int, ...] = ()
     marks: tuple[str, ...] = ()
-    dropped: tuple[tuple[int, Any], ...] = ()
 
     def within(self, slots: frozenset[int] | None) -> Outcome:
         """The same without what is written elsewhere; None stands for all slots.
@@ -293,7 +291,6 @@ class Evaluator:
         recorder, schema = self.recorder, self.schema
         writes: list[tuple[int, str]] = []
         issues: list[int] = []
-        dropped: list[tuple[int, Any]] = []
         for slot in sorted(recorder.writes):
             value = recorder.writes[slot]
             if schema.slots[slot].role == "timer" and not self.timed and isinstance(value, Timer) and value.armed:
@@ -301,16 +298,13 @@ class Evaluator:
             if isinstance(value, SerialNumber):
                 self._refuse_no_serial(slot, "a serial number")
                 value = int.__int__(value)  # int() is refused
-            if slot in recorder.cut:
-                dropped.append((slot, value))
-                continue
             if is_fresh(value):
                 self._refuse_no_serial(slot, "fresh")
                 issues.append(slot)
                 continue
             writes.append((slot, schema.encode(slot, value)))
         marks = tuple(recorder.marks)
-        return Outcome(", ".join(recorder.labels), tuple(writes), tuple(issues), marks, tuple(dropped))
+        return Outcome(", ".join(recorder.labels), tuple(writes), tuple(issues), marks)
 
     def _refuse_no_serial(self, slot: int, what: str) -> None:
         described = self.schema.slots[slot]

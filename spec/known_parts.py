@@ -5,7 +5,6 @@ Two states usually differ in a few objects. For all others, a count finds the sa
 
 from __future__ import annotations
 
-from collections.abc import Set as AbstractSet
 from typing import Any
 
 from attrs import field
@@ -25,12 +24,13 @@ class KnownParts:
     name: str
     trees: dict[Any, Node] = field(init=False, factory=dict)
 
-    def find(self, identity: Any, row: str, cut: AbstractSet[int]) -> Part | None:
-        """What is known for an id on a row; None if it has to be evaluated, as if it read a slot in `cut`."""
+    def find(self, identity: Any, row: str) -> Part | None:
+        """What is known for an id on a row; None if it has to be evaluated."""
         node = self.trees.get(identity)
         while node.__class__ is tuple:
             node = node[1].get(row[node[0]])
-        return node if node is None or cut.isdisjoint(node.slots) else None
+        part: Part | None = node
+        return part
 
     def keep(self, part: Part, row: str) -> None:
         """Remember what was found on a row. Raises ImpureError if the function read otherwise before."""

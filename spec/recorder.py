@@ -40,14 +40,6 @@ class UnknownError(BaseException):
     """Whether a condition holds depends on the state."""
 
 
-class CutRead(BaseException):
-    """A function reads a slot that the current slice leaves out."""
-
-    def __init__(self, slot: int) -> None:
-        super().__init__(slot)
-        self.slot = slot
-
-
 class PoolExhausted(BaseException):
     """The action needs an id from a pool without a free one: a bound of the scope was reached."""
 
@@ -77,8 +69,6 @@ class Reader:
             message = f"{path} is read outside an evaluation: a global or closure has kept a view of the state.\n"
             raise SpecError(message + "  keep its id instead, and look it up in the state you are given")
         recorder.reads[slot + self.offset] = None
-        if slot in recorder.cut:
-            raise CutRead(slot)
         return self.decode[slot][ord(row[slot])]
 
     def holds(self, slot: int) -> bool:
@@ -87,8 +77,6 @@ class Reader:
             return bool(self.read(slot, "a set"))  # raises the error
         self.refuse_guess()
         self.recorder.reads[slot + self.offset] = None
-        if slot in self.recorder.cut:
-            raise CutRead(slot)
         return bool(self.decode[slot][ord(self.row[slot])])
 
     def refuse_guess(self) -> None:
@@ -124,10 +112,8 @@ COMPARED = "compared"
 class Recorder:
     """The reads, writes, choices, marks and exhausted pools of one evaluation.
 
-    cut: slots that the current slice leaves out. nameless: id types for which it does not matter which free id is used,
-    so references in cut slots are ignored. unknown: slots with some possible value; both cases are tried, that they
-    refer to an id and that they do not. pools: where ids were taken from, as the path of the Table, the id type and the
-    ids. exhausted: the pool without a free id in this run. drew: whether this evaluation has looked for a free id.
+    pools: where ids were taken from, as the path of the Table, the id type and the ids. exhausted: the pool without a
+    free id in this run. drew: whether this evaluation has looked for a free id.
 
     reads: the slots that were read one by one, with SOFT or COMPARED if their value does not matter; during a fold,
     those of the current id. folds: the folds so far. folded:
@@ -149,9 +135,6 @@ class Recorder:
     explaining: bool = False
     timed: bool = True
     pool_order: Any = None  # The symmetry check hands out the ids of a type in another order.
-    cut: frozenset[int] = frozenset()
-    nameless: frozenset[Any] = frozenset()
-    unknown: frozenset[int] = frozenset()
     pools: set[tuple[str, Any, tuple[Any, ...]]] = Factory(set)
     reads: dict[int, str | None] = Factory(dict)
     writes: dict[int, Any] = Factory(dict)

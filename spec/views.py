@@ -111,7 +111,7 @@ def _load(kid: Shape, reader: Reader) -> Callable[[Any], Any]:
 
     def load(_self: Any) -> Any:
         row = reader.row
-        if row is None or slot in recorder.writes or recorder.guessing or recorder.cut:
+        if row is None or slot in recorder.writes or recorder.guessing:
             return reader.read(slot, path)
         recorder.reads[number] = None
         return values[ord(row[slot])]
@@ -239,18 +239,10 @@ class _TableView(_MapView, Table[Any, Any]):
     def _is_referred_to(self, key: Any, kid: Shape) -> bool:
         """Whether anything in the state still refers to the id.
 
-        These reads are soft: if ids are interchangeable, it does not matter which free one is used, so a slice need not
-        grow.
+        These reads are soft: if ids are interchangeable, it does not matter which free one is used.
         """
         recorder = self._reader.recorder
-        nameless = self._place.key_type in recorder.nameless
-        unsure = False
         for slot, holds_id in kid.references:
-            if slot in recorder.unknown:
-                unsure = True
-                continue
-            if nameless and slot in recorder.cut:
-                continue
             if recorder.writes.get(slot, slot) is None:  # deleted in this step, or empty
                 continue
             wanted = recorder.was_wanted(slot)
@@ -259,7 +251,7 @@ class _TableView(_MapView, Table[Any, Any]):
                 recorder.reads[slot] = SOFT
             if refers(value, key, holds_id=holds_id):
                 return True
-        return unsure and recorder.pick(2) == 1
+        return False
 
 
 class _SetView(_Place, SetOf[Any]):

@@ -73,7 +73,7 @@ def _in_single_orders(whole: Compiled) -> Iterator[Compiled]:
         random.Random(number).shuffle(actions)  # noqa: S311  (a sample, not a secret)
         places = {action: place for place, action in enumerate(actions)}
         acting = sorted(map(_queued, whole.instances), key=lambda each: places[each.component, each.name])
-        yield whole.sliced(range(len(whole.schema.slots)), acting)
+        yield whole.with_instances(acting)
 
 
 def _queued(instance: Instance) -> Instance:

@@ -1,6 +1,6 @@
 """Compares an engine with the reference engine on the first states of the same system.
 
-The reference engine searches them without a memory, and calls every function twice. Nothing is sliced or merged. If not
+The reference engine searches them without a memory, and calls every function twice. It uses no reduction. If not
 all states are compared, complete breadth-first levels are, so that both engines stop at the same place.
 """
 
@@ -187,7 +187,7 @@ class _Comparison:
 
     def _differs(self, suspect: Sequence[Instance], rows: Sequence[str]) -> bool:
         """Whether a single step from these rows differs if only these instances act."""
-        part = self.compiled.sliced(range(len(self.compiled.schema.slots)), suspect)
+        part = self.compiled.with_instances(suspect)
         part.starts = tuple(rows)
         options, nothing = self._to_depth(1), [PropertyInstance(judged=RUN)]
         expected, found = (explore(part, nothing, options) for explore in (self._reference, self.engine))

@@ -214,7 +214,7 @@ class _Story:
             f"{one} may never choose {label}, as parameters are fair, and choices are not"
             for one, label in self._never_chosen()
         )
-        state = self.compiled.schema.state(self.found.path.rows[self.loop[0]])  # outside a slice: initial values
+        state = self.compiled.schema.state(self.found.path.rows[self.loop[0]])
         narration, about = self.compiled.system.narration, self.found.about
         notes += narration.explain(state, why.says)
         broken = BrokenClaim(property_name=about.judged.name, says=why.says, about=(*about.arguments, *blamed))

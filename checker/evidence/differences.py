@@ -41,11 +41,11 @@ class Differences:
         return tuple(Change(object_name=n, path=path, before=old, after=new) for n, path, old, new in tidied)
 
     def _changes(self, before: str, after: str) -> Iterator[Change]:
-        schema, cut = self.compiled.schema, self.compiled.cut
+        schema = self.compiled.schema
         covered: set[int] = set()
         for number in differing_slots(before, after):
             slot = schema.slots[number]
-            if number in cut or number in covered or slot.role in HIDDEN:
+            if number in covered or slot.role in HIDDEN:
                 continue
             if slot.role == "presence":
                 covered.update(below.slot for below in self._entry_of[number].walk())
@@ -98,11 +98,11 @@ def state_values(compiled: Compiled, row: str) -> dict[str, Any]:
     for shape in schema.root.walk():
         if shape.kind == "table":
             for kid in shape.kids.values():
-                if kid.slot not in compiled.cut and not schema.value_at(row, kid.slot):
+                if not schema.value_at(row, kid.slot):
                     absent.update(below.slot for below in kid.walk() if below is not kid)
     values: dict[str, Any] = {}
     for slot in schema.slots:
-        if slot.number not in compiled.cut and slot.number not in absent:
+        if slot.number not in absent:
             value = schema.value_at(row, slot.number)
             plain = value is None or isinstance(value, (bool, int, str))
             values[slot.path] = value if plain else text_of(value)
@@ -117,5 +117,5 @@ def objects_present(compiled: Compiled, row: str) -> tuple[str, ...]:
         for shape in schema.root.walk()
         if shape.kind == "table" and not shape.object_name
         for kid in shape.kids.values()
-        if kid.slot not in compiled.cut and schema.value_at(row, kid.slot)
+        if schema.value_at(row, kid.slot)
     )

@@ -7,8 +7,6 @@ from itertools import chain
 from operator import itemgetter
 from typing import Protocol
 
-from attrs import field
-
 from clusterproof.data_classes import frozen
 
 
@@ -25,10 +23,6 @@ class Rows(Protocol):
 
     def distinct(self, slots: Collection[int]) -> list[str]:
         """One state for each combination of values in some slots."""
-        ...
-
-    def narrowed(self, slots: Collection[int]) -> Rows:
-        """The same, for callers that will distinguish states only by these slots. Duplicates may remain."""
         ...
 
     def sample(self) -> Rows:
@@ -52,10 +46,6 @@ class ListedRows:
         """One state for each combination of values in some slots."""
         return distinct(self.rows, slots)
 
-    def narrowed(self, slots: Collection[int]) -> Rows:
-        """The same, for callers that will distinguish states only by these slots."""
-        return ListedRows(self.distinct(slots))
-
     def sample(self) -> Rows:
         """No state, because lists are short."""
         return ListedRows()
@@ -78,42 +68,9 @@ class JoinedRows:
         found = [part.distinct(slots) for part in self.parts]
         return found[0] if len(found) == 1 else distinct(chain.from_iterable(found), slots)
 
-    def narrowed(self, slots: Collection[int]) -> Rows:
-        """The same, for callers that will distinguish states only by these slots. The parts may still share some."""
-        return JoinedRows([part.narrowed(slots) for part in self.parts])
-
     def sample(self) -> Rows:
         """A small part of the states of each search."""
         return JoinedRows([part.sample() for part in self.parts])
-
-
-@frozen
-class RememberedRows:
-    """States that remember earlier calls of `distinct`."""
-
-    rows: Rows
-    _known: dict[frozenset[int], list[str]] = field(init=False, factory=dict)
-
-    def __len__(self) -> int:
-        return len(self.rows)
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(self.rows)
-
-    def distinct(self, slots: Collection[int]) -> list[str]:
-        """One state for each combination of values in some slots."""
-        key = frozenset(slots)
-        if key not in self._known:
-            self._known[key] = self.rows.distinct(key)
-        return self._known[key]
-
-    def narrowed(self, slots: Collection[int]) -> Rows:
-        """The same, for callers that will distinguish states only by these slots."""
-        return RememberedRows(self.rows.narrowed(slots))
-
-    def sample(self) -> Rows:
-        """A small part of the states."""
-        return self.rows.sample()
 
 
 def distinct(rows: Iterable[str], slots: Collection[int]) -> list[str]:

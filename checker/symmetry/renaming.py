@@ -103,7 +103,7 @@ def _runs(moved: Sequence[int], changing: Collection[int]) -> list[_Run]:
 class Renamer:
     """Applies a renaming to everything in a compiled system.
 
-    moved: for each slot the slot that takes its place; back: the reverse. Slots that a slice leaves out stay unchanged.
+    moved: for each slot the slot that takes its place; back: the reverse.
     Raises SpecError if a collection or an action lacks the renamed ids.
     """
 
@@ -128,7 +128,7 @@ class Renamer:
             (hint, frozenset(identity_of(pair) for pair in to.items() if pair[0] != pair[1]))
             for hint, to in self.renaming.items()
         )
-        known, key = _KNOWN.setdefault(compiled.schema, {}), (compiled.cut, deadlines, names)
+        known, key = _KNOWN.setdefault(compiled.schema, {}), (deadlines, names)
         if key not in known:
             if len(known) >= MOST_RENAMINGS:
                 known.clear()
@@ -143,12 +143,8 @@ class Renamer:
         self._move(compiled.schema.root, compiled.schema.root)
         for slot, target in deadlines:
             self.moved[slot] = target
-        for slot in compiled.cut:
-            self.moved[slot] = slot
         held = ((slot, id_types_of_values(compiled, slot)) for slot, hints in compiled.schema.ids_in.items() if hints)
-        self._types = {
-            s: compiled.schema.slots[s].hint for s, types in held if self._ids(types) and s not in compiled.cut
-        }
+        self._types = {s: compiled.schema.slots[s].hint for s, types in held if self._ids(types)}
         self._codes = {slot: {} for slot, target in enumerate(self.moved) if target != slot or slot in self._types}
         self._runs = _runs(self.moved, self._codes)
         self.back = sorted(range(len(self.moved)), key=self.moved.__getitem__)

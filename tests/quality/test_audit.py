@@ -92,13 +92,13 @@ def closes_in_the_end(s: Room) -> Claims:
 def partial_order(patch: pytest.MonkeyPatch) -> System[Any]:
     """No property is thought to notice when reports are written."""
     patch.setattr(Proofs, "_is_unaffected", lambda *_: True)
-    return System(Room(), components=[room], properties=[never_reports_ten], sliced=True)
+    return System(Room(), components=[room], properties=[never_reports_ten])
 
 
 def late_termination(_: pytest.MonkeyPatch) -> System[Any]:
     """An action acts last although the property notices it."""
     promise = LastInProofs(actions=(close,))
-    return System(Room(), components=[room], properties=[closes_in_the_end], sliced=True, last_in_proofs=promise)
+    return System(Room(), components=[room], properties=[closes_in_the_end], last_in_proofs=promise)
 
 
 Runner = NewType("Runner", str)

@@ -1,6 +1,6 @@
 """`clusterproof check` on clusters: what it prints and writes, and how the scope changes the result.
 
-The scopes are small and not sliced; other scenarios prove the complete example.
+The scopes are small; other scenarios prove the complete example.
 """
 
 from __future__ import annotations

@@ -59,8 +59,7 @@ class FullRows:
         self._most = max(FEWEST_STATES, (self.search.full_states or self.search.states) // COST)
         if any(instance.queued for instance in compiled.instances):  # which one is the first depends on names
             self._most = 0
-        kept = (slot for slot in range(len(compiled.schema.slots)) if slot not in compiled.cut)
-        self._walker = compiled.sliced(kept, compiled.instances, compiled.nameless)
+        self._walker = compiled.with_instances(compiled.instances)
         self._memo = Memo(self._walker)
         self._walker.evaluate_with, self._walker.enabled_with = self._memo.evaluate, self._memo.enabled
 

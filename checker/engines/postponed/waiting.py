@@ -75,7 +75,7 @@ class Waiting:
             raise CannotWait(self._owners(both), "another action writes it at once")
         self._itself = {}
         acting = [part for each in compiled.instances for part in self._parts(each)]
-        self.part = compiled.sliced(range(len(compiled.schema.slots)), acting)
+        self.part = compiled.with_instances(acting)
         self.part.observe = self._observe
         clock = compiled.clock.info  # somebody else may have its name
         self._clock = None if any(each.info == clock for each in compiled.instances) else clock

@@ -227,7 +227,7 @@ def stays_on_the_first(_before: Cluster, after: Cluster) -> Claims:
 
 @pytest.mark.parametrize(
     "options",
-    [{"engine": "reference"}, {"engine": "learned"}, {"sliced": True, "whole_first": 0}],
+    [{"engine": "reference"}, {"engine": "learned"}],
 )
 def test_a_property_that_knows_the_order_of_many_workers_is_refuted(options: dict[str, Any]) -> None:
     """So is one that depends on their order, by any way to search."""

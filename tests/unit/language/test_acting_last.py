@@ -98,14 +98,14 @@ def with_some_last(system: System[Any], queued: Callable[[Instance], bool] = lam
         attrs.evolve(each, last=True, queued=queued(each)) if each.urgent and each.number % 2 == 0 else each
         for each in compiled.instances
     ]
-    return compiled.sliced(range(len(compiled.schema.slots)), late)
+    return compiled.with_instances(late)
 
 
 def test_one_after_the_other():
     """Of several queued steps only the first one is possible, and the others with last=True wait for all of them."""
     compiled = Compiled(reporting())
     queued = [attrs.evolve(each, queued=each.name == "also_report") for each in compiled.instances]
-    part = compiled.sliced(range(len(compiled.schema.slots)), queued)
+    part = compiled.with_instances(queued)
     row = take(part, part.initial_rows()[0], "c.first", "c.second")
 
     assert texts(part.steps(row)) == ["user.ask()", "c.also_report()"]

@@ -310,7 +310,7 @@ def test_what_was_found_before_takes_no_time(tmp_path: Path, monkeypatch: pytest
     expected = facts(result(resume=False))
 
     assert facts(result(resume=True)) == expected
-    assert now[0] >= 300_000
+    assert now[0] >= 200_000
     assert {one["verdict"] for one in expected["properties"]} >= {"PROVED", "REFUTED"}
 
 
@@ -362,6 +362,6 @@ def test_whenever_a_check_dies(tmp_path: Path) -> None:
             result(Checkpoints(directory=directory, every_seconds=0))
 
         assert facts(result(Checkpoints(directory=directory, every_seconds=0, resume=True))) == expected, moment
-    assert sum("exploration-3" in moment for moment in moments) > 2
+    assert sum("exploration-2" in moment for moment in moments) > 2
     assert sum("remove" in moment for moment in moments) > 1
     assert {one["symmetry"] for one in expected["explorations"]} != {"none"}

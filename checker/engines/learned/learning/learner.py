@@ -134,7 +134,7 @@ class Learner:
     def _known_values(self) -> Iterator[tuple[int, str]]:
         """The last known value of each slot that has had several, so that trees are rarely laid out anew."""
         for slot, values in enumerate(self.compiled.schema.decode):
-            if len(values) > 1 and slot not in self.compiled.cut:
+            if len(values) > 1:
                 yield slot, chr(len(values) - 1)
 
     def _number_step_roots(self) -> None:

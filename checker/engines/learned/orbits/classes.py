@@ -108,7 +108,7 @@ def name_of(hint: Any) -> str:
 def find_classes(
     compiled: Compiled, *, walked: int | None = None, without: Collection[Any] = (), until: float = math.inf
 ) -> Classes:
-    """The interchangeable ids of a system, or of a slice of it.
+    """The interchangeable ids of a system.
 
     walked: the number of states on random walks in which pools are searched; few for large systems by default. without:
     id types to exclude. until: the end of the time limit; no ids are interchangeable after it. Raises UserCodeError
@@ -161,8 +161,7 @@ def _knows_all_pools(compiled: Compiled) -> bool:
 
 def _remembering(compiled: Compiled) -> Compiled:
     """The same system with a memory in front, for looking at many states."""
-    kept = (slot for slot in range(len(compiled.schema.slots)) if slot not in compiled.cut)
-    walker = compiled.sliced(kept, compiled.instances, compiled.nameless)
+    walker = compiled.with_instances(compiled.instances)
     memo = Memo(walker)
     walker.evaluate_with, walker.enabled_with = memo.evaluate, memo.enabled
     return walker
@@ -256,19 +255,19 @@ def _unsuited(compiled: Compiled, candidate: IdClass) -> str:
     try:
         for exchange in candidate.exchanges():
             if sorted(Renamer(compiled, exchange).moved) != list(range(len(schema.slots))):
-                return "the slice does not have all of them"
+                return "exchanging two of them would lose a slot"
     except SpecError as error:
         return str(error).partition("\n")[0]
     if not candidate.pooled:
         return ""
     for shape in schema.root.walk():
         map_of_ids = shape.kind == "map" or shape.key_type is not candidate.hint
-        kept = (each.slot >= 0 and each.slot not in compiled.cut for each in shape.walk())
+        kept = (each.slot >= 0 for each in shape.walk())
         if candidate.hint in id_types_in(shape.key_type) and map_of_ids and any(kept):
             return f"{shape.path} remembers what is about an id after it went back to its pool"
     for slot, hints in schema.ids_in.items():
         named = candidate.hint in id_types_of_values(compiled, slot)
-        if named and candidate.hint not in hints and slot not in compiled.cut:
+        if named and candidate.hint not in hints:
             return f"{schema.slots[slot].path} holds ids under another type, which keeps none from being recycled"
     return ""
 

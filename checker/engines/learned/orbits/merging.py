@@ -133,8 +133,6 @@ def _quarrels(compiled: Compiled, classes: tuple[IdClass, ...]) -> set[tuple[int
     """Pairs of classes with an id each that one slot may be about. A class may quarrel with itself."""
     found: set[tuple[int, int]] = set()
     for slot, path in enumerate(ids_in_paths(compiled, classes)):
-        if slot in compiled.cut:
-            continue
         types = id_types_of_values(compiled, slot)
         held = [i for i, each in enumerate(classes) if each.hint in types]
         found |= {_pair(a[0], b[0]) for a, b in combinations(path, 2) if a != b}
@@ -174,8 +172,7 @@ def slots_of_equals(compiled: Compiled, classes: tuple[IdClass, ...]) -> dict[in
         first_of.setdefault(each.hint, {}).update(dict.fromkeys(each.ids, each.ids[0]))
     groups: dict[object, list[int]] = {}
     for slot, key in enumerate(slots_alike(compiled, first_of)):
-        if slot not in compiled.cut:
-            groups.setdefault(key, []).append(slot)
+        groups.setdefault(key, []).append(slot)
     return {slot: group for group in groups.values() if len(group) > 1 for slot in group}
 
 

@@ -53,8 +53,7 @@ class Numbers:
     marks: uint64[cells], what is always in a cell: the class of an id, in the cell about nothing else.
     first: int64, shape (slots,), the place of a slot's value 0. Changes when a slot outgrows its places.
     cell: int32, shape (places,), the cell; it is the same under every renaming.
-    number: uint64, shape (renamings, places), the number under each renaming; 0 where no value is yet, and in slots
-    that a slice does not have.
+    number: uint64, shape (renamings, places), the number under each renaming; 0 where no value is yet.
     """
 
     compiled: Compiled
@@ -116,13 +115,13 @@ class Numbers:
         pause: is called before each value, and may raise an exception; the next call then goes on with that value.
         """
         keys: list[tuple[int, int, int, NDArray[np.uint64]]] = []
-        decode, cut = self.compiled.schema.decode, self.compiled.cut
+        decode = self.compiled.schema.decode
         try:
             while [*map(len, decode)] != self._known:  # naming the images of one value makes new values of other slots
                 for slot in compress(count(), map(ne, map(len, decode), self._known)):
                     for value in range(self._known[slot], len(decode[slot])):
                         pause()
-                        keys += [] if slot in cut else [(slot, value, *self._keys(slot, value))]
+                        keys.append((slot, value, *self._keys(slot, value)))
                         self._known[slot] += 1
         finally:
             self._store(keys)

@@ -147,11 +147,6 @@ class LearnedSearch:
         return self.trail.states
 
     @property
-    def keeps_rows(self) -> bool:
-        """Whether the states themselves are needed."""
-        return bool(self.compiled.cut) or self.options.keep_rows
-
-    @property
     def resumed(self) -> bool:
         """Whether the result comes from a checkpoint, and nothing was searched."""
         return self._checkpointer is not None and self._checkpointer.was_ended
@@ -209,7 +204,7 @@ class LearnedSearch:
 
     def _judge_level(self) -> None:
         """Show the states of the level to the properties."""
-        if self.keeps_rows:
+        if self.options.keep_rows:
             self.kept_rows.append(self.overflow.kept(self.level))
         self.marks.append(np.zeros(len(self.level), np.uint8))
         self.notes.judge_level(self.level, self.trail.first[-1], self.output)

@@ -165,13 +165,11 @@ class Checkpointer:
 def _hash_of(search: LearnedSearch, check: str) -> str:
     """A hash of an exploration: what is explored, by which properties it is judged, and what numbers stand for."""
     compiled, classes = search.compiled, search.classes
-    texts = [check, repr(sorted(compiled.cut)), repr([instance.number for instance in compiled.instances])]
-    texts += sorted(str(hint) for hint in compiled.nameless)
-    texts.append(repr((search.options.fingerprint_bits, search.wants_graph, search.keeps_rows, classes is not None)))
-    for each in () if classes is None else classes.of:
-        texts.append(f"{each} {canonical(each.ids)} {each.declared} {each.pooled}")
-    for finding in search.findings:
-        texts.append(f"{finding.kind} {finding.about.judged.name} {canonical(finding.about.arguments)}")
+    kept = search.options.fingerprint_bits, search.wants_graph, search.options.keep_rows, classes is not None
+    texts = [check, repr([instance.number for instance in compiled.instances]), repr(kept)]
+    merged = () if classes is None else classes.of
+    texts += (f"{each} {canonical(each.ids)} {each.declared} {each.pooled}" for each in merged)
+    texts += (f"{each.kind} {each.about.judged.name} {canonical(each.about.arguments)}" for each in search.findings)
     texts += (repr(list(map(ord, row))) for row in search.learner.initial_rows)
     return digest([*texts, *numbering_of(compiled)])
 

@@ -67,10 +67,6 @@ class KeptRows:
         """
         return [row for level in self._distinct(slots) for row in self.columns.rows(level)]
 
-    def narrowed(self, slots: Collection[int]) -> KeptRows:
-        """The same, for callers that will distinguish states only by these slots."""
-        return evolve(self, levels=self._distinct(slots))
-
     def _distinct(self, slots: Collection[int]) -> list[NDArray[Any]]:
         """Those that do not agree in these slots with one that came before, in their order."""
         there = np.array(sorted(c for slot in slots if (c := self.columns.column_of[slot]) >= 0), np.int32)

@@ -138,7 +138,7 @@ def _rows(search: LearnedSearch, archive: Archive, name: str) -> NDArray[Any]:
 
 def _restore_kept_rows(search: LearnedSearch, archive: Archive) -> None:
     """The states, level by level, where they are wanted."""
-    if not search.keeps_rows:
+    if not search.options.keep_rows:
         return
     search.kept_rows = [_rows(search, archive, f"kept_{level}") for level in range(len(search.marks))]
     if list(map(len, search.kept_rows)) != list(map(len, search.marks)):

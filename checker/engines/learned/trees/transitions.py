@@ -80,9 +80,8 @@ class Transitions:
 
     def __attrs_post_init__(self) -> None:
         compiled = self.compiled
-        there = [slot for slot in compiled.schema.slots if slot.number not in compiled.cut]
-        self._held = tuple(slot.number for slot in there if slot.role == "held serial")
-        self._series = tuple(slot.number for slot in there if slot.role in ("serial", "held serial"))
+        self._held = tuple(slot.number for slot in compiled.schema.slots if slot.role == "held serial")
+        self._series = tuple(slot.number for slot in compiled.schema.slots if slot.role in ("serial", "held serial"))
         self._waiting = tuple(i for i in compiled.instances if i.deadline_slot in compiled.derived_slots)
         self._memo = Memo(compiled)
 
@@ -117,14 +116,12 @@ class Transitions:
         numbered = bool(outcome.issues) or any(slot in self._series for slot in slots)
         if not (numbered or self._waiting or instance.budget_slot >= 0):
             return Way(number, outcome.label, outcome.writes, (), outcome.marks, instance.urgent, instance.part)
-        issued = any(slot not in self.compiled.cut for slot in outcome.issues)
-        if not issued and not any(slot in reads and row[slot] != value for slot, value in outcome.writes):
+        if not outcome.issues and not any(slot in reads and row[slot] != value for slot, value in outcome.writes):
             reads |= dict.fromkeys(slots)  # whether anything changes, and the rest follows, is read off these
         step = self.compiled.step(row, instance, outcome)
         if step is None:
             return Way(number, outcome.label, (), part=instance.part)
-        issues = [slot for slot in outcome.issues if slot not in self.compiled.cut]
-        writes = _differences(row, step.row, (*slots, *issues))
+        writes = _differences(row, step.row, (*slots, *outcome.issues))
         if numbered:
             reads |= dict.fromkeys(self._held)
             if any(row[slot] != step.row[slot] or row[slot] != step.raw[slot] for slot in self._held):
@@ -145,8 +142,7 @@ class Transitions:
         """Where the row that step properties see is another one."""
         raw = dict(_differences(step.row, step.raw, outcome.issues))
         for slot in outcome.issues:
-            if slot not in self.compiled.cut:
-                raw[slot] = self.compiled.schema.encode(slot, self.compiled.next_serial)
+            raw[slot] = self.compiled.schema.encode(slot, self.compiled.next_serial)
         return tuple(sorted(raw.items()))
 
 
