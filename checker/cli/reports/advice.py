@@ -44,7 +44,7 @@ def _after_exploring(
     if not any(one.verdict is Verdict.REFUTED for one in result.properties):
         yield command_of(attrs.evolve(asked, bounds={}), "explore", "--profile", "nightly"), "search for 15 minutes"
         if not (result.coverage and len(result.coverage.scopes) > 1):
-            yield command_of(asked, "check"), "search all states, which can prove properties"
+            yield command_of(asked, "check"), "search exhaustively, which can prove properties"
         yield command_of(asked, "explore", "--show", "3"), "show three of the random runs"
     if subject.is_cluster:
         yield "clusterproof list", "list all properties, faults and actions"

@@ -1,0 +1,27 @@
+"""What the report says that its proofs rest on."""
+
+from __future__ import annotations
+
+import json
+
+from group_manifests import service, workload
+
+NO_FAULTS = "--fault", "stop-control-plane=0", "--fault", "crash-container=0"
+
+
+def test_the_first_screen_names_reductions_audit_and_limits(command, here):
+    """A proof about two groups names its reductions, claims no more than these allow, and was audited."""
+    (here / "app.yaml").write_text("---".join([workload("a"), service("a"), workload("b")]))
+    said = " ".join(command("check", "-f", "app.yaml", *NO_FAULTS, "--cores", "1").out.split())
+
+    assert "complete up to reductions rests on arguments (deployment order, compositional verification) audit" in said
+    assert "random runs without reductions broke no proof" in said
+    assert "service-available holds while one pod answers" in said
+    assert "searched all" not in said
+
+
+def test_declared_symmetry_is_a_promise(command):
+    """The JSON says that a proof with declared symmetry rests on the user's promise."""
+    shown = command("check", "two-phase-commit", "--engine", "learned", "--symmetry", "on", "--json", "-")
+
+    assert {"name": "declared symmetry", "rests_on": "promise"} in json.loads(shown.out)["reductions"]
