@@ -12,6 +12,9 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_ports import host_
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.drill.workloads import Workload, template_of
 
+MAX_ORDINALS = 10_000
+"""Of a StatefulSet, only so many pods are looked at. One that has more is far too large to get an answer."""
+
 
 class WorkloadIndex:
     """Workloads by namespace and label."""
@@ -72,7 +75,7 @@ def labels_of_pods(workload: Workload) -> Iterator[objects.Labels]:
     if not isinstance(workload, objects.StatefulSet):
         yield labels
         return
-    for ordinal in range(workload.start, workload.start + workload.replicas):
+    for ordinal in range(workload.start, workload.start + min(workload.replicas, MAX_ORDINALS)):
         yield {**labels, **identity_labels(workload.metadata.name, ordinal)}
 
 

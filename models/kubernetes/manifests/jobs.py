@@ -67,7 +67,7 @@ def _read_job_spec(spec: Fields, metadata: ObjectMeta, source: Source) -> Job:
     manager = spec.text("managedBy", "")
     if manager not in ("", OWN_CONTROLLER):
         spec.note("managedBy", "is not modelled: this Job is assumed to use the built-in controller")
-    spec.close()
+    spec.close(("scheduling",))
     return job
 
 

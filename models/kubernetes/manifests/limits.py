@@ -88,7 +88,8 @@ def refuse_many_replicas(applied: Iterable[objects.Manifests]) -> None:
         for source, field, number in _sizes(manifests):
             if number > MAX_REPLICAS:
                 place = next((each.place(field) for each in manifests.written if each.source == source), source)
-                raise _error(place, field, f"is {number}, and at most {MAX_REPLICAS} can be checked; write fewer")
+                message = f"is {number}, and at most {MAX_REPLICAS} can be checked; write fewer"
+                raise _error(place, field, f"{message}, or use clusterproof drill")
 
 
 def _sizes(m: objects.Manifests) -> Iterator[tuple[objects.Source, str, int]]:

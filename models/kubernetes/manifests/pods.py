@@ -34,6 +34,7 @@ NOT_MODELLED = (
     "dnsPolicy",
     "enableServiceLinks",
     "ephemeralContainers",
+    "evictionResponders",
     "hostAliases",
     "hostIPC",
     "hostPID",

@@ -50,13 +50,13 @@ def _read_handler(fields: Fields) -> tuple[str, int | str | None, str]:
     if name == "grpc":
         grpc_port = handler.required_integer("port", minimum=1, maximum=65535)
         service = handler.text("service", "")
-        handler.close()
+        handler.close(("mode",))
         return name, grpc_port, service
     port = read_port(handler, "port")
     if port is None:
         handler.fail("port", "is missing; write a number or the name of a container port")
     path = handler.text("path", "") or "/" if name == "httpGet" else ""
-    handler.close(("host", "httpHeaders", "scheme") if name == "httpGet" else ("host",))
+    handler.close(("host", "httpHeaders", "protocol", "scheme") if name == "httpGet" else ("host",))
     return name, port, path
 
 

@@ -77,7 +77,7 @@ def read_volumes(spec: Fields, made_claims: Collection[str]) -> Volumes:
         for source in projected.items("sources"):
             config_maps += _read_config_map_source(source)
             source.close(("clusterTrustBundle", "downwardAPI", "podCertificate", "secret", "serviceAccountToken"))
-        projected.close(("defaultMode",))
+        projected.close(("defaultMode", "defaultUser"))
         claim = volume.fields("persistentVolumeClaim")
         if claim is not None:
             claims.append(claim.required_text("claimName", "write the name of the PersistentVolumeClaim"))
@@ -93,5 +93,5 @@ def _read_config_map_source(volume: Fields) -> list[str]:
         return []
     name = fields.required_text("name", "write the ConfigMap's name")
     optional = fields.boolean("optional", default=False)
-    fields.close(("defaultMode", "items"))
+    fields.close(("defaultMode", "defaultUser", "items"))
     return [] if optional or name == ROOT_CERTIFICATE else [name]

@@ -49,6 +49,15 @@ def refused(*texts: str, nodes: int = 2, actions: UserActions | None = None) -> 
     return str(caught.value)
 
 
+@pytest.mark.parametrize("kind", ["Deployment", "StatefulSet"])
+def test_many_replicas_are_read_but_not_checked(kind: str) -> None:
+    """The error comes when the system is built, and has the line of the field."""
+    text = deployment("a", 2**31 - 1).replace("Deployment", kind)
+
+    assert load_document_texts([("web.yaml", text)]).written
+    assert refused(text).startswith("web.yaml:5: spec.replicas: is 2147483647, and at most 250 can be checked; write")
+
+
 def test_pools_of_all_owners_are_counted_together() -> None:
     """The ids for pods of all owners are counted together, and the first owner beyond the limit is named.
 

@@ -56,6 +56,15 @@ def test_a_node_selector_chooses() -> None:
     assert nodes(pending("nodeSelector: {kubernetes.io/hostname: kind-worker2}")) == {WORKER2}
 
 
+def test_a_preference_that_cannot_be_parsed_allows_no_choice() -> None:
+    """Scoring fails, so the pod is bound only if a single node fits, as the real scheduler 1.34 was seen to do."""
+    term = "{weight: 1, preference: {matchExpressions: [{key: size, operator: In, values: [m5.*]}]}}"
+    spec = f"affinity: {{nodeAffinity: {{preferredDuringSchedulingIgnoredDuringExecution: [{term}]}}}}"
+
+    assert nodes(pending(spec)) == set()
+    assert nodes(pending(f"{spec}, nodeSelector: {{kubernetes.io/hostname: {WORKER}}}")) == {WORKER}
+
+
 def test_a_bound_pod_is_never_bound_again() -> None:
     """A pod that has a node is never bound again."""
     c = changed(pending(), "pods", BARE, node=WORKER)
