@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import argparse
+import os
+from collections.abc import Sequence
+from pathlib import Path
 from typing import Any
 
-from clusterproof.checker.targets.errors import UsageError
+from clusterproof.checker.stages import stage
+from clusterproof.checker.targets.errors import UsageError, dashed
 from clusterproof.checker.targets.live import CONTEXT, LIVE, LIVE_NODES, LiveCluster, read_cluster
-from clusterproof.checker.targets.programs import KUSTOMIZE, read_texts
+from clusterproof.checker.targets.programs import KUSTOMIZE, piped_texts, refuse_idle_options, render, texts_of
 
 
 def add_input_options(parser: argparse._ActionsContainer) -> None:
@@ -19,7 +23,7 @@ def add_input_options(parser: argparse._ActionsContainer) -> None:
         metavar="FILE|DIR|-",
         action="append",
         default=[],
-        help="manifests, or the output of kubectl get -o yaml; - reads standard input",
+        help="a repository, a chart, manifests, or the output of kubectl get -o yaml; - reads standard input",
     )
     what.add_argument(
         "-k",
@@ -29,6 +33,14 @@ def add_input_options(parser: argparse._ActionsContainer) -> None:
         default=[],
         help="the manifests that kustomize makes from this folder",
     )
+    what.add_argument("--values", metavar="FILE", action="append", default=[], help="values for a Helm chart")
+    what.add_argument(
+        "--environment",
+        metavar="NAME",
+        default="",
+        help="which environment or cluster of a folder; default: production",
+    )
+    what.add_argument("--fetch", action="store_true", help="download remote charts and bases")
     what.add_argument("--live", action="store_true", help="read your running cluster, with kubectl get only")
     what.add_argument("--context", metavar="NAME", default="", help="the kubeconfig context for --live")
     what.add_argument("-n", "--namespace", metavar="NAME", default="", help="check only this namespace")
@@ -59,8 +71,10 @@ def input_fields(options: argparse.Namespace) -> dict[str, Any]:
     cluster = read_cluster(live[0], options.namespace, with_nodes=with_nodes) if live else LiveCluster()
     if live and with_nodes and LIVE_NODES not in cluster.texts:
         settings["control_plane"] = "managed"
-    texts = {**read_texts(manifests), **cluster.texts}
+    rendering = _rendering(options, manifests)
+    texts = {**piped_texts(manifests), **rendering.pop("texts", {}), **cluster.texts}
     return {
+        **rendering,
         "manifests": manifests,
         "texts": texts,
         "omitted": cluster.omitted,
@@ -70,3 +84,34 @@ def input_fields(options: argparse.Namespace) -> dict[str, Any]:
         "cluster": options.cluster,
         "settings": settings,
     }
+
+
+def _rendering(options: argparse.Namespace, manifests: Sequence[str]) -> dict[str, Any]:
+    """The fields of a Request for all that programs may render. A folder may also be given as the target."""
+    from clusterproof.checker.targets import builtins
+
+    target = getattr(options, "target", "")
+    is_folder = target and dashed(target) not in builtins.names() and os.path.isdir(target)  # noqa: PTH112 (never raises)
+    names = [*([target] if is_folder else []), *manifests]
+    if not (names or options.values or options.environment):
+        return {}
+    from clusterproof.models.kubernetes.manifests.files import read_text
+    from clusterproof.models.kubernetes.manifests.repository.workspace import Settings
+
+    for file in options.values:
+        read_text(Path(file))
+    settings = Settings(
+        programs=True,
+        fetch=options.fetch,
+        environment=options.environment,
+        values=tuple(options.values),
+        namespace=options.namespace,
+        progress=_announce,
+    )
+    rendered = render(names, settings)
+    refuse_idle_options(rendered, settings)
+    return {"rendered": rendered, "rendering": settings, "texts": texts_of(rendered, settings)}
+
+
+def _announce(unit: str) -> None:
+    stage(f"rendering {unit}")

@@ -52,7 +52,7 @@ class DrillItem(pytest.Item):
         """Pass or fail by the answer. Raises PropertyFailed, and skips events that cannot happen."""
         result = self.drill.result
         outcome = next(row for row in result.rows if row.name == self.service).outcomes[self.event.name]
-        if outcome.grade.value == "not possible":
+        if outcome.grade.value == "not possible" and (self.service, self.event.name) not in result.outages:
             pytest.skip("the event cannot happen here")
         if (self.service, self.event.name) in result.outages or outcome.grade.value == "no answer":
             raise PropertyFailed("\n".join(self._lines(result, outcome)))

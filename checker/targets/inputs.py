@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from types import MappingProxyType
@@ -12,8 +12,9 @@ import attrs
 
 from clusterproof.checker.stages import stage
 from clusterproof.checker.targets.errors import UsageError
+from clusterproof.checker.targets.omissions import choices, sentence
 from clusterproof.checker.targets.parameters import SIZES, with_node_size, with_parameters, with_workers, with_zones
-from clusterproof.checker.targets.programs import KUSTOMIZE, STANDARD_INPUT
+from clusterproof.checker.targets.programs import STANDARD_INPUT
 from clusterproof.checker.targets.python_targets import checked_choice
 from clusterproof.checker.targets.request import Request
 from clusterproof.data_classes import frozen
@@ -37,10 +38,12 @@ class Inputs:
     assumed: tuple[str, ...] = ()
 
 
-def read_inputs(request: Request, custom: Mapping[tuple[str, str], Any] = MappingProxyType({})) -> Inputs:
+def read_inputs(
+    request: Request, custom: Mapping[tuple[str, str], Any] = MappingProxyType({}), *, keep_going: bool = False
+) -> Inputs:
     """Read the manifests and the nodes. custom: the readers for custom kinds.
 
-    Raises UsageError and ManifestError, each with one line.
+    keep_going: leave out what Kubernetes would refuse. Raises UsageError and ManifestError, each with one line.
     """
     from clusterproof.models.kubernetes.manifests.load import load_manifests
 
@@ -50,16 +53,25 @@ def read_inputs(request: Request, custom: Mapping[tuple[str, str], Any] = Mappin
     if len(later) > 1:
         raise UsageError(f"{later[1].place}: one apply per check; put the manifests into one file or directory")
     applied = [
-        load_manifests(paths, custom=custom, namespace=request.namespace, texts=request.texts)
+        load_manifests(
+            paths,
+            custom=custom,
+            namespace=request.namespace,
+            texts=request.texts,
+            rendered=request.rendered,
+            keep_going=keep_going,
+        )
         for paths in (request.manifests, *([c.object_name] for c in later))
     ]
     applied = [with_parameters(manifests, request) for manifests in applied]
-    applied[0] = attrs.evolve(applied[0], warnings=(*request.warnings, *applied[0].warnings))
-    if not any(modelled(applied[0])):
+    applied[0] = attrs.evolve(
+        applied[0], warnings=(*request.warnings, *applied[0].warnings), omitted=(*request.omitted, *applied[0].omitted)
+    )
+    if not any(modelled(applied[0])) and not (keep_going and applied[0].omitted):
         others = [
             f"{other.kind}/{other.metadata.name} ({other.api_version}) is not modelled" for other in applied[0].others
         ]
-        raise _nothing_there(request, (*applied[0].warnings, *others))
+        raise _nothing_there(request, (*map(sentence, applied[0].omitted), *applied[0].warnings, *others))
     return Inputs(applied=tuple(applied), topology=topology)
 
 
@@ -175,25 +187,13 @@ def modelled(manifests: Any) -> list[tuple[str, Any]]:
 
 
 def about_files(inputs: Inputs) -> tuple[str, ...]:
-    """What users should know about their files: what was skipped, and probable mistakes."""
-    return tuple(line for manifests in inputs.applied for line in manifests.warnings)
+    """What users should know about their files: what was skipped or chosen, and probable mistakes."""
+    missing = (f"not checked: {sentence(each)}" for manifests in inputs.applied for each in manifests.omitted)
+    chosen = (line for manifests in inputs.applied for each in manifests.folders for line in choices(each))
+    return (*missing, *chosen, *(line for manifests in inputs.applied for line in manifests.warnings))
 
 
 def not_modelled(inputs: Inputs) -> tuple[str, ...]:
     """The parts of the manifests that are not modelled."""
     lines = [f"{o.kind}/{o.metadata.name} is not modelled ({o.source})" for m in inputs.applied for o in m.others]
     return (*lines, *(line for manifests in inputs.applied for line in manifests.not_modelled))
-
-
-def written_objects(applied: Iterable[Any]) -> list[Any]:
-    """The objects of manifests as in their files; those that kustomize made as in the files that they come from."""
-    files: dict[str, list[Any]] = {}
-    for manifests in applied:
-        for each in manifests.written:
-            files.setdefault(each.source.file, []).append(each)
-    for file, written in files.items():
-        if file.startswith(KUSTOMIZE):
-            from clusterproof.models.kubernetes.manifests.kustomize_files import in_their_files
-
-            files[file] = in_their_files(written, Path(file.removeprefix(KUSTOMIZE)))
-    return [each for written in files.values() for each in written]

@@ -1,21 +1,31 @@
-"""Manifests that are not in files: from standard input, from kustomize, or from a running cluster.
+"""Manifests that are not in files: from standard input, from Helm and kustomize, or from a running cluster.
 
-A request names them as the user typed them: `-`, `-k overlays/prod` or `--live`. It also contains their texts. So
+A request names them as the user typed them: `-`, `.`, `-k overlays/prod` or `--live`. It also contains their texts. So
 traces contain them, too, and can be replayed without any program.
 """
 
 from __future__ import annotations
 
-import shutil
-import subprocess
-from collections.abc import Sequence
+import json
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
+from typing import TYPE_CHECKING
 
-from clusterproof.checker.targets.errors import UsageError
+from clusterproof.checker.targets.errors import UsageError, unknown
 from clusterproof.checker.targets.live import CONTEXT, LIVE
+
+if TYPE_CHECKING:
+    from clusterproof.models.kubernetes.manifests.repository.deployed import Deployed
+    from clusterproof.models.kubernetes.manifests.repository.workspace import Settings
 
 STANDARD_INPUT = "-"
 KUSTOMIZE = "-k "
+MAX_DEPLOYER_BYTES = 2**22
+"""A larger file is a dump of a cluster, in which nothing is left to render."""
+
+_DEPLOYER = re.compile(r"\bkind\"?: *[\"']?(HelmRelease|Application|ApplicationSet)\b|kustomize\.toolkit\.fluxcd\.io/v")
 
 
 def typed(name: str) -> list[str]:
@@ -30,41 +40,63 @@ def typed(name: str) -> list[str]:
     return [live, *([context.strip(), value] if value else [])] if name.startswith(LIVE) else ["-f", name]
 
 
-def read_texts(manifests: Sequence[str]) -> dict[str, str]:
-    """The texts from standard input and from kustomize, by name.
-
-    Only for options that were typed, because files start no program. Raises UsageError if a program fails.
-    """
-    texts: dict[str, str] = {}
-    for name in manifests:
-        if name == STANDARD_INPUT:
-            texts[name] = _piped()
-        elif name.startswith(KUSTOMIZE):
-            texts[name] = _kustomized(name.removeprefix(KUSTOMIZE))
-    return texts
-
-
-def _piped() -> str:
+def piped_texts(manifests: Sequence[str]) -> dict[str, str]:
+    """The text on standard input, by its name, if the manifests include it."""
+    if STANDARD_INPUT not in manifests:
+        return {}
     from clusterproof.models.kubernetes.manifests.files import read_text
 
-    return read_text(Path(STANDARD_INPUT))
+    return {STANDARD_INPUT: read_text(Path(STANDARD_INPUT))}
 
 
-def _kustomized(directory: str) -> str:
-    """The output of kustomize for a folder: the user's own kustomize, or the one in kubectl."""
-    for words in (["kustomize", "build"], ["kubectl", "kustomize"]):
-        if shutil.which(words[0]):
-            return _output([*words, str(Path(directory).resolve())])
-    raise UsageError(
-        f"-k {directory}: neither kustomize nor kubectl is installed; install one of them, or give the rendered "
-        "manifests as -f FILE"
-    )
+def render(manifests: Iterable[str], settings: Settings) -> dict[str, Deployed]:
+    """What the folders, kustomizations and files of Flux or Argo CD among some manifests deploy, by their names.
+
+    Only for options that were typed, because files start no program. Raises UsageError and ManifestError.
+    """
+    from clusterproof.models.kubernetes.manifests.files import is_directory
+    from clusterproof.models.kubernetes.manifests.repository import deployed
+    from clusterproof.models.kubernetes.manifests.repository.units import NotRenderedError
+
+    found: dict[str, Deployed] = {}
+    for name in manifests:
+        if name.startswith(KUSTOMIZE):
+            try:
+                found[name] = deployed.read_kustomization(Path(name.removeprefix(KUSTOMIZE)), settings)
+            except NotRenderedError as error:
+                raise UsageError(f"{name}: {error.advice}") from None
+        elif name == STANDARD_INPUT or name.startswith(LIVE):
+            continue
+        elif is_directory(Path(name)):
+            found[name] = deployed.read_folder(Path(name), settings)
+        elif _has_deployers(Path(name)):
+            found[name] = deployed.read_deployers(Path(name), settings)
+    return found
 
 
-def _output(words: Sequence[str]) -> str:
-    """The output of a program. Raises UsageError if it fails."""
-    ran = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, check=False)
-    if ran.returncode:
-        said = ran.stderr.decode(errors="replace").strip().splitlines()
-        raise UsageError(f"{' '.join(words[:2])}: {said[-1] if said else f'exit code {ran.returncode}'}")
-    return ran.stdout.decode(errors="replace")
+def refuse_idle_options(rendered: Mapping[str, Deployed], settings: Settings) -> None:
+    """Raise UsageError for an environment that is not there, and for values without a chart."""
+    if settings.values and not any(unit.unit.kind == "chart" for each in rendered.values() for unit in each.units):
+        why = "there is no chart here, or HelmReleases and Applications give the values of all"
+        raise UsageError(f"--values {settings.values[0]}: {why}; write -f with the folder of the chart")
+    if settings.environment and not any(each.is_as_wanted for each in rendered.values()):
+        known = [name for each in rendered.values() for name in each.environments]
+        raise unknown("environment", settings.environment, known, "--environment")
+
+
+def texts_of(rendered: Mapping[str, Deployed], settings: Settings) -> dict[str, str]:
+    """The objects of all that cannot be read again from the files alone."""
+    return {
+        name: "".join(f"---\n{json.dumps(one.value(), ensure_ascii=False)}\n" for one in each.resources)
+        for name, each in rendered.items()
+        if each.ran_programs or settings.environment or (len(each.units) > 1 and Path(name).is_file())
+    }
+
+
+def _has_deployers(file: Path) -> bool:
+    from clusterproof.models.kubernetes.manifests.files import read_text
+
+    with suppress(OSError):  # its reader will say what is wrong
+        if file.is_file() and file.stat().st_size <= MAX_DEPLOYER_BYTES:
+            return bool(_DEPLOYER.search(read_text(file)))
+    return False

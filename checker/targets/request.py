@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Literal
 
 import attrs
-from attrs import Factory
+from attrs import Factory, field
 
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError
 from clusterproof.checker.searching.memory import parse_bytes
@@ -21,6 +21,8 @@ from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
 
 if TYPE_CHECKING:
+    from clusterproof.models.kubernetes.manifests.repository.deployed import Deployed
+    from clusterproof.models.kubernetes.manifests.repository.workspace import Settings
     from clusterproof.models.kubernetes.objects.omissions import Omission
 
 Budget = int | Literal["unbounded"]
@@ -92,6 +94,10 @@ class Request:
     namespace: str = ""
     nodes: str = ""
     texts: Mapping[str, str] = Factory(dict)
+    rendered: Mapping[str, Deployed] = field(factory=dict, eq=False, repr=False)
+    """What the folders among the manifests deploy, with the files and lines that the texts lack."""
+    rendering: Settings | None = field(default=None, eq=False, repr=False)
+    """The options with which they were rendered."""
     omitted: tuple[Omission, ...] = ()
     """What programs could not read or render for the texts."""
     warnings: tuple[str, ...] = ()
@@ -136,7 +142,8 @@ class Request:
 
     def to_json(self) -> dict[str, Any]:
         """The request as JSON, without the places and the drill. Its check file must have been read before."""
-        data = attrs.asdict(self)
+        data = attrs.asdict(attrs.evolve(self, rendered={}, rendering=None))
+        del data["rendered"], data["rendering"]
         del data["omitted"], data["warnings"], data["places"], data["check_file"], data["accept"], data["drill"]
         return data
 
@@ -185,7 +192,7 @@ def _action_from_json(item: Reader) -> ActionChoice:
     if name not in COMMANDS:
         raise TraceFileError(f"{item.place}: {name!r} is not an action; write one of {', '.join(COMMANDS)}")
     readers: dict[type, Callable[[str], Any]] = {str: item.text, tuple: item.counts, int: item.count, bool: item.flag}
-    fields = {field.name: field.default for field in attrs.fields(ActionChoice) if field.default is not attrs.NOTHING}
+    fields = {each.name: each.default for each in attrs.fields(ActionChoice) if each.default is not attrs.NOTHING}
     given = {key: readers[type(default)](key) for key, default in fields.items() if item.get(key) is not None}
     return ActionChoice(action=name, object_name=item.text("object_name"), **given)
 
@@ -204,6 +211,8 @@ def merged(first: Request, over: Request) -> Request:
         manifests=(*first.manifests, *over.manifests),
         namespace=over.namespace or first.namespace,
         texts={**first.texts, **over.texts},
+        rendered={**first.rendered, **over.rendered},
+        rendering=over.rendering or first.rendering,
         omitted=(*first.omitted, *over.omitted),
         warnings=(*first.warnings, *over.warnings),
         nodes=over.nodes or ("" if over.cluster else first.nodes),

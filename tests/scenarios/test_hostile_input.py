@@ -102,7 +102,7 @@ def changed(old: str, new: str) -> str:
         ("{{ .Values.web }}\n", "1: YAML: a key must be a string, not a list or mapping; this looks like a template, render it first (for example: helm template)"),
         # errors that kubectl and the API server refuse
         ("apiVersion: v1\nkind: List\nitems:\n- apiVersion: v1\n  kind: List\n  items:\n  - kind: List\n    items: [5]\n", "8: items[0]: must be an object; write a mapping"),
-        (WEB + "---\n" + WEB, "21: metadata.name: Deployment/web in namespace default is given twice, first at web.yaml:1; remove one"),
+        (WEB + "---\n" + changed("replicas: 1", "replicas: 2"), "21: metadata.name: Deployment/web in namespace default is given twice, first at web.yaml:1; remove one"),
         (changed("matchLabels: {app: web}", "matchLabels: {app: wev}"), "7: spec.selector: does not match the labels of the template (app=web); write the same labels in both"),
         (changed("replicas: 1", "strategy: {rollingUpdate: {maxUnavailable: 101%}}"), '6: spec.strategy.rollingUpdate.maxUnavailable: is "101%"; write at most 100%'),
         (changed("replicas: 1", "replicas: -1"), "6: spec.replicas: is -1; write a number at least 0"),

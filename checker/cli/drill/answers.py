@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import Any
 
-from clusterproof.checker.cli.drill.places import place_of_change
+from clusterproof.checker.cli.drill.places import places_of_change
 from clusterproof.checker.cli.drill.table import short_names
 from clusterproof.checker.cli.drill.words import cell, circumstances, duration
 from clusterproof.checker.cli.reports.answers import Answer, State, name_of
@@ -36,7 +36,7 @@ def drill_answers(drilled: Sequence[Any], events: Sequence[Any], written: Sequen
 
 def _answer(one: Any, row: Any, event: Any, shown: str, written: Sequence[Any]) -> Answer:
     outcome = row.outcomes[event.name]
-    state = _STATES.get(outcome.grade.value, "holds")
+    state = "finding" if row.broken is not None else _STATES.get(outcome.grade.value, "holds")
     if state != "finding":
         text = {"no answer": outcome.action, "not checked": "the event cannot happen here"}.get(state, cell(outcome))
         return Answer(name=event.name, about=row.name, state=state, text=text, objects=(row.name, *row.workloads))
@@ -70,7 +70,7 @@ def advice_for(one: Any, row: Any, event: Any) -> Any | None:
 def _place(one: Any, row: Any, advice: Any | None, written: Sequence[Any]) -> tuple[str, int]:
     """The place of the first field to change, else of the first workload behind the Service."""
     if advice is not None:
-        found = place_of_change(advice, written, one.sources[advice.workload])
+        found, _ = places_of_change(advice, written, one.sources[advice.workload])
     else:
         workload = row.workloads[0]
         found = next((each.source for each in written if name_of(each) == workload), one.sources[workload])

@@ -12,10 +12,10 @@ from clusterproof.checker.cli.drill.words import NEARLY, circumstances, duration
 from clusterproof.checker.cli.reports.words import counted
 
 
-def headline(rows: Sequence[Any], events: Sequence[Any], names: Mapping[str, str]) -> str:
+def headline(rows: Sequence[Any], events: Sequence[Any], names: Mapping[str, str], *, is_partial: bool = False) -> str:
     """The most important finding. rows: of Services, or of workloads if there are none. names: as they are shown.
 
-    It is about those that work before any event; at least one has to.
+    It is about those that work before any event; at least one has to. is_partial: whether there may be others.
     """
     other = "other " if any(row.broken is not None for row in rows) else ""
     rows = [row for row in rows if row.broken is None]
@@ -32,7 +32,11 @@ def headline(rows: Sequence[Any], events: Sequence[Any], names: Mapping[str, str
     worst = next((event for event, (*much, seconds) in harm.items() if (*much, seconds / NEARLY) >= most), None)
     if worst is None:
         return _no_outage(
-            rows, events, other, f"{counted(len(rows), what)} {'keeps' if len(rows) == 1 else 'keep'} {does}"
+            rows,
+            events,
+            other,
+            " in what was drilled" * is_partial,
+            f"{counted(len(rows), what)} {'keeps' if len(rows) == 1 else 'keep'} {does}",
         )
     found = down[worst]
     if len(found) == 1:
@@ -45,14 +49,19 @@ def headline(rows: Sequence[Any], events: Sequence[Any], names: Mapping[str, str
     return f"When {circumstances(worst, outcomes)}, {who} {does}{_how_long(outcomes)}."
 
 
-def _no_outage(rows: Sequence[Any], events: Sequence[Any], other: str, well: str) -> str:
-    """The sentence when nothing goes down. other: a word if something never works. well: that all keep answering."""
+def _no_outage(rows: Sequence[Any], events: Sequence[Any], other: str, scope: str, well: str) -> str:
+    """The sentence when nothing goes down.
+
+    other: a word if something never works. scope: words if not all was drilled. well: that all keep answering.
+    """
     grades = {event: {row.outcomes[event.name].grade.value for row in rows} for event in events}
+    if all(found == {"not possible"} for found in grades.values()):
+        return f"Nothing was simulated, because this cannot happen here: {', '.join(event.name for event in events)}."
     stuck = next((event for event in events if "unfinished" in grades[event]), None)
     if stuck is not None:
         return f"The {' '.join(stuck.heading)} never ends; {well}."
     missing = any("no answer" in found for found in grades.values())
-    return f"No {other}outage{' was found, but some answers are missing' if missing else ''}: {well}."
+    return f"No {other}outage{scope}{' was found, but some answers are missing' if missing else ''}: {well}."
 
 
 def _harm(outcomes: Sequence[Any]) -> tuple[int, int, float]:

@@ -67,7 +67,9 @@ def _headline(result: DrillResult, names: Mapping[str, str], broken: Sequence[st
     if len(broken) == len(result.rows):
         return NOTHING_ANSWERS
     never = f"{some_names(broken)} never answer{'s' * (len(broken) == 1)}. " if broken else ""
-    return never + headline(result.rows, result.events, with_addresses(names, result.addresses))
+    return never + headline(
+        result.rows, result.events, with_addresses(names, result.addresses), is_partial=result.coverage.is_partial
+    )
 
 
 def _story(one: Any, row: Any, event: Any, name: str, asked: Request) -> Story:
@@ -165,4 +167,4 @@ def _facts(result: DrillResult, names: Mapping[str, str]) -> Iterator[tuple[str,
     heading, *left = [*left_over(result.drilled, result.events, names, WIDE, verbose=True)] or [""]
     if left:
         yield heading.removesuffix(":"), tuple(map(str.strip, left))
-    yield "Notes", tuple(result.notes)
+    yield "Notes", (*result.coverage.notes(verbose=True), *result.notes)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from math import inf
 from typing import Any
 
-from clusterproof.checker.cli.drill.places import place_of_change
+from clusterproof.checker.cli.drill.places import places_of_change
 from clusterproof.checker.cli.drill.result import DrillResult
 from clusterproof.checker.cli.reports.answers import all_findings
 
@@ -20,7 +20,8 @@ def json_report(result: DrillResult) -> dict[str, Any]:
         "exit_code": result.exit_code,
         "events": {event.name: event.says for event in result.events},
         "not_drilled": result.not_drilled,
-        "notes": list(result.notes),
+        "coverage": result.coverage.to_json(),
+        "notes": [*result.coverage.notes(verbose=False), *result.notes],
         "shortage": result.shortage,
         "findings": [finding.to_json() for finding in all_findings(result.answers)],
         "services": [_row(row, result) for row in result.rows],
@@ -62,7 +63,7 @@ def _seconds(seconds: float) -> int | None:
 
 
 def _advice(one: Any, advice: Any, written: Sequence[Any]) -> dict[str, Any]:
-    source = place_of_change(advice, written, one.sources[advice.workload])
+    source, field = places_of_change(advice, written, one.sources[advice.workload])
     return {
         "kind": advice.remedy,
         "cause": advice.cause,
@@ -70,6 +71,8 @@ def _advice(one: Any, advice: Any, written: Sequence[Any]) -> dict[str, Any]:
         "workload": advice.workload,
         "file": source.file,
         "line": source.line,
+        "values_key": source.key or None,
+        "template": {"file": field.file, "line": field.line} if source.key else None,
         "patches": list(advice.patches),
         "resources": list(advice.resources),
         "effects": [

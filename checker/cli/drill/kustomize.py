@@ -9,7 +9,6 @@ from typing import Any
 import yaml
 
 from clusterproof.checker.render.escape import file_stem
-from clusterproof.checker.whole_files import write_together
 from clusterproof.data_classes import frozen
 
 KUSTOMIZATION = "kustomization.yaml"
@@ -19,15 +18,16 @@ KUSTOMIZATION = "kustomization.yaml"
 class Kustomization:
     """The file that includes the component. It adds a prefix and a suffix to names, but only after all patches."""
 
-    file: Path = Path(KUSTOMIZATION)
     prefix: str = ""
     suffix: str = ""
 
     @classmethod
     def read(cls, file: Path) -> Kustomization:
         """The kustomization in a file that kustomize has accepted."""
-        fields = yaml.safe_load(file.read_text(encoding="utf-8")) or {}
-        return cls(file, str(fields.get("namePrefix") or ""), str(fields.get("nameSuffix") or ""))
+        from clusterproof.models.kubernetes.manifests.files import read_text
+
+        fields = yaml.load(read_text(file), yaml.BaseLoader) or {}  # noqa: S506 (it makes only strings)
+        return cls(fields.get("namePrefix") or "", fields.get("nameSuffix") or "")
 
     def before(self, document: Mapping[str, Any]) -> dict[str, Any]:
         """A document with its name before the prefix and the suffix are added."""
@@ -35,10 +35,10 @@ class Kustomization:
         return {**document, "metadata": {**document["metadata"], "name": name}}
 
 
-def write_fixes(
-    drilled: Sequence[Any], directory: Path, included_by: Kustomization, written_objects: Sequence[Any] = ()
-) -> list[Path]:
-    """Write a patch for each change, and the component that lists them. Raises OSError.
+def component_files(
+    changes: Sequence[Any], directory: Path, included_by: Kustomization, written_objects: Sequence[Any] = ()
+) -> dict[Path, str]:
+    """A patch for each change, and the component that lists them.
 
     written_objects: all that the manifests contain, also objects that are not drilled.
     """
@@ -53,11 +53,10 @@ def write_fixes(
 
     patches: list[dict[str, Any]] = []
     resources: list[str] = []
-    namespaces = {tuple(name.split("/")[1:-1]) for one in drilled for name in one.sources}
-    for advice in (each for one in drilled for each in one.advice):
+    for advice in changes:
         for change in advice.patches:
             patch = included_by.before(change)
-            target = _target(patch, len(namespaces) > 1 or _has_namesake(change, written_objects))
+            target = _target(patch, _has_namesake(change, written_objects))
             path = write(advice, {**patch, "metadata": {"name": target["name"]}})
             patches.append({"path": path, "target": target})
         resources += [write(advice, resource) for resource in map(included_by.before, advice.resources)]
@@ -65,8 +64,7 @@ def write_fixes(
     component |= {"resources": resources} if resources else {}
     component |= {"patches": patches} if patches else {}
     written[directory / KUSTOMIZATION] = yaml_text(component)
-    write_together(written)
-    return [*written]
+    return written
 
 
 def _has_namesake(change: Mapping[str, Any], written_objects: Sequence[Any]) -> bool:

@@ -22,9 +22,6 @@ def not_drilled(manifests: Any) -> Iterator[str]:
     from clusterproof.models.kubernetes.drill.wrong_selectors import wrong_selectors
     from clusterproof.models.kubernetes.objects import Rollout
 
-    unknown = made_elsewhere(manifests)
-    if unknown:
-        yield f"Not drilled: {some_names(unknown)}, because a controller that is not simulated makes the pods."
     released = [full_name(each) for each in manifests.deployments if isinstance(each, Rollout)]
     if released:
         yield f"Not drilled: new releases of {some_names(released)}, because Argo Rollouts is not simulated."
@@ -48,25 +45,17 @@ def _host_ports(workload: Any) -> set[int]:
     return {port.host_port for container in template_of(workload).spec.containers for port in container.ports}
 
 
-def made_elsewhere(manifests: Any) -> list[str]:
-    """The objects for which an operator makes pods."""
-    from clusterproof.models.kubernetes.objects.operators import OTHERS_WITH_PODS
-
-    groups = ((each, each.api_version.rpartition("/")[0]) for each in manifests.others)
-    return [f"{o.kind}/{o.metadata.name}" for o, group in groups if o.kind in OTHERS_WITH_PODS.get(group, ())]
-
-
 def _shown(names: Sequence[str]) -> list[str]:
     return list(short_names(names).values())
 
 
-def rules_without_effect(manifests: Any) -> Iterator[str]:
+def rules_without_effect(manifests: Any, *, has_all_pods: bool) -> Iterator[str]:
     """Rules that should keep pods apart, and budgets, that select no pod; and autoscalers that cannot scale."""
     from clusterproof.models.kubernetes.decisions.selectors import selects_a_leader
     from clusterproof.models.kubernetes.drill.idle_rules import idle_autoscalers, idle_rules
     from clusterproof.models.kubernetes.drill.selecting import budgets_without_workload
 
-    for budget in () if made_elsewhere(manifests) else budgets_without_workload(manifests):
+    for budget in budgets_without_workload(manifests) if has_all_pods else ():
         if selects_a_leader(budget.selector.match_labels if budget.selector else ()):
             continue
         name = f"PodDisruptionBudget/{budget.metadata.name}"

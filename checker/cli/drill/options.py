@@ -11,6 +11,7 @@ from clusterproof.checker.cli.reports.finding_options import add_finding_options
 DRILL_HELP = """\
 examples:
   clusterproof drill                                       the built-in example
+  clusterproof drill -f .                                  a repository: charts, kustomizations, Flux, Argo CD
   clusterproof drill -f k8s/ --nodes nodes.yaml            your manifests, and the output of kubectl get nodes -o yaml
   clusterproof drill -f k8s/ --workers 6 --zones 3         without a file for the nodes
   clusterproof drill -f k8s/ --accept "worker-lost<=60s"   for continuous integration
@@ -21,8 +22,8 @@ worker-lost-after-upgrade, control-plane-away.
 exit codes:
   0  no outage, or none that --accept does not cover
   1  an outage
-  2  usage error, or nothing to drill
-  3  no outage, but some answers are missing
+  2  usage error, nothing to drill, or an object that Kubernetes would refuse
+  3  no outage, but some answers are missing; with --strict also if something was not drilled
 """
 
 
@@ -51,9 +52,11 @@ def add_drill_options(parser: argparse.ArgumentParser) -> None:
         default=[],
         help="a workload that may run only once, such as Deployment/queue: no second pod is proposed",
     )
+    drill.add_argument("--list-units", action="store_true", help="only list what was found in the folders")
     add_cores_option(drill)
     results = parser.add_argument_group("results")
     results.add_argument("-v", "--verbose", action="store_true", help="a line for each Service, nothing left out")
     add_finding_options(results)
     results.add_argument("--write-fixes", metavar="DIR", default="", help="write the changes as a kustomize component")
+    results.add_argument("--strict", action="store_true", help="exit code 3 if something was not drilled")
     results.add_argument("--debug", action="store_true", help=argparse.SUPPRESS)

@@ -10,12 +10,12 @@ from attrs import Factory
 
 from clusterproof.checker.cli.drill.addresses import Addresses, addresses_of
 from clusterproof.checker.cli.drill.answers import drill_answers
+from clusterproof.checker.cli.drill.coverage import Coverage, coverage_of
 from clusterproof.checker.cli.drill.notes import (
     after_the_load,
     assumed,
     assumed_volumes,
     large_zones,
-    made_elsewhere,
     more_zones,
     not_drilled,
     rules_without_effect,
@@ -32,15 +32,16 @@ from clusterproof.checker.stages import stage
 from clusterproof.checker.targets.builtins import built_in_request
 from clusterproof.checker.targets.errors import UsageError, dashed, unknown
 from clusterproof.checker.targets.finding import is_cluster
-from clusterproof.checker.targets.inputs import Inputs, about_files, read_inputs, read_topology, written_objects
+from clusterproof.checker.targets.inputs import Inputs, read_inputs, read_topology
 from clusterproof.checker.targets.object_names import the_object
+from clusterproof.checker.targets.omissions import sentence, summary
 from clusterproof.checker.targets.parameters import SIZES
 from clusterproof.checker.targets.request import DrillChoice, Request
 from clusterproof.checker.targets.startup import DEFAULT as DEFAULT_STARTUP
 from clusterproof.checker.targets.startup import startup_seconds
 from clusterproof.data_classes import frozen
 
-OUTAGE, NO_ANSWER = 1, 3
+OUTAGE, WRONG_INPUT, NO_ANSWER = 1, 2, 3
 
 EXAMPLE = "shop"
 """The built-in application that is drilled by default."""
@@ -68,6 +69,9 @@ class DrillResult:
     request: Request | None = None
     written: Sequence[Any] = ()
     addresses: Addresses = Factory(dict)
+    coverage: Coverage = Factory(Coverage)
+    is_strict: bool = False
+    """Whether the run fails if something was not drilled."""
 
     @property
     def rows(self) -> list[Any]:
@@ -81,11 +85,15 @@ class DrillResult:
 
     @property
     def exit_code(self) -> int:
-        """1 for an outage, 3 if answers are missing, else 0."""
+        """2 if Kubernetes would refuse an object or no event can happen, 1 for an outage, 3 if answers are missing."""
+        states = {answer.state for answer in self.answers}
+        if self.coverage.refused or states == {"not checked"}:
+            return WRONG_INPUT
         if self.outages:
             return OUTAGE
-        grades = {outcome.grade.value for row in self.rows for outcome in row.outcomes.values()}
-        return NO_ANSWER if self.not_drilled or "no answer" in grades else 0
+        return (
+            NO_ANSWER if self.not_drilled or "no answer" in states or (self.is_strict and self.coverage.omitted) else 0
+        )
 
 
 @frozen(kw_only=True)
@@ -106,6 +114,7 @@ class DrillPlan:
     written: Sequence[Any] = ()
     request: Request | None = None
     addresses: Addresses = Factory(dict)
+    coverage: Coverage = Factory(Coverage)
 
     @property
     def services(self) -> list[str]:
@@ -150,6 +159,9 @@ class DrillPlan:
             request=self.request,
             written=self.written,
             addresses=self.addresses,
+            coverage=self.coverage.without(
+                [one for each, one in zip(found, self.applications, strict=True) if each is None]
+            ),
         )
 
 
@@ -166,9 +178,14 @@ def planned_drill(request: Request) -> DrillPlan:
     startup = startup_seconds(text, request.place("scope", "startup") or f"--startup {text}")
     inputs = _inputs(request)
     stage("planning")
-    written = written_objects(inputs.applied[:1])
+    written, applications = inputs.applied[0].written, _applications(request, inputs, choice.once)
+    coverage = coverage_of(inputs.applied[0], applications)
+    if not applications:
+        raise _nothing_to_drill(coverage)
+    idle = rules_without_effect(inputs.applied[0], has_all_pods=not coverage.omitted)
     return DrillPlan(
-        applications=_applications(request, inputs, choice.once),
+        applications=applications,
+        coverage=coverage,
         events=as_on(inputs.topology.nodes, events),
         wrong=never_answering(inputs.applied[0], names),
         accepted=accepted_by(request, written),
@@ -180,7 +197,7 @@ def planned_drill(request: Request) -> DrillPlan:
             startup_given="startup" in request.settings,
         ),
         notes=[
-            *(f"Warning: {line}" for line in (*about_files(inputs), *rules_without_effect(inputs.applied[0]))),
+            *(f"Warning: {line}" for line in (*inputs.applied[0].warnings, *idle)),
             *undeclared_ports(inputs.applied[0]),
             *assumed_volumes(inputs.applied[0]),
             *not_drilled(inputs.applied[0]),
@@ -198,7 +215,7 @@ def _inputs(request: Request) -> Inputs:
     from clusterproof.models.kubernetes.drill.assumed_size import workers_and_zones
 
     about = _about_a_cluster(request)
-    inputs = read_inputs(about, ROLLOUTS)
+    inputs = read_inputs(about, ROLLOUTS, keep_going=True)
     inputs = attrs.evolve(inputs, applied=tuple(map(without_namesakes, inputs.applied)))
     if about.nodes or about.cluster:
         return inputs
@@ -244,14 +261,18 @@ def _applications(request: Request, inputs: Inputs, once: Sequence[str]) -> Sequ
     there = {full_name(each) for each in workloads_of(inputs.applied[0])}
     once = [the_object("workload", name, there, request.place("drill", "once") or "--once") for name in once]
     described = request.nodes or request.cluster or "workers" in request.settings
-    found = applications(inputs.applied[0], only_once=once, nodes=inputs.topology.nodes if described else ())
-    if not found:
-        others = made_elsewhere(inputs.applied[0])
-        why = f"; a controller that is not simulated makes the pods of {', '.join(others)}" if others else ""
-        raise UsageError(
-            f"there is no workload that runs permanently, such as a Deployment, so there is nothing to drill{why}"
-        )
-    return found
+    return applications(inputs.applied[0], only_once=once, nodes=inputs.topology.nodes if described else ())
+
+
+def _nothing_to_drill(coverage: Coverage) -> UsageError:
+    """Names what is needed, if there would be workloads."""
+    if coverage.refused:
+        return UsageError(sentence(coverage.refused[0]))
+    if len(coverage.omitted) == 1:
+        return UsageError(f"there is nothing to drill: {sentence(coverage.omitted[0])}")
+    if coverage.omitted:
+        return UsageError(f"there is nothing to drill but {summary(coverage.omitted)}; {sentence(coverage.omitted[0])}")
+    return UsageError("there is no workload that runs permanently, such as a Deployment, so there is nothing to drill")
 
 
 def _events(request: Request, names: Sequence[str]) -> tuple[Any, ...]:

@@ -36,18 +36,20 @@ class Screen:
         names = short_names(row.name for row in self.result.rows)
         public = with_addresses(names, self.result.addresses)
         left = left_over(self.result.drilled, columns, names, self.terminal, verbose=self.verbose)
+        coverage = self._coverage()
+        is_short = not self.result.coverage.omitted and len(coverage) == 1
+        notes = [*map(printable, self.result.coverage.notes(verbose=self.verbose)), *self.result.notes]
         sections = [
+            [] if is_short else coverage,
             list(self._broken(names)),
-            self.terminal.row("", self._interrupted() + headline(self.result.rows, self.result.events, public), 0)
-            if self._rows
-            else [],
+            [*self._headline(public), *(coverage if is_short else ())],
             table,
             list(self.legend(columns, names)),
             self.terminal.row("", printable(self.result.shortage), 0) if self.result.shortage else [],
             list(cause_lines(self.result, self.terminal)),
             [*left, *what_else(self.result.drilled, self.result.outages, self.terminal)],
             list(self._accepted()),
-            [line for note in self.result.notes for line in self.terminal.row("", note, 0)],
+            [line for note in notes for line in self.terminal.row("", note, 0)],
         ]
         return "\n\n".join("\n".join(lines) for lines in sections if lines) + "\n"
 
@@ -55,6 +57,18 @@ class Screen:
     def _rows(self) -> list[Any]:
         """The rows that work before any event."""
         return [row for row in self.result.rows if row.broken is None]
+
+    def _headline(self, names: Mapping[str, str]) -> list[str]:
+        if not self._rows:
+            return []
+        text = headline(self.result.rows, self.result.events, names, is_partial=self.result.coverage.is_partial)
+        return self.terminal.row("", self._interrupted() + text, 0)
+
+    def _coverage(self) -> list[str]:
+        """How much of the user's manifests the answers are about."""
+        is_own = self.result.request is not None and self.result.request.manifests
+        texts = self.result.coverage.first_lines(verbose=self.verbose) if is_own else ()
+        return [line for text in texts for line in self.terminal.row("", printable(text), 0)]
 
     def _broken(self, names: Mapping[str, str]) -> Iterator[str]:
         """What does not work even before an event."""

@@ -12,21 +12,15 @@ from urllib.parse import quote
 
 from clusterproof.checker.render.itf_reading import read_unicode
 from clusterproof.checker.results.trace import PACKAGE
-from clusterproof.checker.targets.programs import KUSTOMIZE
-
-KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 
 
 def in_repository(file: str, line: int) -> tuple[str, int]:
     """A place with its file relative to the root of the repository; ("", 0) if it is in none of the user's files.
 
-    The output of kustomize belongs to the first line of the kustomization. Links are followed, as GitHub expects.
+    Links are followed, as GitHub expects.
     """
     if not file or Path(file).is_relative_to(PACKAGE):
         return "", 0
-    if file.startswith(KUSTOMIZE):
-        found = kustomization_in(Path(file.removeprefix(KUSTOMIZE)))
-        return in_repository(str(found), 1) if found else ("", 0)
     path = Path(file).resolve()
     root = _root(path.parent)
     is_own = path.is_file() and path.is_relative_to(root)
@@ -44,11 +38,6 @@ def lines_of(file: str, near: Sequence[Path]) -> list[str]:
 def as_uri(file: str) -> str:
     """A relative path as a URI, whatever bytes its name has."""
     return quote(os.fsencode(file))
-
-
-def kustomization_in(folder: Path) -> Path | None:
-    """The file that kustomize reads in a folder."""
-    return next((folder / name for name in KUSTOMIZATIONS if (folder / name).is_file()), None)
 
 
 @cache

@@ -14,7 +14,6 @@ from clusterproof.checker.render.phrases import ending, step_text
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import FailOn, Verdict, exit_code
-from clusterproof.checker.targets.inputs import written_objects
 from clusterproof.checker.targets.subject import Subject
 
 _FIELD = re.compile(r"\bspec(\.\w+)+")
@@ -76,7 +75,8 @@ def _story(trace: Trace) -> tuple[str, ...]:
 def _place(written: Any, change: re.Match[str] | None) -> tuple[str, int]:
     """The place of the field to change, else of the object."""
     field = _FIELD.search(change[3]) if change else None
-    return in_repository(written.source.file, written.line(field[0]) if field else written.source.line)
+    place = written.place(field[0]) if field else written.source
+    return in_repository(place.file, place.line)
 
 
 def _place_of_property(name: str, subject: Subject) -> tuple[str, int]:
@@ -87,7 +87,7 @@ def _place_of_property(name: str, subject: Subject) -> tuple[str, int]:
 
 def objects_of(subject: Subject) -> list[Any]:
     """The objects of the manifests as in their files."""
-    return written_objects(subject.applied)
+    return [each for manifests in subject.applied for each in manifests.written]
 
 
 def _object(name: str, written: Sequence[Any]) -> Any | None:

@@ -66,6 +66,10 @@ def _words(asked: Request, command: str) -> Iterator[str]:
         yield from ("--target", asked.target) if asked.check_file else (asked.target,)
     for name in asked.manifests:
         yield from typed(name)
+    if asked.rendering is not None:
+        yield from (word for file in asked.rendering.values for word in ("--values", file))
+        yield from ("--environment", asked.rendering.environment) if asked.rendering.environment else ()
+        yield from ("--fetch",) if asked.rendering.fetch else ()
     nodes = "" if asked.nodes in asked.texts else asked.nodes
     for option, text in (("-n", asked.namespace), ("--nodes", nodes), ("--cluster", asked.cluster)):
         if text:

@@ -8,7 +8,7 @@ import stat
 import sys
 import time
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
@@ -33,30 +33,25 @@ _CHUNK_BYTES = 2**16
 
 @frozen
 class FoundFiles:
-    """The files of some paths. installed: the folders that were not searched, because a program filled them."""
+    """The files of a folder. installed: the folders that were not searched, because a program filled them."""
 
     files: tuple[Path, ...]
     installed: tuple[Path, ...]
 
 
-def find_files(paths: Sequence[str | Path]) -> FoundFiles:
-    """The files of the paths, with folders searched recursively in sorted order, each file once.
+def files_in(folder: Path) -> FoundFiles:
+    """The files below a folder with a suffix in SUFFIXES, in sorted order, each once; nothing hidden or installed.
 
-    In a folder, only files with a suffix in SUFFIXES are used, and nothing hidden or installed. A file that is named
-    directly is always used, and `-` is standard input. Links are followed, but no folder is searched twice.
+    Links are followed, but no folder is searched twice. Raises ManifestError if there is none.
     """
+    walk = _Walk(folder)
     found: dict[Path, Path] = {}  # by resolved path: one file reached twice is one file
-    installed: list[Path] = []
-    for path in map(Path, paths):
-        walk = _Walk(path)
-        files = tuple(walk.files(path, 1)) if _is_directory(path) else (path,)
-        if not files:
-            besides = f" besides those in {', '.join(map(str, walk.installed))}" if walk.installed else ""
-            raise _unusable(path, f"holds no file ending in {' '.join(SUFFIXES)}{besides}; name another one")
-        for file in files:
-            found.setdefault(_resolved(file), file)
-        installed += walk.installed
-    return FoundFiles(tuple(found.values()), tuple(installed))
+    for file in walk.files(folder, 1):
+        found.setdefault(resolved(file), file)
+    if not found:
+        besides = f" besides those in {', '.join(map(str, walk.installed))}" if walk.installed else ""
+        raise _unusable(folder, f"holds no file ending in {' '.join(SUFFIXES)}{besides}; name another one")
+    return FoundFiles(tuple(found.values()), tuple(walk.installed))
 
 
 def _is_installed(directory: Path) -> bool:
@@ -68,14 +63,16 @@ def _unusable(path: Path, message: str) -> ManifestError:
     return ManifestError(str(path), 1, "file", message)
 
 
-def _is_directory(path: Path) -> bool:
+def is_directory(path: Path) -> bool:
+    """Whether a path is a folder. Raises ManifestError if that cannot be found out."""
     try:
         return path.is_dir()
     except (OSError, ValueError) as error:  # no permission, a name that is too long, a NUL
         raise _unusable(path, f"cannot be read: {error}; check the path") from None
 
 
-def _resolved(path: Path) -> Path:
+def resolved(path: Path) -> Path:
+    """A path without links. Raises ManifestError."""
     try:
         return path.resolve()
     except (OSError, RuntimeError, ValueError) as error:  # RuntimeError: a loop of links, before Python 3.13
@@ -92,20 +89,20 @@ class _Walk:
     entries: int = 0
 
     def files(self, directory: Path, depth: int) -> Iterator[Path]:
-        resolved = _resolved(directory)
-        if resolved in self.visited:
+        real = resolved(directory)
+        if real in self.visited:
             return
-        self.visited.add(resolved)
+        self.visited.add(real)
         if depth > DIRECTORY_DEPTH_LIMIT:
             raise _unusable(self.top, f"has directories deeper than {DIRECTORY_DEPTH_LIMIT}; name the ones you mean")
         for child in self._children(directory):
             if child.name.startswith("."):
                 continue
-            if _is_directory(child) and _is_installed(child):
+            if is_directory(child) and _is_installed(child):
                 self.installed.append(child)
-            elif _is_directory(child):
+            elif is_directory(child):
                 yield from self.files(child, depth + 1)
-            elif child.suffix in SUFFIXES and child.is_file():
+            elif (child.suffix in SUFFIXES or child.name == "Kustomization") and child.is_file():
                 yield child
 
     def _children(self, directory: Path) -> list[Path]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType
@@ -11,17 +12,19 @@ from attrs import Factory, evolve
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
-from clusterproof.models.kubernetes.manifests.environments import one_environment
-from clusterproof.models.kubernetes.manifests.errors import one_line
+from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line
 from clusterproof.models.kubernetes.manifests.fields import Document, Fields
-from clusterproof.models.kubernetes.manifests.files import find_files, read_text
+from clusterproof.models.kubernetes.manifests.files import is_directory, read_text, resolved
 from clusterproof.models.kubernetes.manifests.filled_keys import with_filled_keys
-from clusterproof.models.kubernetes.manifests.folder_files import FolderFiles
 from clusterproof.models.kubernetes.manifests.ingresses import missing_backends
 from clusterproof.models.kubernetes.manifests.kinds import ModelledObject, Readers, read_object
-from clusterproof.models.kubernetes.manifests.kustomizations import refuse_kustomization
-from clusterproof.models.kubernetes.manifests.lists import flatten, in_namespace, text_at
+from clusterproof.models.kubernetes.manifests.lists import flatten, in_namespace
 from clusterproof.models.kubernetes.manifests.priorities import with_priorities
+from clusterproof.models.kubernetes.manifests.repository.deployed import Deployed, read_folder
+from clusterproof.models.kubernetes.manifests.repository.kustomizations import NAMES as KUSTOMIZATIONS
+from clusterproof.models.kubernetes.manifests.repository.workspace import Settings
+from clusterproof.models.kubernetes.manifests.resources import Resource, with_text
+from clusterproof.models.kubernetes.manifests.setters import setter_of
 from clusterproof.models.kubernetes.manifests.stored import StoredObjects
 from clusterproof.models.kubernetes.manifests.written import WrittenObject, canonical, plain
 from clusterproof.models.kubernetes.manifests.yaml_tree import Node
@@ -47,10 +50,14 @@ from clusterproof.models.kubernetes.objects.admission import (
 )
 from clusterproof.models.kubernetes.objects.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.objects.jobs import CronJob, Job
+from clusterproof.models.kubernetes.objects.omissions import Omission, Reason
 from clusterproof.models.kubernetes.objects.other import OtherObject, Secret
 from clusterproof.models.kubernetes.objects.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
 
-KIND_CONFIG_GROUP = "kind.x-k8s.io"
+KIND_CONFIG = ("kind.x-k8s.io", "Cluster")
+
+Key = tuple[str, str, str, str]
+"""The group, kind, namespace and name of an object."""
 
 
 def load_manifests(
@@ -59,32 +66,36 @@ def load_manifests(
     custom: Readers = MappingProxyType({}),
     namespace: str = "",
     texts: Mapping[str, str] = MappingProxyType({}),
+    *,
+    rendered: Mapping[str, Deployed] = MappingProxyType({}),
+    keep_going: bool = False,
 ) -> Manifests:
     """All objects in the files and folders, in order, with the API server's defaults.
 
-    schemas: has no effect. custom: the readers for custom kinds. namespace: the only one to use, which
-    is also the default for objects without one; empty for all. texts: manifests that are not in files, by their name in
-    paths. A kind cluster configuration is not a manifest and is only reported; `load_topology` reads it. Raises
-    ManifestError for the first thing that the API server would refuse, or that cannot be understood or checked.
+    schemas: has no effect. custom: the readers for custom kinds. namespace: the only one to use, which is also the
+    default for objects without one; empty for all. texts: manifests that are not in files, by their name in paths.
+    rendered: the same for folders that were read with programs; other folders are read without any. A kind cluster
+    configuration is not a manifest and is only reported; `load_topology` reads it. Raises ManifestError for the first
+    thing that the API server would refuse, or that cannot be understood; with keep_going, that is left out instead.
     """
-    allowance = Allowance()
-    named = set(map(Path, paths))
-    folders, found = FolderFiles(allowance, named), find_files(paths)
-    read_before = {Path(name): text for name, text in texts.items()}
-
-    def documents(path: Path) -> tuple[Node, ...]:
-        if path not in named:
-            return folders.documents(path)
-        refuse_kustomization(path)
-        text = read_before[path] if path in read_before else read_text(path)
-        return parse_manifests(text, str(path), allowance)
-
-    files, environments = one_environment([(path, documents(path)) for path in found.files], named)
-    read = _load(((str(path), nodes) for path, nodes in files), custom, namespace)
-    installed = (
-        [f"{', '.join(map(str, found.installed))}: not searched."] if found.installed and not read.written else []
-    )
-    return evolve(read, warnings=(*installed, *environments, *folders.warnings(), *read.warnings))
+    allowance, loader, seen = Allowance(), _Loader(custom, namespace, keep_going=keep_going), set[Path]()
+    read_before, folders = {Path(name): text for name, text in texts.items()}, list[Deployed]()
+    for name in paths:
+        path, deployed = Path(name), rendered.get(str(name))
+        if resolved(path) in seen:
+            continue
+        seen.add(resolved(path))
+        if deployed is None and path not in read_before and is_directory(path):
+            deployed = read_folder(path, Settings(namespace=namespace))
+        if deployed is not None:
+            folders.append(deployed)
+            loader.add_deployed(deployed)
+        elif path.name in KUSTOMIZATIONS:
+            raise ManifestError(str(path), 1, "file", f"is a kustomization; write -k {path.parent}")
+        else:
+            text = read_before[path] if path in read_before else read_text(path)
+            loader.add_documents(parse_manifests(text, str(path), allowance), str(path))
+    return evolve(loader.manifests(), folders=tuple(folders))
 
 
 def load_document_texts(
@@ -94,73 +105,109 @@ def load_document_texts(
     namespace: str = "",
 ) -> Manifests:
     """All objects in the texts, each given with the name of its file."""
-    allowance = Allowance()
-    parsed = ((file, parse_manifests(text, file, allowance)) for file, text in texts)
-    return _load(parsed, custom, namespace)
-
-
-def _load(files: Iterable[tuple[str, tuple[Node, ...]]], custom: Readers, namespace: str) -> Manifests:
-    loader, stored = _Loader(custom), StoredObjects()
-    for file, documents in files:
-        for document in documents:
-            for node in stored.written(in_namespace(flatten(document, file), namespace), file):
-                loader.add(node, file)
-    loader.warnings += stored.warnings((each.kind, each.metadata.name) for each in loader.written)
-    services = [each for each in loader.objects if isinstance(each, Service)]
-    loader.warnings += map(one_line, missing_backends(loader.written, services))
+    allowance, loader = Allowance(), _Loader(custom, namespace)
+    for file, text in texts:
+        loader.add_documents(parse_manifests(text, file, allowance), file)
     return loader.manifests()
 
 
 @define
 class _Loader:
     custom: Readers
-    objects: list[ModelledObject | OtherObject] = Factory(list)
-    written: list[WrittenObject] = Factory(list)
+    namespace: str
+    keep_going: bool = False
+    read: dict[Key, tuple[ModelledObject | OtherObject, WrittenObject]] = Factory(dict)
+    stored: StoredObjects = Factory(StoredObjects)
     notes: list[str] = Factory(list)
     warnings: list[str] = Factory(list)
-    sources: dict[tuple[str, str, str, str], Source] = Factory(dict)
+    omitted: list[Omission] = Factory(list)
     node_ports: dict[tuple[int, str], Service] = Factory(dict)
 
-    def add(self, node: Node, file: str) -> None:
-        api_version, kind, name = text_at(node, "apiVersion"), text_at(node, "kind"), text_at(node, "metadata", "name")
-        if kind == "Cluster" and (api_version or "").startswith(f"{KIND_CONFIG_GROUP}/"):
-            self.notes.append(one_line(f"{file}:{node.line}: the kind cluster configuration is not a manifest."))
+    def add_documents(self, documents: Iterable[Node], file: str) -> None:
+        for document in documents:
+            for node in flatten(document, file):
+                self.add(Resource(node, file))
+
+    def add_deployed(self, deployed: Deployed) -> None:
+        self.warnings += deployed.warnings
+        for unit in deployed.units:
+            self.omitted += unit.omitted
+            for error in unit.errors:
+                self._refuse(error, "file", error.file)
+        resources = deployed.resources
+        if self.omitted and not (resources or self.keep_going):
+            first = self.omitted[0]
+            place = first.source or Source(first.name, 1)
+            raise ManifestError(place.file, place.line, first.kind, first.advice)
+        for resource in resources:
+            self.add(resource)
+
+    def add(self, resource: Resource) -> None:
+        if resource.keys("sops"):  # Flux and others decrypt it before they apply it
+            if resource.kind in ("ConfigMap", "Secret") or resource.kind.startswith("ENC["):
+                return
+            resource = evolve(resource, node=with_text(resource.node, ("sops",), None))
+        for node in self.stored.written(in_namespace([resource.node], self.namespace), resource.file):
+            try:
+                self._read(evolve(resource, node=node), is_stored=bool(resource.text("metadata", "uid")))
+            except ManifestError as error:
+                set_at = setter_of(resource.setters, tuple(re.sub(r"\[.*?]", "", error.field).split(".")))
+                moved = set_at and ManifestError(set_at.file, set_at.line, error.field, error.message)
+                self._refuse(moved or error, resource.kind or "object", resource.name)
+
+    def _refuse(self, error: ManifestError, kind: str, name: str) -> None:
+        """What has a variable is not deployed as it is, so Kubernetes never sees the mistake."""
+        if not self.keep_going:
+            raise error
+        reason = Reason.VARIABLE if re.search(r"\$[{(]|{{", error.message) else Reason.REFUSED
+        source = Source(error.file, error.line)
+        self.omitted.append(Omission(kind=kind, name=name, reason=reason, detail=str(error), source=source))
+
+    def _read(self, resource: Resource, *, is_stored: bool) -> None:
+        if (resource.group, resource.kind) == KIND_CONFIG:
+            self.notes.append(one_line(f"{resource.source}: the kind cluster configuration is not a manifest."))
             return
-        document = Document(file, f"{kind}/{name}")
-        top = Fields.of(node, "", document)
+        document = Document(resource.file, f"{resource.kind}/{resource.name}")
+        top = Fields.of(resource.node, "", document)
         read = read_object(top, self.custom)
-        if self._is_copy(top, read, kind or "", (api_version or "").rpartition("/")[0]):
+        written = WrittenObject(
+            api_version=resource.text("apiVersion"),
+            kind=resource.kind,
+            metadata=read.metadata,
+            node=top.node,
+            source=read.source,
+            setters=resource.setters,
+            is_stored=is_stored,
+        )
+        if written.key in self.read and not self._replaces(top, read, written):
             return
         if isinstance(read, Service):
             self._refuse_taken_node_port(top, read)
-        self.objects.append(read)
-        self.written.append(
-            WrittenObject(
-                api_version=api_version or "",
-                kind=kind or "",
-                metadata=read.metadata,
-                node=top.node,
-                source=read.source,
-            )
-        )
+        self.read[written.key] = read, written
         self.notes.extend(document.notes())
         self.warnings.extend(document.warnings())
 
-    def _is_copy(self, top: Fields, read: ModelledObject | OtherObject, kind: str, group: str) -> bool:
-        """Whether another folder has the same object. Raises ManifestError for any other object that is given twice."""
-        key = (group, kind, read.metadata.namespace, read.metadata.name)
-        first = self.sources.setdefault(key, read.source)
-        if first is read.source:
+    def _replaces(self, top: Fields, read: ModelledObject | OtherObject, written: WrittenObject) -> bool:
+        """Whether an object that is given again counts. Raises ManifestError, or keeps the last one as kubectl does."""
+        earlier, first = self.read[written.key]
+        if isinstance(read, OtherObject) or canonical(plain(first.node)) == canonical(plain(written.node)):
             return False
-        folder, hint = Path(first.file).parent, "remove one"
-        if folder != Path(read.source.file).parent:
-            other = next(each for each in self.written if each.source is first)
-            if canonical(plain(other.node)) == canonical(plain(top.node)):
-                return True
-            hint = f"these look like two environments, so check one folder at a time: -f {folder}"
+        if isinstance(read, Namespace) and isinstance(earlier, Namespace):  # several applications bring it
+            return len(read.metadata.labels) > len(earlier.metadata.labels)
         where = f" in namespace {read.metadata.namespace}" if read.metadata.namespace else ""
-        message = f"{kind}/{read.metadata.name}{where} is given twice, first at {first}; {hint}"
-        return top.required_fields("metadata", "").fail("name", message)
+        twice = f"{written.kind}/{read.metadata.name}{where} is given twice, first at {first.source}"
+        if not self.keep_going:
+            folder = Path(first.source.file).parent
+            apart = f"these look like two environments, so check one folder at a time: -f {folder}"
+            hint = "remove one" if folder == Path(read.source.file).parent else apart
+            top.required_fields("metadata", "").fail("name", f"{twice}; {hint}")
+        if isinstance(read, ConfigMap | Secret):  # it is unknown which keys are there, so all are assumed
+            kind, version = written.kind, written.api_version
+            unknown = OtherObject(kind=kind, api_version=version, metadata=read.metadata, source=read.source)
+            self.read[written.key] = unknown, written
+            return False
+        self.warnings.append(one_line(f"{read.source}: {twice}; this one counts."))
+        return True
 
     def _refuse_taken_node_port(self, top: Fields, service: Service) -> None:
         """Source: pkg/registry/core/service/portallocator: a node port belongs to one Service."""
@@ -169,38 +216,42 @@ class _Loader:
             if port.node_port is None:
                 continue
             owner = self.node_ports.setdefault((port.node_port, port.protocol), service)
-            if owner is not service:
+            if owner.metadata.name != service.metadata.name or owner.metadata.namespace != service.metadata.namespace:
                 port_fields.fail(
                     "nodePort",
                     f"{port.node_port} belongs to Service/{owner.metadata.name} ({owner.source}); write another port",
                 )
 
     def manifests(self) -> Manifests:
+        objects, written = [each for each, _ in self.read.values()], [each for _, each in self.read.values()]
+        services = [each for each in objects if isinstance(each, Service)]
+        kept = [(each.kind, each.metadata.name) for each in written]
         read = Manifests(
-            deployments=tuple(each for each in self.objects if isinstance(each, Deployment)),
-            replica_sets=tuple(each for each in self.objects if isinstance(each, ReplicaSet)),
-            stateful_sets=tuple(each for each in self.objects if isinstance(each, StatefulSet)),
-            daemon_sets=tuple(each for each in self.objects if isinstance(each, DaemonSet)),
-            jobs=tuple(each for each in self.objects if isinstance(each, Job)),
-            cron_jobs=tuple(each for each in self.objects if isinstance(each, CronJob)),
-            pods=tuple(each for each in self.objects if isinstance(each, Pod)),
-            pod_disruption_budgets=tuple(each for each in self.objects if isinstance(each, PodDisruptionBudget)),
-            autoscalers=tuple(each for each in self.objects if isinstance(each, HorizontalPodAutoscaler)),
-            resource_quotas=tuple(each for each in self.objects if isinstance(each, ResourceQuota)),
-            limit_ranges=tuple(each for each in self.objects if isinstance(each, LimitRange)),
-            webhook_configurations=tuple(each for each in self.objects if isinstance(each, WebhookConfiguration)),
-            namespaces=tuple(each for each in self.objects if isinstance(each, Namespace)),
-            priority_classes=tuple(each for each in self.objects if isinstance(each, PriorityClass)),
-            services=tuple(each for each in self.objects if isinstance(each, Service)),
-            config_maps=tuple(each for each in self.objects if isinstance(each, ConfigMap)),
-            persistent_volume_claims=tuple(each for each in self.objects if isinstance(each, PersistentVolumeClaim)),
-            persistent_volumes=tuple(each for each in self.objects if isinstance(each, PersistentVolume)),
-            storage_classes=tuple(each for each in self.objects if isinstance(each, StorageClass)),
-            secrets=tuple(each for each in self.objects if isinstance(each, Secret)),
-            custom_resources=tuple(each for each in self.objects if isinstance(each, CustomResource)),
-            others=tuple(each for each in self.objects if isinstance(each, OtherObject)),
+            deployments=tuple(each for each in objects if isinstance(each, Deployment)),
+            replica_sets=tuple(each for each in objects if isinstance(each, ReplicaSet)),
+            stateful_sets=tuple(each for each in objects if isinstance(each, StatefulSet)),
+            daemon_sets=tuple(each for each in objects if isinstance(each, DaemonSet)),
+            jobs=tuple(each for each in objects if isinstance(each, Job)),
+            cron_jobs=tuple(each for each in objects if isinstance(each, CronJob)),
+            pods=tuple(each for each in objects if isinstance(each, Pod)),
+            pod_disruption_budgets=tuple(each for each in objects if isinstance(each, PodDisruptionBudget)),
+            autoscalers=tuple(each for each in objects if isinstance(each, HorizontalPodAutoscaler)),
+            resource_quotas=tuple(each for each in objects if isinstance(each, ResourceQuota)),
+            limit_ranges=tuple(each for each in objects if isinstance(each, LimitRange)),
+            webhook_configurations=tuple(each for each in objects if isinstance(each, WebhookConfiguration)),
+            namespaces=tuple(each for each in objects if isinstance(each, Namespace)),
+            priority_classes=tuple(each for each in objects if isinstance(each, PriorityClass)),
+            services=tuple(each for each in objects if isinstance(each, Service)),
+            config_maps=tuple(each for each in objects if isinstance(each, ConfigMap)),
+            persistent_volume_claims=tuple(each for each in objects if isinstance(each, PersistentVolumeClaim)),
+            persistent_volumes=tuple(each for each in objects if isinstance(each, PersistentVolume)),
+            storage_classes=tuple(each for each in objects if isinstance(each, StorageClass)),
+            secrets=tuple(each for each in objects if isinstance(each, Secret)),
+            custom_resources=tuple(each for each in objects if isinstance(each, CustomResource)),
+            others=tuple(each for each in objects if isinstance(each, OtherObject)),
             not_modelled=tuple(self.notes),
-            warnings=tuple(self.warnings),
-            written=tuple(self.written),
+            warnings=(*self.warnings, *self.stored.warnings(kept), *map(one_line, missing_backends(written, services))),
+            omitted=(*self.omitted, *self.stored.omissions(kept)),
+            written=tuple(written),
         )
         return with_filled_keys(with_priorities(read))

@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.volumes import ROOT_CERTIFICATE
 from clusterproof.models.kubernetes.manifests.yaml_tree import Entry, ListNode, MapNode, Node, ScalarNode
 from clusterproof.models.kubernetes.objects import Source
+from clusterproof.models.kubernetes.objects.omissions import Omission, Reason
 
 WORKLOADS = ("CronJob", "DaemonSet", "Deployment", "Job", "ReplicaSet", "StatefulSet")
 MADE_BY_CONTROLLERS = ("ControllerRevision", "EndpointSlice", "Endpoints", "Event", "Lease", "Node")
@@ -66,6 +67,13 @@ class StoredObjects:
                 self.left_out[name] = str(Source(file, node.line))
             else:
                 yield _as_written(node)
+
+    def omissions(self, kept: Iterable[KindAndName]) -> list[Omission]:
+        """The controllers of pods that are not among the objects that were kept, nor made by one of them."""
+        known = {*kept, *self.left_out}
+        lost = {owner: None for owner in self.owners.values() if owner not in known and owner[0] not in ("Job", "Node")}
+        detail = "it is not in the files"
+        return [Omission(kind=kind, name=name, reason=Reason.NOT_GIVEN, detail=detail) for kind, name in lost]
 
     def warnings(self, kept: Iterable[KindAndName]) -> list[str]:
         """A line about the objects whose workload is missing; kept: the remaining objects of the files."""

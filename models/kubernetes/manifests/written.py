@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from types import MappingProxyType
 
+from attrs import Factory
+
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.quantity import parse_quantity
+from clusterproof.models.kubernetes.manifests.setters import FieldPath, Setters, setter_of
 from clusterproof.models.kubernetes.manifests.yaml_tree import ListNode, MapNode, Node, ScalarNode
 from clusterproof.models.kubernetes.objects import ObjectMeta, Source
 
@@ -42,13 +45,15 @@ SERVICE_DEFAULTS: Defaults = MappingProxyType(
 
 @frozen(kw_only=True)
 class WrittenObject:
-    """An object as in its file, for a comparison with later versions."""
+    """An object as in its file, for a comparison with later versions. is_stored: it comes from a cluster."""
 
     api_version: str
     kind: str
     metadata: ObjectMeta
     node: MapNode
     source: Source
+    setters: Setters = Factory(dict)
+    is_stored: bool = False
 
     @property
     def key(self) -> tuple[str, str, str, str]:
@@ -66,8 +71,8 @@ class WrittenObject:
         return self._entry(path) is not None
 
     def place(self, path: str) -> Source:
-        """Where a field stands."""
-        return Source(self.source.file, self.line(path))
+        """Where to change a field."""
+        return setter_of(self.setters, tuple(path.split("."))) or Source(self.source.file, self.line(path))
 
     def line(self, path: str) -> int:
         """The line of a field, or of its parent if it is missing."""
@@ -78,10 +83,14 @@ class WrittenObject:
             path = path.rpartition(".")[0]
         return self.source.line
 
-    def line_of_change(self, patch: Mapping[str, object]) -> int:
-        """The line of the first field that a patch changes, or of its parent if missing; items of lists have names."""
+    def places_of_change(self, patch: Mapping[str, object]) -> tuple[Source, Source]:
+        """Where to make the change of a patch, and where the first field that it changes stands, or else its parent.
+
+        The two differ if an overlay or the values of a chart set one of the fields.
+        """
         changed = {"spec": patch["spec"]} if "spec" in patch else {}  # a patch that deletes the object has none
-        return _changed_line(self.node, changed, self.source.line)
+        field = Source(self.source.file, _changed_line(self.node, changed, self.source.line))
+        return next(filter(None, (setter_of(self.setters, path) for path in _paths(changed, ()))), field), field
 
     def _entry(self, path: str) -> tuple[int, Node] | None:
         node = self.node
@@ -93,6 +102,18 @@ class WrittenObject:
             node = entry.node
         entry = node.entries.get(last)
         return None if entry is None else (entry.line, entry.node)
+
+
+def _paths(change: object, path: FieldPath) -> Iterator[FieldPath]:
+    """The fields that a patch sets. A name only says which item of a list is meant."""
+    if isinstance(change, Mapping):
+        for name in change:
+            yield from _paths(change[name], (*path, name)) if name != "name" else ()
+    elif isinstance(change, list | tuple):
+        for item in change:
+            yield from _paths(item, path)
+    else:
+        yield path
 
 
 def _changed_line(node: Node, change: object, line: int) -> int:

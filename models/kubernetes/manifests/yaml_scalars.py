@@ -32,9 +32,9 @@ def resolve(text: str, *, plain: bool, tag: str | None) -> Scalar:
 
     Raises ValueError for an unsafe tag, or if the text does not fit the tag.
     """
-    if tag is None or tag == "!":
+    if tag is None or tag.startswith("!"):  # kubectl ignores a local tag, as in `matchType: !=`
         return resolve_plain(text) if plain and tag is None else text
-    kind = tag.removeprefix(_TAG)
+    kind = tag.removeprefix(_TAG).replace("merge", "str")  # yq writes a merge key with its tag
     if tag == kind or kind not in ("str", "int", "float", "bool", "null"):
         raise ValueError(f"the tag {tag} is not allowed; leave it out")
     if kind == "str":

@@ -28,7 +28,7 @@ LIBYAML: type | None = getattr(yaml, "CSafeLoader", None)
 MAX_SLOW_TEXT = 2**20
 """The longest text that PyYAML reads again if libyaml refuses it. PyYAML accepts a little more, and explains better."""
 
-_COLLECTION_TAGS = (None, "!", "tag:yaml.org,2002:map", "tag:yaml.org,2002:seq")
+_COLLECTION_TAGS = (None, "tag:yaml.org,2002:map", "tag:yaml.org,2002:seq")
 _COMPLEX_KEY = "a key must be a string, not a list or mapping"
 _TOO_DEEP = f"nested deeper than {DEPTH_LIMIT} levels; write it flatter"
 
@@ -197,7 +197,7 @@ class _Composer:
         node: Node
         if kind is yaml.ScalarEvent:
             node = ScalarNode(*self._scalar(event), event.start_mark.line + 1)
-        elif event.tag not in _COLLECTION_TAGS:
+        elif event.tag not in _COLLECTION_TAGS and not event.tag.startswith("!"):
             raise _RefusedError(event, f"the tag {event.tag} is not allowed; leave it out")
         elif kind is yaml.SequenceStartEvent:
             node = self._list(event, depth + 1, parts)

@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.objects.admission import (
 )
 from clusterproof.models.kubernetes.objects.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.objects.jobs import CronJob, Job
+from clusterproof.models.kubernetes.objects.omissions import Omission
 from clusterproof.models.kubernetes.objects.other import OtherObject, Secret
 from clusterproof.models.kubernetes.objects.storage import (
     PersistentVolume,
@@ -24,6 +25,7 @@ from clusterproof.models.kubernetes.objects.storage import (
 )
 
 if TYPE_CHECKING:
+    from clusterproof.models.kubernetes.manifests.repository.deployed import Deployed
     from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
 from clusterproof.models.kubernetes.objects.pods import Pod
@@ -61,5 +63,9 @@ class Manifests:
     """not_modelled: fields in the files that the model ignores, one sentence each with file and line."""
     warnings: tuple[str, ...] = ()
     """warnings: valid fields that are probably mistakes, and skipped files; one sentence each."""
+    omitted: tuple[Omission, ...] = ()
+    """omitted: what belongs to the manifests, and is missing here."""
+    folders: tuple[Deployed, ...] = field(default=(), repr=False, eq=False)
+    """folders: what was found in those that the user names."""
     written: tuple[WrittenObject, ...] = field(default=(), repr=False)
     """written: all objects as in their files."""

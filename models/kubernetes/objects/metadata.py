@@ -22,10 +22,11 @@ _BUILT_IN = str(Path(__file__).parents[1] / "builtin") + os.sep
 
 @frozen
 class Source:
-    """The place of an object in the user's YAML."""
+    """The place of an object in the user's YAML. key: the one to set there, if these are the values of a chart."""
 
     file: str
     line: int
+    key: str = ""
 
     def __str__(self) -> str:
         if self.file.startswith("--live"):  # nobody can look up a line of what a cluster answered

@@ -17,6 +17,8 @@ class Reason(Enum):
     NOT_ALLOWED = "no programs"
     """It needs a program, and a check file starts none."""
     FAILED = "rendering failed"
+    VALUES = "values missing"
+    """It is a chart that does not render with its defaults."""
     PLUGIN = "plugin"
     """A plugin or a post-renderer makes or changes it."""
     GENERATOR = "generator"
@@ -27,6 +29,8 @@ class Reason(Enum):
     """Kubernetes would refuse it."""
     OPERATOR = "operator"
     """A controller that is not simulated makes its pods."""
+    NOT_GIVEN = "not in the files"
+    """A dump has its pods only."""
     FORBIDDEN = "forbidden"
     """The user may not read objects of this kind from the cluster."""
     INTERRUPTED = "interrupted"
@@ -45,3 +49,17 @@ class Omission:
     reason: Reason
     detail: str = ""
     source: Source | None = None
+
+    @property
+    def advice(self) -> str:
+        """What it needs, or what went wrong."""
+        return _ADVICE.get(self.reason, "{}").format(self.detail or self.reason.value)
+
+
+_ADVICE = {
+    Reason.REMOTE: "needs {}; add --fetch to download it",
+    Reason.NOT_ALLOWED: "needs {}, and a check file starts no program; name the folder with -f on the command line",
+    Reason.VALUES: "{}; give its values with --values FILE",
+    Reason.PLUGIN: "needs {}, which is not run; render it yourself, and pipe the result into -f -",
+    Reason.GENERATOR: "has {}, which is not evaluated; write the Applications with argocd appset generate",
+}

@@ -178,7 +178,7 @@ def test_a_chart_is_recognised(command, here):
     ran = command("check", "-f", "chart")
 
     assert ran.code == 2
-    assert ran.err.endswith("skipped chart/web.yaml: a template; render it, for example with helm template\n")
+    assert ran.err.endswith("chart/web.yaml:1: file: a template; render it, for example with helm template\n")
 
 
 def test_nothing_is_downloaded(command):

@@ -29,10 +29,10 @@ spec:
 
 SCRIPT = """\
 #!/bin/sh
-echo "$(basename "$0") $*" >> calls
+echo "$(basename "$0") $*" >> "$HERE/calls"
 case "$*" in
-  *fails*) echo "error: no such folder" >&2; exit 1 ;;
-  *kustomize*|build*) cat web.yaml ;;
+  */fails) echo "error: no such folder" >&2; exit 1 ;;
+  *kustomize*|build*) cat "$HERE/web.yaml" ;;
 esac
 """
 
@@ -41,6 +41,10 @@ esac
 def programs(here: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., None]:
     """Return a function that puts replacements of these programs on PATH, and hides the real ones."""
     (here / "web.yaml").write_text(WEB)
+    monkeypatch.setenv("HERE", str(here))
+    for folder in (here / "prod", here / "fails"):
+        folder.mkdir()
+        (folder / "kustomization.yaml").write_text("namePrefix: a\n")
     tools = here / "bin"
     tools.mkdir()
     for tool in ("sh", "cat", "basename"):
@@ -75,17 +79,18 @@ def test_kustomize_renders_a_folder(here: Path, programs: Any, installed: list[s
     (manifests,) = read_inputs(asked("-k", "prod/")).applied
 
     assert [each.metadata.name for each in manifests.deployments] == ["web"]
-    assert calls(here) == [f"{called} {here}/prod"]
+    [call] = calls(here)
+    assert (call.startswith(called), call.endswith(f"{here}/prod")) == (True, True)
 
 
 def test_a_missing_program_is_one_line(programs: Any) -> None:
     """If a program is missing or fails, one line says what is wrong."""
-    with pytest.raises(UsageError, match="neither kustomize nor kubectl is installed"):
+    with pytest.raises(UsageError, match=r"-k prod: kustomize is not installed \(see https"):
         asked("-k", "prod")
     with pytest.raises(UsageError, match="--live: kubectl is not installed"):
         asked("--live")
     programs("kubectl")
-    with pytest.raises(UsageError, match="kubectl kustomize: error: no such folder"):
+    with pytest.raises(UsageError, match="-k fails: kubectl: no such folder"):
         asked("-k", "fails")
 
 

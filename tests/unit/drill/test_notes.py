@@ -48,11 +48,13 @@ def read(*documents: str) -> Manifests:
     return load_document_texts([("k8s.yaml", "---\n".join(documents))], None)
 
 
-def test_pods_of_operators_are_not_drilled() -> None:
-    """An object for which an operator makes pods is named, and a budget for these pods is not called idle."""
-    assert "Not drilled: Cluster/db" in next(not_drilled(read(DATABASE, BUDGET)))
-    assert [*rules_without_effect(read(DATABASE, BUDGET))] == []
-    assert "protects no pod" in next(rules_without_effect(read(BUDGET)))
+def test_budgets_for_pods_of_operators(tmp_path, capsys: pytest.CaptureFixture[str]) -> None:
+    """A budget that selects nothing is called idle only if all pods are known."""
+    (tmp_path / "all.yaml").write_text(f"{DATABASE}---\n{BUDGET}---\n{POD}")
+    main(["drill", "-f", str(tmp_path), "--event", "container-crash"])
+
+    assert "protects no pod" not in capsys.readouterr().out
+    assert "protects no pod" in next(rules_without_effect(read(BUDGET), has_all_pods=True))
 
 
 def test_host_ports_for_clients() -> None:
@@ -70,7 +72,7 @@ def test_only_pods_of_operators(tmp_path, capsys: pytest.CaptureFixture[str]) ->
     (tmp_path / "db.yaml").write_text(DATABASE + "---\n" + BUDGET)
 
     assert main(["drill", "-f", str(tmp_path)]) == 2
-    assert "a controller that is not simulated makes the pods of Cluster/db" in capsys.readouterr().err
+    assert "Cluster db: a controller that is not simulated makes its pods" in capsys.readouterr().err
 
 
 def test_claims_that_are_not_in_the_manifests() -> None:

@@ -102,8 +102,7 @@ def test_a_kustomization_is_known_by_its_name(tmp_path):
     """
     folder = write(tmp_path, web_yaml=WEB, kustomization_yaml="resources: [web.yaml]\nnamePrefix: test-\n")
 
-    says = f"kustomization.yaml:2: namePrefix: kustomize changes the manifests of this folder; write -k {folder}"
-    assert refused(folder) == says
+    assert refused(folder).startswith("kustomization.yaml:1: kustomization: needs kustomize, and a check file starts")
     assert f"is a kustomization; write -k {folder}" in refused(folder / "kustomization.yaml")
 
 
@@ -115,7 +114,7 @@ def test_a_kustomization_that_only_lists_files_changes_nothing(tmp_path):
     assert len(load_manifests([folder]).services) == 1
 
     write(folder, kustomization_yaml="resources: [web.yaml, ../base]\n")
-    assert "kustomize takes ../base from elsewhere" in refused(folder)
+    assert "needs kustomize" in refused(folder)
 
 
 def test_of_two_environments_one_is_read(tmp_path):
@@ -129,9 +128,7 @@ def test_of_two_environments_one_is_read(tmp_path):
         f"{folder}/prod/again.yaml",
         f"{folder}/prod/web.yaml",
     ]
-    [line] = read.warnings
-    assert f"skipped {folder}/dev: " in line
-    assert f"write -f {folder}/dev" in line
+    assert [each.name for each in read.folders[0].skipped] == [f"{folder}/dev"]
     with pytest.raises(ManifestError, match="these look like two environments"):
         load_manifests([*folder.rglob("web.yaml")])
 
@@ -162,9 +159,10 @@ def test_installed_packages_are_not_searched(tmp_path):
 
 
 def test_charts_and_overlays_are_left_out(tmp_path):
-    """The templates of a Helm chart and what kustomize changes are left out, with the commands that render them."""
+    """Without programs, a Helm chart and what kustomize changes are named as missing, and the rest is read."""
     folder = write(
         tmp_path,
+        cart_yaml=WEB.replace("web", "cart"),
         base__web_yaml=WEB,
         base__kustomization_yaml="resources: [web.yaml]\nimages: [{name: web, newTag: '2'}]\n",
         dev__kustomization_yaml="resources: [../base]\n",
@@ -177,11 +175,11 @@ def test_charts_and_overlays_are_left_out(tmp_path):
 
     read = load_manifests([folder])
 
-    assert [each.source.file for each in read.services] == [f"{folder}/base/web.yaml"]
-    warnings = "\n".join(read.warnings)
-    assert f"skipped {folder}/dev, {folder}/prod: " in warnings
-    assert f"write -k {folder}/prod" in warnings
-    assert f"helm template {folder}/chart, " in warnings
+    assert [each.source.file for each in read.services] == [f"{folder}/cart.yaml"]
+    assert [(each.name, each.detail) for each in read.omitted] == [
+        (f"{folder}/prod", "kustomize"),
+        (f"{folder}/chart", "helm"),
+    ]
 
 
 @pytest.mark.parametrize("content", [b"\xff\xfe\xfa", b"a: \xe4\n", b"x" * (6 << 20), b"Resources:\n  kind: !Sub x\n"])

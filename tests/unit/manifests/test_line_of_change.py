@@ -38,11 +38,11 @@ def test_a_change_has_the_line_of_its_field(spec: dict[str, object], line: int) 
     """A patch is reported at the line of the field that it changes, or of the field that would contain it."""
     (written,) = load_document_texts([("web.yaml", WEB)]).written
 
-    assert written.line_of_change({"kind": "Deployment", "spec": spec}) == line
+    assert written.places_of_change({"kind": "Deployment", "spec": spec})[0].line == line
 
 
 def test_a_deleted_object_has_its_own_line() -> None:
     """A patch that deletes an object is reported at the line of the object."""
     (written,) = load_document_texts([("web.yaml", WEB)]).written
 
-    assert written.line_of_change({"kind": "Deployment", "$patch": "delete"}) == written.source.line
+    assert written.places_of_change({"kind": "Deployment", "$patch": "delete"})[0] == written.source

@@ -245,9 +245,9 @@ def test_a_custom_kind_may_end_in_list(load):
 
 
 def test_duplicates_are_refused(tmp_path):
-    """Two objects with the same group, kind, namespace and name are refused, with the place of the first."""
+    """Different objects with the same group, kind, namespace and name are refused, with the place of the first."""
     (tmp_path / "a.yaml").write_text(config_map("a") + "---\n" + config_map("a", "other"))
-    (tmp_path / "b.yaml").write_text("---\n" + config_map("a"))
+    (tmp_path / "b.yaml").write_text("---\n" + config_map("a") + "data: {b: c}\n")
 
     assert refused(tmp_path) == (
         f"{tmp_path}/b.yaml:4: metadata.name: ConfigMap/a in namespace default is given twice, "

@@ -195,7 +195,6 @@ def test_json_is_read_like_yaml():
         ("a: *b\n", "f.yaml:1: a: the alias *b has no anchor"),
         ("a: &b [*b]\n", "f.yaml:1: a[0]: the alias *b stands inside its own anchor"),
         ("a: !!python/object/apply:os.system [ls]\n", "f.yaml:1: a: the tag"),
-        ("a: !include x\n", "f.yaml:1: a: the tag !include is not allowed; leave it out"),
         ("a: !!int x\n", "f.yaml:1: a: the text does not fit its tag !!int"),
         ("a: !!binary eA==\n", "f.yaml:1: a: the tag"),
         ("? [a]\n: 1\n", "f.yaml:1: YAML: a key must be a string"),
@@ -304,3 +303,12 @@ def test_any_text_is_parsed_or_refused_in_one_line(text):
     except ManifestError as error:
         assert str(error).startswith("f.yaml:")  # noqa: PT017
         assert len(str(error).splitlines()) == 1  # noqa: PT017
+
+
+def test_local_tags_are_ignored():
+    """As in kubectl, a local tag makes a string, and a merge key may have its tag."""
+    from clusterproof.models.kubernetes.manifests.resources import value_of
+
+    (document,) = parse_documents("a: !=\nb: !Sub 12\nc: !x {!!merge <<: {d: 1}}\n", "f.yaml")
+
+    assert value_of(document) == {"a": "", "b": "12", "c": {"d": 1}}

@@ -1,0 +1,127 @@
+"""Renders the Applications of Argo CD.
+
+Source: https://argo-cd.readthedocs.io/en/stable/user-guide/application-specification/
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from fnmatch import fnmatchcase
+from pathlib import Path
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.manifests.repository.charts import CHART_FILE, RemoteChart, pulled
+from clusterproof.models.kubernetes.manifests.repository.git_sources import checkout, folder_in
+from clusterproof.models.kubernetes.manifests.repository.helm import Release, render_release
+from clusterproof.models.kubernetes.manifests.repository.kustomizations import Kustomizations, kustomization_in
+from clusterproof.models.kubernetes.manifests.repository.kustomize import render_kustomization
+from clusterproof.models.kubernetes.manifests.repository.overlays import overlay
+from clusterproof.models.kubernetes.manifests.repository.units import NotRenderedError, Rendered
+from clusterproof.models.kubernetes.manifests.resources import Resource, in_default_namespace
+from clusterproof.models.kubernetes.objects.omissions import Reason
+
+APPLICATION = ("argoproj.io", "Application")
+
+_OVERLAY = {name: name for name in ("commonLabels", "namePrefix", "nameSuffix", "namespace", "patches", "replicas")}
+
+
+def sources_of(application: Resource) -> list[Resource]:
+    """The sources of an Application."""
+    return application.items("spec", "sources") or [application.part("spec", "source")]
+
+
+@frozen
+class Argo:
+    """Renders Applications."""
+
+    kustomizations: Kustomizations
+
+    def folder(self, source: Resource) -> Path:
+        """The folder of a source, which may be a downloaded chart. Raises NotRenderedError."""
+        workspace = self.kustomizations.workspace
+        if source.text("chart"):
+            return pulled(workspace, RemoteChart(*map(source.text, ("repoURL", "chart", "targetRevision"))))
+        if source.text("repoURL").startswith("oci://"):
+            repository, _, name = source.text("repoURL").rpartition("/")
+            return pulled(workspace, RemoteChart(repository, name, source.text("targetRevision")))
+        return folder_in(workspace, self.root(source, source.text("path")), source.text("path"))
+
+    def root(self, source: Resource, path: str) -> Path:
+        """The root of the git repository of a source, in which a path is meant. Raises NotRenderedError."""
+        return checkout(self.kustomizations.workspace, source.text("repoURL"), source.text("targetRevision"), path)
+
+    def render(self, application: Resource, into: Rendered) -> None:
+        """Add the objects of an Application. Raises NotRenderedError and ManifestError."""
+        namespace = application.text("spec", "destination", "namespace")
+        for source in sources_of(application):
+            if source.text("ref") and not (source.text("path") or source.text("chart")):
+                continue
+            try:
+                self._render_source(application, source, into)
+            except NotRenderedError as error:  # the other sources may be local
+                into.omitted.append(error.omission(into.unit, application.source))
+        into.resources = [in_default_namespace(each, namespace) for each in into.resources]
+
+    def _render_source(self, application: Resource, source: Resource, into: Rendered) -> None:
+        if "plugin" in source.keys():  # noqa: SIM118  (no dict)
+            raise NotRenderedError(Reason.PLUGIN, f"the plugin {source.text('plugin', 'name')}".strip())
+        folder, workspace = self.folder(source), self.kustomizations.workspace
+        if not folder.is_dir():
+            raise NotRenderedError(Reason.FAILED, f"{source.text('path')} is no folder")
+        if (folder / CHART_FILE).is_file() and not source.keys("kustomize"):
+            return render_release(workspace, self._release(application, source, folder), into)
+        resources = ["."] if kustomization_in(folder) else [*self._files(folder, source.part("directory"))]
+        top = overlay(self.kustomizations, folder, resources, source.part("kustomize"), _OVERLAY)
+        return render_kustomization(workspace, top, into)
+
+    def _files(self, folder: Path, settings: Resource) -> Iterator[str]:
+        """The manifests of a plain folder."""
+        for file in sorted(folder.rglob("*") if settings.value("recurse") is True else folder.iterdir()):
+            name = file.relative_to(folder).as_posix()
+            if _matches(name, settings.text("include") or "*") and not _matches(name, settings.text("exclude")):
+                if file.suffix == ".jsonnet":
+                    raise NotRenderedError(Reason.PLUGIN, "Jsonnet")
+                if self.kustomizations.is_manifest(file):
+                    yield name
+
+    def _release(self, application: Resource, source: Resource, chart: Path) -> Release:
+        helm = source.part("helm")
+        inline = [helm.part("valuesObject")] if helm.keys("valuesObject") else helm.embedded("values")
+        options = (
+            f"--set{'-string' if each.value('forceString') else ''}={each.text('name')}={_escaped(each.text('value'))}"
+            for each in helm.items("parameters")
+        )
+        return Release(
+            chart=chart,
+            name=helm.text("releaseName") or application.name,
+            namespace=helm.text("namespace") or application.text("spec", "destination", "namespace"),
+            values=(*self._values_files(application, source, chart), *inline),
+            options=tuple(options),
+            declared=application.source,
+        )
+
+    def _values_files(self, application: Resource, source: Resource, chart: Path) -> Iterator[Resource]:
+        workspace = self.kustomizations.workspace
+        references = {f"${each.text('ref')}": each for each in sources_of(application)}
+        for entry in source.items("helm", "valueFiles"):
+            first, _, rest = (text := entry.text()).partition("/")
+            if "://" in text:
+                raise NotRenderedError(Reason.FAILED, f"{text}: values are not downloaded")
+            if first in references:
+                file = self.root(references[first], rest) / rest
+            else:
+                file = self.root(source, source.text("path")) / rest if text.startswith("/") else chart / text
+            if file.is_file():
+                yield workspace.document(workspace.inside(file))
+            elif source.value("helm", "ignoreMissingValueFiles") is not True:
+                raise NotRenderedError(Reason.FAILED, f"there is no file {text}")
+
+
+def _matches(name: str, pattern: str) -> bool:
+    """Whether a path matches `*.yaml`, or one of `{a.yaml,b/*}`."""
+    return any(fnmatchcase(name, each.strip()) for each in pattern.strip("{}").split(",") if each)
+
+
+def _escaped(value: str) -> str:
+    """Helm splits `--set` at commas, except in a list."""
+    return value if value.startswith("{") else value.replace("\\,", ",").replace(",", "\\,")

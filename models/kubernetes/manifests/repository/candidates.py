@@ -1,0 +1,188 @@
+"""Finds what may be deployed in a folder: charts, kustomizations that nothing includes, and plain files."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from collections.abc import Set as AbstractSet
+from contextlib import suppress
+from pathlib import Path
+
+from attrs import Factory
+
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.files import read_text
+from clusterproof.models.kubernetes.manifests.repository.charts import CHART_FILE
+from clusterproof.models.kubernetes.manifests.repository.environments import Member, stage_of
+from clusterproof.models.kubernetes.manifests.repository.kustomizations import (
+    NAMES,
+    Kustomization,
+    Kustomizations,
+    kustomization_in,
+)
+from clusterproof.models.kubernetes.manifests.repository.plain_files import CHECK_FILE, TEMPLATE, WORKLOAD
+from clusterproof.models.kubernetes.manifests.repository.units import CHART, FILES, KUSTOMIZATION, Unit
+
+MIN_ASSEMBLED = 3
+"""An example that includes so many kustomizations from outside the examples is how the repository is installed."""
+
+_EXAMPLES = {"example", "examples", "sample", "samples"}
+_FIXTURES = _EXAMPLES | {"e2e", "fixtures", "test", "test-data", "testdata", "testing", "tests", "__tests__"}
+_FIXTURES |= {"archive", "archived", "deprecated", "experimental", "third_party", "vendor"}
+_FIXTURES_AT_THE_TOP = {"ci", "contrib", "demo", "demos", "doc", "docs", "hack", "scripts", "tutorials"}
+"""Further down, these may be names of applications."""
+_IN_A_CHART = {"charts", "ci", "crds", "files", "templates", "values"}
+_FLUX, _ARGO = "kustomize.toolkit.fluxcd.io/v", "argoproj.io/v1alpha1"
+_APPLICATION = re.compile(r"^kind: *[\"']?Application(Set)?\b", re.MULTILINE)
+
+
+@frozen(eq=False)
+class Candidate:
+    """A unit before it is rendered. files: its manifests or templates."""
+
+    unit: Unit
+    path: Path
+    files: Sequence[Path]
+    kustomization: Kustomization | None = None
+
+
+@define(eq=False)
+class Candidates:
+    """The candidates of a folder. unused: the manifests beside a kustomization that does not include them."""
+
+    kustomizations: Kustomizations
+    found: list[Candidate] = Factory(list)
+    unused: list[Unit] = Factory(list)
+    assembling: list[Candidate] = Factory(list)
+    _deploys: dict[Path, bool] = Factory(dict)
+
+    def search(self, files: Sequence[Path]) -> None:
+        """Find the candidates among the files of the folder."""
+        files = [each.parent.resolve() / each.name for each in files]
+        charts = {each.parent: [*_templates(each.parent)] for each in files if each.name == CHART_FILE}
+        charts = {folder: templates for folder, templates in charts.items() if self._is_chart(folder, templates)}
+        free = [each for each in files if not _is_in_chart(each, charts.keys())]
+        folders = dict.fromkeys(each.parent for each in (*free, *(each for each in files if each.name in NAMES)))
+        written = [self.kustomizations.of(file) for file in map(kustomization_in, folders) if file is not None]
+        self._add_kustomizations(written)
+        self._add_charts(charts)
+        named = {file for each in written for one in each.tree() for file in one.files.values()}
+        self._add_files([each for each in free if each.resolve() not in named], {each.folder for each in written})
+        self.found.sort(key=lambda each: each.path)
+
+    def is_fixture(self, path: Path) -> bool:
+        """Whether the name of a folder says that it is not deployed."""
+        parts = self._parts(path)
+        return bool(_FIXTURES.intersection(parts) or _FIXTURES_AT_THE_TOP.intersection(parts[:1]))
+
+    def deploys(self, candidate: Candidate) -> bool:
+        """Whether a candidate seems to have Kustomizations of Flux or Applications of Argo CD."""
+        return any(map(self._has_deployer, candidate.files))
+
+    def runs_pods(self, candidate: Candidate) -> bool:
+        """Whether a candidate may have workloads. Only then does its name say something about environments."""
+        return candidate.unit.kind != FILES or any(WORKLOAD.search(_text(each)) for each in candidate.files)
+
+    def clusters(self) -> dict[Path, Member]:
+        """The kustomizations below `clusters` with which Flux begins: clusters/prod/eu/flux-system is prod/eu."""
+        found: dict[Path, Member] = {}
+        for each in self.found:
+            top = next((above for above in each.path.parents if above.name == "clusters"), None)
+            if top is not None and each.kustomization is not None and self._begins_flux(each):
+                cluster = each.path.parent if each.path.name == "flux-system" else each.path
+                if cluster != top and self.kustomizations.workspace.folder in cluster.parents:
+                    found[cluster] = Member(top, cluster.relative_to(top).as_posix())
+        return found
+
+    def _begins_flux(self, candidate: Candidate) -> bool:
+        with suppress(ManifestError):
+            files = filter(self._has_deployer, candidate.files)
+            objects = (each for file in files for each in self.kustomizations.workspace.resources(file))
+            return any((each.kind, each.name) == ("Kustomization", "flux-system") for each in objects)
+        return False
+
+    def _has_deployer(self, file: Path) -> bool:
+        if file not in self._deploys:
+            text = _text(file)
+            self._deploys[file] = _FLUX in text or (_ARGO in text and bool(_APPLICATION.search(text)))
+        return self._deploys[file]
+
+    def _parts(self, path: Path) -> list[str]:
+        folder = self.kustomizations.workspace.folder
+        return [each.lower() for each in path.relative_to(folder).parts] if path.is_relative_to(folder) else []
+
+    def _unit(self, kind: str, path: Path) -> Unit:
+        return Unit(kind, self.kustomizations.workspace.shown(path), path)
+
+    def _add_kustomizations(self, written: list[Kustomization]) -> None:
+        """An example may show how to use a kustomization, which is still a unit; an overlay replaces its base."""
+        included = {one for each in written if not self.is_fixture(each.folder) for one in each.below.values()}
+        in_fixtures = {one for each in written for one in each.below.values() if self.is_fixture(one.folder)}
+        for each in written:
+            if each in included or each in in_fixtures or each.is_component:
+                continue
+            files = [file for one in each.tree() for file in one.manifests]
+            self.found.append(Candidate(self._unit(KUSTOMIZATION, each.folder), each.folder, files, each))
+            assembled = [one for one in each.below.values() if not self.is_fixture(one.folder)]
+            if _EXAMPLES.intersection(self._parts(each.folder)[-1:]) and len(assembled) >= MIN_ASSEMBLED:
+                self.assembling.append(self.found[-1])
+
+    def _is_chart(self, folder: Path, templates: list[Path]) -> bool:
+        """A chart without any braces and dependencies consists of plain manifests."""
+        has_parts = "dependencies:" in _text(folder / CHART_FILE) or (folder / "requirements.yaml").exists()
+        return has_parts or any(TEMPLATE.search(_text(each)) for each in templates)
+
+    def _add_charts(self, charts: dict[Path, list[Path]]) -> None:
+        """Libraries and the dependencies of other charts are no units."""
+        parts: set[Path] = set()
+        for folder in charts:
+            with suppress(ManifestError, OSError, ValueError):
+                chart = self.kustomizations.workspace.document(folder / CHART_FILE)
+                named = (each.text("repository") for each in chart.items("dependencies") if not self.is_fixture(folder))
+                parts |= {(folder / each[len("file://") :]).resolve() for each in named if each.startswith("file://")}
+                parts |= (
+                    {folder}
+                    if chart.text("type") == "library" or _is_in_chart(folder / "-", charts.keys() - {folder})
+                    else set()
+                )
+        self.found += (Candidate(self._unit(CHART, each), each, charts[each]) for each in charts if each not in parts)
+
+    def _add_files(self, files: list[Path], kustomized: set[Path]) -> None:
+        """The files of one folder are a unit, but workloads in a file whose name speaks of a stage are their own."""
+        folders: dict[Path, list[Path]] = {}
+        for file in (each for each in files if each.name not in NAMES and not each.name.endswith(CHECK_FILE)):
+            if kustomized.isdisjoint(file.parents):
+                is_apart = stage_of(file.stem) and WORKLOAD.search(_text(file))
+                folders.setdefault(file if is_apart else file.parent, []).append(file)
+            elif not self.is_fixture(file) and WORKLOAD.search(text := _text(file)) and "selector" in text:  # no patch
+                self.unused.append(self._unit(FILES, file))
+        self.found += (Candidate(self._unit(FILES, path), path, inside) for path, inside in folders.items())
+
+
+def values_of(chart: Path) -> dict[Member, Path]:
+    """The files of values of a chart whose names speak of a stage: values-prod.yaml, values/prod.yaml."""
+    found: dict[Member, Path] = {}
+    for file in sorted((*chart.glob("*.y*ml"), *chart.glob("*/*.y*ml"), *chart.glob("*/*/values.y*ml"))):
+        *folders, _ = file.relative_to(chart).parts
+        if folders[:1] in ([], ["values"], ["env"], ["envs"], ["environments"]):
+            name = re.sub(r"^values[-._]?|[-._]values$", "", file.stem) or "".join(folders[-1:])
+            if stage_of(name) and (folders or name != file.stem):
+                found.setdefault(Member(chart, name, optional=True), file)
+    return found
+
+
+def _templates(chart: Path) -> Iterator[Path]:
+    return (each for each in sorted((chart / "templates").rglob("*")) if each.is_file())
+
+
+def _is_in_chart(file: Path, charts: AbstractSet[Path]) -> bool:
+    """Whether a file is beside a Chart.yaml, or in one of the folders of a chart."""
+    return file.parent in charts or any(each.name in _IN_A_CHART and each.parent in charts for each in file.parents)
+
+
+def _text(file: Path) -> str:
+    try:
+        return read_text(file)
+    except ManifestError:
+        return ""

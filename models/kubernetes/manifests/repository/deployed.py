@@ -1,0 +1,229 @@
+"""What a folder deploys: finds its units, chooses those of one environment, and renders them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from contextlib import closing
+from functools import partial
+from pathlib import Path
+
+from attrs import Factory
+
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line
+from clusterproof.models.kubernetes.manifests.files import files_in
+from clusterproof.models.kubernetes.manifests.repository.candidates import Candidate, Candidates, values_of
+from clusterproof.models.kubernetes.manifests.repository.environments import Environments, rank
+from clusterproof.models.kubernetes.manifests.repository.gitops import Deployment, is_deployer, rendered
+from clusterproof.models.kubernetes.manifests.repository.kustomizations import Kustomizations, kustomization_in
+from clusterproof.models.kubernetes.manifests.repository.kustomize import render_kustomization
+from clusterproof.models.kubernetes.manifests.repository.lone_charts import render_chart
+from clusterproof.models.kubernetes.manifests.repository.plain_files import PlainFiles
+from clusterproof.models.kubernetes.manifests.repository.units import (
+    CHART,
+    FILES,
+    KUSTOMIZATION,
+    Rendered,
+    Skipped,
+    Unit,
+)
+from clusterproof.models.kubernetes.manifests.repository.workspace import Settings, Workspace
+from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.objects import Source
+
+
+@frozen(kw_only=True, eq=False)
+class Deployed:
+    """What a folder deploys.
+
+    units: those that were read. skipped: the others. environment: the one that was read, empty if there is no choice.
+    environments: all. ran_programs: whether it takes programs to read the same again. is_as_wanted: whether the
+    environment that the user names is there.
+    """
+
+    units: Sequence[Rendered]
+    skipped: dict[Unit, Skipped] = Factory(dict)
+    environment: str = ""
+    environments: Sequence[str] = ()
+    warnings: Sequence[str] = ()
+    ran_programs: bool = False
+    is_as_wanted: bool = True
+
+    @property
+    def resources(self) -> list[Resource]:
+        """The objects of all units, without those that only deploy others."""
+        found = [each for unit in self.units for each in unit.resources if not is_deployer(each)]
+        return found if self.ran_programs else sorted(found, key=lambda each: Path(each.file))  # as kubectl applies
+
+
+def read_folder(folder: Path, settings: Settings) -> Deployed:
+    """What a folder deploys. Raises ManifestError if it cannot be searched."""
+    with closing(Workspace(folder, settings)) as workspace:
+        search = _Search.of(workspace)
+        found = files_in(folder)
+        search.candidates.search(found.files)
+        search.run()
+        nothing = found.installed and not any(each.resources for each in search.deployment.parents)
+        return search.result([f"{', '.join(map(str, found.installed))}: not searched."] if nothing else [])
+
+
+def read_kustomization(folder: Path, settings: Settings) -> Deployed:
+    """What one kustomization deploys. Raises NotRenderedError and ManifestError if it cannot be built."""
+    with closing(Workspace(folder, settings)) as workspace:
+        search, file = _Search.of(workspace), kustomization_in(workspace.folder)
+        if file is None:
+            raise ManifestError(str(folder), 1, "file", f"has no kustomization.yaml; write -f {folder}")
+        built = Rendered(Unit(KUSTOMIZATION, str(folder), workspace.folder))
+        render_kustomization(workspace, search.candidates.kustomizations.of(file), built, always=True)
+        return search.alone(built)
+
+
+def read_deployers(file: Path, settings: Settings) -> Deployed:
+    """A file with all that its objects of Flux and Argo CD deploy. Raises ManifestError."""
+    with closing(Workspace(file.parent, settings)) as workspace:
+        resources = workspace.resources(workspace.folder / file.name)
+        return _Search.of(workspace).alone(Rendered(Unit(FILES, str(file)), resources))
+
+
+@define(eq=False)
+class _Search:
+    """claimed: the folders at the top in which Flux, Argo CD or an installation decide what is deployed."""
+
+    workspace: Workspace
+    candidates: Candidates
+    plain: PlainFiles
+    deployment: Deployment
+    claimed: set[Path] = Factory(set)
+    seen: set[Candidate] = Factory(set)
+
+    @classmethod
+    def of(cls, workspace: Workspace) -> _Search:
+        kustomizations = Kustomizations(workspace)
+        deployment = Deployment(kustomizations, Environments(workspace.folder))
+        return cls(workspace, Candidates(kustomizations), PlainFiles(workspace), deployment)
+
+    def alone(self, unit: Rendered) -> Deployed:
+        self.deployment.add(unit)
+        self.deployment.follow()
+        return self.result([])
+
+    def run(self) -> None:
+        """Read the units that deploy others first, because the rest may be their parts."""
+        environments, chosen = self.deployment.environments, self._chosen()
+        deploying = [each for each in chosen if each in self.candidates.assembling or self.candidates.deploys(each)]
+        first = [each for each in deploying if environments.name_of(each.path) or environments.chosen_in(each.path)]
+        rest = [each for each in chosen if each not in deploying]
+        assembling = [each for each in deploying if each in self.candidates.assembling]
+        for units in (assembling, first, deploying):
+            self._read(units, several=len(chosen) > 1)
+            self._claim()
+        self._read([each for each in rest if each.unit.kind != CHART], several=len(chosen) > 1)
+        self._read([each for each in rest if each.unit.kind == CHART], several=len(chosen) > 1)
+
+    def _chosen(self) -> list[Candidate]:
+        """The candidates of one environment, the likeliest to be deployed first. Fixtures only if there is no other."""
+        candidates, environments, wanted = self.candidates, self.deployment.environments, self._wanted
+        environments.clusters = candidates.clusters()
+        fixtures = {each for each in candidates.found if self._is_fixture(each) and not self._is_wanted(each)}
+        real = [each for each in candidates.found if each not in fixtures]
+        real = real if any(map(candidates.runs_pods, real)) else candidates.found
+        values = (member for each in real if each.unit.kind == CHART for member in values_of(each.path))
+        environments.choose((each.path for each in real if candidates.runs_pods(each)), values, wanted)
+        chosen = [each for each in real if self._is_wanted(each) or not environments.excludes(each.path)]
+        for each in candidates.found:
+            if each not in chosen and candidates.runs_pods(each):
+                self.deployment.skipped[each.unit] = Skipped.ENVIRONMENT if each in real else Skipped.FIXTURE
+        self.deployment.skipped |= dict.fromkeys(candidates.unused, Skipped.UNUSED)
+        return sorted(chosen, key=self._preference)
+
+    @property
+    def _wanted(self) -> str:
+        return self.workspace.settings.environment
+
+    def _is_wanted(self, candidate: Candidate) -> bool:
+        """Whether the user has named the folder of a unit as the environment."""
+        is_folder = self._wanted and not self.deployment.environments.is_as_wanted
+        return bool(is_folder) and candidate.path.is_relative_to(Path(self._wanted).resolve())
+
+    def _is_fixture(self, candidate: Candidate) -> bool:
+        """A folder `test` beside `prod` is an environment."""
+        place = self.deployment.environments.place_of(candidate.path)
+        return candidate not in self.candidates.assembling and self.candidates.is_fixture(place or candidate.path)
+
+    def _preference(self, candidate: Candidate) -> tuple[bool, int, bool, int]:
+        inside = candidate.path.is_relative_to(self.workspace.folder)
+        parts = candidate.path.relative_to(self.workspace.folder).parts if inside else ()
+        return (
+            not self._is_wanted(candidate),
+            rank(" ".join(parts)),
+            candidate.unit.kind == FILES,
+            len(parts) * (candidate.unit.kind != FILES),
+        )
+
+    def _read(self, candidates: Iterable[Candidate], *, several: bool) -> None:
+        deployment = self.deployment
+        reached = {path for each, above in deployment.parents.items() for path in each.folders if above is not None}
+        reached |= {path for each in deployment.parents if self._assembles(each) for path in each.folders}
+        for each in candidates:
+            if each in self.seen:
+                continue
+            self.seen.add(each)
+            if each.path in reached or (each.unit.kind == FILES and each.files[0].parent in reached):
+                continue
+            if self._is_wanted(each):
+                pass
+            elif not self.claimed.isdisjoint((each.path, *each.path.parents)):
+                deployment.skipped |= {each.unit: Skipped.UNUSED} if self.candidates.runs_pods(each) else {}
+                continue
+            elif deployment.environments.excludes(each.path):
+                deployment.skipped[each.unit] = Skipped.VARIANT
+                continue
+            self.workspace.settings.progress(each.unit.name)
+            deployment.add(rendered(each.unit, self._source(each), partial(self._render, each, several=several)))
+        deployment.follow()
+
+    def _assembles(self, unit: Rendered) -> bool:
+        return any(each.unit == unit.unit for each in self.candidates.assembling)
+
+    def _claim(self) -> None:
+        top = self.workspace.folder
+        for each, above in self.deployment.parents.items():
+            if above is not None or self._assembles(each):
+                self.claimed |= {top / path.relative_to(top).parts[0] for path in each.folders if top in path.parents}
+
+    def _source(self, candidate: Candidate) -> Source | None:
+        if candidate.kustomization is not None:
+            return Source(candidate.kustomization.written.file, 1)
+        return Source(self.workspace.shown(candidate.path / "Chart.yaml"), 1) if candidate.unit.kind == CHART else None
+
+    def _render(self, candidate: Candidate, into: Rendered, *, several: bool) -> None:
+        if candidate.kustomization is not None:
+            render_kustomization(self.workspace, candidate.kustomization, into)
+        elif candidate.unit.kind == CHART:
+            chosen = self.deployment.environments.chosen_in(candidate.path)
+            files = [file for member, file in values_of(candidate.path).items() if member.name == chosen]
+            render_chart(self.workspace, candidate.path, files, into, own_namespace=several)
+        else:
+            self.plain.render(candidate.files, into)
+
+    def result(self, warnings: Sequence[str]) -> Deployed:
+        units = [each for each in self.deployment.parents if each.resources or each.omitted or each.errors]
+        environments = self.deployment.environments
+        paths = [each.unit.path for each in units if each.unit.path is not None]
+        has_choice = any(environments.name_of(each) or environments.chosen_in(each) for each in paths)
+        reached = {path for each in units for path in each.folders}
+        skipped = {
+            unit: why
+            for unit, why in self.deployment.skipped.items()
+            if unit.path not in reached or unit.kind not in (FILES, KUSTOMIZATION, CHART)
+        }
+        lines = (*warnings, *(line for each in units for line in each.warnings), *self.plain.warnings())
+        return Deployed(
+            units=units,
+            skipped=skipped,
+            environment=environments.chosen if has_choice else "",
+            environments=environments.names if has_choice or not environments.chosen else (),
+            warnings=[*map(one_line, lines)],
+            ran_programs=self.workspace.ran_programs,
+            is_as_wanted=environments.is_as_wanted or any(map(self._is_wanted, self.candidates.found)),
+        )

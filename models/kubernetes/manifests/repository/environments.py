@@ -1,0 +1,159 @@
+"""Recognises environments and clusters by the names of folders and files of values, and chooses one."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from pathlib import Path, PurePosixPath
+
+from attrs import Factory, field
+
+from clusterproof.data_classes import define, frozen
+
+PRODUCTION = "production"
+_SPELLINGS = {
+    PRODUCTION: "prod production prd live",
+    "preproduction": "preprod preproduction nonprod",
+    "staging": "staging stage stg",
+    "development": "dev develop development",
+    "test": "test testing",
+    "sandbox": "sandbox sbox",
+    **{name: name for name in ("demo", "ephemeral", "integration", "local", "minikube", "preview", "qa", "uat")},
+}
+_STAGES = {spelling: stage for stage, spellings in _SPELLINGS.items() for spelling in spellings.split()}
+
+_OF_ENVIRONMENTS = {"clusters", "env", "environments", "envs", "stages"}
+"""Every folder in one of these is an environment. In `overlays` there may also be parts of one."""
+_SHARED = {"base", "bases", "common", "components", "shared", "flux-system"}
+
+
+def stage_of(name: str) -> str:
+    """The stage that a name speaks of, in its usual spelling; empty if none.
+
+    >>> stage_of("eu-prod2"), stage_of("values.pre-prod.yaml"), stage_of("products")
+    ('production', 'preproduction', '')
+    """
+    words = re.findall(r"[a-z]+", re.sub(r"\b(pre|non)[-_]", r"\1", name.lower()))
+    stages = [_STAGES[word] for word in words if word in _STAGES]
+    return next((each for each in stages if each != PRODUCTION), stages[0] if stages else "")
+
+
+def rank(name: str) -> int:
+    """0 for a name of production, 2 for one of another stage, else 1."""
+    return {PRODUCTION: 0, "": 1}.get(stage_of(name), 2)
+
+
+@frozen
+class Member:
+    """One of several alternatives in a place. optional: the place also works with none of them."""
+
+    place: Path
+    name: str
+    optional: bool = False
+
+
+@define(eq=False)
+class Environments:
+    """The environments of a folder. clusters: the folders that are known to be one cluster each.
+
+    names: of all environments. chosen: the one that is read, empty if there is no choice.
+    """
+
+    folder: Path
+    clusters: Mapping[Path, Member] = Factory(dict)
+    names: list[str] = field(init=False, factory=list)
+    chosen: str = field(init=False, default="")
+    is_as_wanted: bool = field(init=False, default=False)
+    _read: dict[Path, str] = field(init=False, factory=dict)
+    _members: dict[Path, Member | None] = field(init=False, factory=dict)
+    _excluded: list[Path] = field(init=False, factory=list)
+
+    def choose(self, units: Iterable[Path], values: Iterable[Member], wanted: str) -> None:
+        """Choose the wanted environment, else production, else the most common one. values: the files of charts."""
+        members = [*filter(None, map(self._member, units)), *values]
+        places: dict[Path, list[str]] = {}
+        for each in members:
+            places.setdefault(each.place, []).append(each.name)
+        real = {place for place, names in places.items() if place.name != "overlays" or any(map(stage_of, names))}
+        counts = Counter(each.name for each in members if each.place in real)
+        self.names = sorted(counts, key=lambda name: (rank(name), -counts[name], name))
+        needed = {each.name for each in members if not each.optional or rank(each.name) == 0}
+        clusters = {each.name for each in self.clusters.values()}
+        possible = [name for name in self.names if name in (clusters or needed)]
+        self.names = [name for name in self.names if name in clusters] or self.names
+        named = self._named(wanted, [*possible, *self.names]) or self._named(wanted, [each.name for each in members])
+        self.chosen, self.is_as_wanted = named or next(iter(possible), ""), bool(named)
+        rivals = {name for names in places.values() if self.chosen in names for name in names}
+        optional = {each.place for each in members if each.optional}
+        for place, names in places.items():
+            left = [each for each in names if each not in rivals and not (stage_of(each) and stage_of(self.chosen))]
+            if same := self._named(self.chosen, names):
+                self._read[place] = same
+            elif place in real or not left:
+                self._read[place] = "" if place in optional else min(left, key=rank, default="")
+
+    def name_of(self, path: Path) -> str:
+        """The environment of a unit, empty if it belongs to all."""
+        member = self._member(path)
+        return member.name if member is not None and member.place in self._read else ""
+
+    def place_of(self, path: Path) -> Path | None:
+        """The folder in which the path of a unit takes one of several alternatives, None if it takes none."""
+        member = self._member(path)
+        return member.place if member else None
+
+    def chosen_in(self, place: Path) -> str:
+        """The alternative that is read in a place, empty for none."""
+        return self._read.get(place, "")
+
+    def exclude(self, folder: Path) -> None:
+        """Take a folder for another environment, although its name does not say so."""
+        self._excluded.append(folder)
+
+    def excludes(self, path: Path) -> bool:
+        """Whether a unit belongs to another environment."""
+        member = self._member(path)
+        in_another = member is not None and self._read.get(member.place, member.name) != member.name
+        return in_another or any(map(path.is_relative_to, self._excluded))
+
+    def excludes_values(self, file: str) -> bool:
+        """Whether the name of a file of values speaks of another stage."""
+        stage = stage_of(" ".join(PurePosixPath(file).parts[-2:]))
+        return bool(stage and stage_of(self.chosen)) and stage != stage_of(self.chosen)
+
+    @staticmethod
+    def _named(wanted: str, names: list[str]) -> str:
+        """The name itself, else one cluster of it or the folder above one, else another spelling of its stage."""
+        near = (each for each in names if f"{each}/".startswith(f"{wanted}/") or wanted.startswith(f"{each}/"))
+        alike = (each for each in names if stage_of(wanted) and stage_of(each) == stage_of(wanted))
+        is_bare = wanted.lower() in _STAGES
+        spelt = (each for each in alike if is_bare or each.lower() in _STAGES)
+        return wanted if wanted in names else next(near, "") or next(spelt, "")
+
+    def _member(self, path: Path) -> Member | None:
+        """The first folder on a path that is an alternative to its neighbours."""
+        if path not in self._members:
+            above = self._member(path.parent) if self.folder in path.parent.parents else None
+            self._members[path] = self.clusters.get(path) or above or self._alternative(path)
+        return self._members[path]
+
+    def _alternative(self, path: Path) -> Member | None:
+        if self.folder not in path.parents or path.name in _SHARED:
+            return None
+        if path.parent.name in (*_OF_ENVIRONMENTS, "overlays") and path.is_dir():
+            return Member(path.parent, path.name)
+        if not stage_of(path.stem):
+            return None
+        others = [each for each in path.parent.iterdir() if each.is_dir() == path.is_dir() and each.name[0] != "."]
+        stem, _, last = re.sub(r"[._]", "-", path.stem if path.is_file() else path.name).rpartition("-")
+        if stem and last in _STAGES:  # web-dev beside web-prod, or beside web
+            twins = [re.sub(r"[._]", "-", each.stem) for each in others if each != path]
+            if stem in twins or any(each.startswith(f"{stem}-") and each[len(stem) + 1 :] in _STAGES for each in twins):
+                return Member(path.parent / f"{stem}-*", last, optional=stem in twins)
+        names = [each.stem for each in others if each.name not in _SHARED]
+        staged = [each for each in names if stage_of(each)]
+        is_bare = path.stem.lower() in _STAGES and any(each.lower() in _STAGES for each in staged if each != path.stem)
+        if is_bare or (path.is_dir() and len(staged) > max(len(names) / 2, 1)):
+            return Member(path.parent, path.stem if path.is_file() else path.name)
+        return None

@@ -1,0 +1,68 @@
+"""Finds the folder that a git address and a path in an object of Flux or Argo CD stand for."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from pathlib import Path
+
+from clusterproof.models.kubernetes.manifests.repository.units import NotRenderedError
+from clusterproof.models.kubernetes.manifests.repository.workspace import Workspace
+from clusterproof.models.kubernetes.objects.omissions import Reason
+
+_URL = re.compile(r"^\s*url\s*=\s*(\S+)", re.MULTILINE)
+
+
+def checkout(workspace: Workspace, url: str, revision: str, path: str) -> Path:
+    """The root of the repository in which a path is meant. Raises NotRenderedError.
+
+    The user's own repository is read as it is now, whichever revision is named. url: may be empty if it is unknown.
+    """
+    local = _local_root(workspace, url, path)
+    if local is not None:
+        return local
+    if not url:
+        raise NotRenderedError(Reason.FAILED, f"there is no folder {path}")
+    if not workspace.settings.fetch or url.startswith("oci://"):
+        raise NotRenderedError(Reason.REMOTE, url)
+    if (url, revision) not in workspace.downloads:
+        git, folder = workspace.command(("git",)), workspace.new_folder()
+        for words in (["init"], ["fetch", "--depth=1", "--", url, revision or "HEAD"], ["checkout", "FETCH_HEAD"]):
+            workspace.run([*git, *words], folder, network=True)
+        workspace.downloads[url, revision] = folder
+    return workspace.downloads[url, revision]
+
+
+def folder_in(workspace: Workspace, root: Path, path: str) -> Path:
+    """The folder or file at a path of a repository. Raises NotRenderedError."""
+    with suppress(OSError, ValueError, RuntimeError):
+        found = (root / path.lstrip("/")).resolve()
+        if found.exists():
+            return found if found.is_relative_to(root) else workspace.inside(found)
+    raise NotRenderedError(Reason.VARIABLE if "${" in path else Reason.FAILED, f"there is no folder {path}")
+
+
+def _local_root(workspace: Workspace, url: str, path: str) -> Path | None:
+    """An address means the user's repository if a remote has the same name; without remotes, if the path is there."""
+    own = {_name(each) for each in _remotes(workspace.root)}
+    is_own = _name(url) in (own or {workspace.root.name.lower()})
+    if url and not is_own and (own or not path.strip("./")):
+        return None
+    folder = workspace.folder if workspace.folder.is_dir() else workspace.folder.parent
+    roots = (workspace.root, folder, *folder.parents) if path.strip("./") else (workspace.root,)
+    near = (each for each in roots if each.is_relative_to(workspace.root))
+    with suppress(OSError, ValueError):
+        return next((each for each in near if (each / path.lstrip("/")).exists()), workspace.root if is_own else None)
+    return None
+
+
+def _remotes(root: Path) -> list[str]:
+    try:
+        return _URL.findall((root / ".git" / "config").read_text(errors="replace"))
+    except OSError:
+        return []
+
+
+def _name(url: str) -> str:
+    """The name of a repository without its owner, which differs in a fork."""
+    return re.split(r"[/:]", url.rstrip("/"))[-1].removesuffix(".git").lower()

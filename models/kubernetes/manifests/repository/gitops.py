@@ -1,0 +1,190 @@
+"""Collects rendered units, and follows the objects of Flux and Argo CD in them to further units."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+
+from attrs import Factory, field
+
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.repository.application_sets import APPLICATION_SET, applications_of
+from clusterproof.models.kubernetes.manifests.repository.argo import APPLICATION, Argo, sources_of
+from clusterproof.models.kubernetes.manifests.repository.environments import Environments
+from clusterproof.models.kubernetes.manifests.repository.flux import HELM_RELEASE, KUSTOMIZATION, Flux
+from clusterproof.models.kubernetes.manifests.repository.kustomizations import Kustomizations
+from clusterproof.models.kubernetes.manifests.repository.units import FILES, NotRenderedError, Rendered, Skipped, Unit
+from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.written import canonical, plain
+from clusterproof.models.kubernetes.objects import Source
+from clusterproof.models.kubernetes.objects.omissions import Reason
+
+DEPLOYERS = (KUSTOMIZATION, APPLICATION_SET, APPLICATION, HELM_RELEASE)
+"""The kinds that deploy other objects, by group and kind."""
+MAX_UNITS = 5_000
+"""A chart can make an Application of itself with another name, for ever."""
+
+_IDENTIFYING = {"DaemonSet", "Deployment", "Rollout", "Service", "StatefulSet", "HelmRelease", "Application"}
+"""Units that describe an object of these kinds differently are variants of each other."""
+
+Key = tuple[str, str, str]
+"""Kind, namespace and name."""
+
+
+def is_deployer(resource: Resource) -> bool:
+    """Whether an object deploys others. In a dump of a cluster, it has done so already."""
+    return (resource.group, resource.kind) in DEPLOYERS and not resource.text("metadata", "uid")
+
+
+def rendered(unit: Unit, source: Source | None, render: Callable[[Rendered], None]) -> Rendered:
+    """What comes of a unit. One that cannot be rendered has no objects, and says why."""
+    found = Rendered(unit)
+    try:
+        render(found)
+    except NotRenderedError as error:
+        return Rendered(unit, omitted=[error.omission(unit, source)])
+    except (ManifestError, OSError) as error:
+        return Rendered(unit, omitted=[NotRenderedError(Reason.FAILED, str(error)).omission(unit, source)])
+    return found
+
+
+@define(eq=False)
+class Deployment:
+    """Everything that is deployed together.
+
+    parents: each accepted unit, with the one whose object deploys it. skipped: the other units.
+    """
+
+    kustomizations: Kustomizations
+    environments: Environments
+    parents: dict[Rendered, Rendered | None] = Factory(dict)
+    skipped: dict[Unit, Skipped] = Factory(dict)
+    _objects: dict[Key, tuple[Resource, Rendered]] = field(init=False, factory=dict)
+    _pending: list[tuple[Resource, Rendered]] = field(init=False, factory=list)
+    _followed: dict[Key, Rendered] = field(init=False, factory=dict)
+
+    def add(self, new: Rendered, parent: Rendered | None = None) -> None:
+        """Accept a unit, unless it is a variant of an earlier one."""
+        other = self._variant_of(new)
+        if other is not None:
+            self._skip_variant(new, other)
+            return
+        self.parents[new] = parent
+        for resource in new.resources:
+            self._objects.setdefault(_key(resource), (resource, new))
+            if is_deployer(resource):
+                self._pending.append((resource, new))
+
+    def follow(self) -> None:
+        """Render what the objects of Flux and Argo CD deploy, until nothing new comes."""
+        while self._pending:
+            deployer, parent = self._pending.pop(self._next())
+            if _key(deployer) in self._followed:
+                continue
+            unit = Unit(deployer.kind, deployer.name, self._folder(deployer))
+            if self._is_of_another_environment(deployer, unit, parent):
+                self.skipped[unit] = Skipped.ENVIRONMENT
+                continue
+            self.kustomizations.workspace.settings.progress(f"{unit.kind} {unit.name}")
+            new = rendered(unit, deployer.source, partial(self._render, deployer))
+            for replaced in [each for each, above in self.parents.items() if above is None and each.is_in(new)]:
+                self._remove(replaced)
+            self._followed[_key(deployer)] = new
+            self.add(new, parent if parent in self.parents else new)
+
+    def _render(self, deployer: Resource, into: Rendered) -> None:
+        if len(self.parents) > MAX_UNITS:
+            raise NotRenderedError(Reason.FAILED, f"there are more than {MAX_UNITS:,} units")
+        flux, argo = Flux(self.kustomizations, self._lookup), Argo(self.kustomizations)
+        if deployer.kind == APPLICATION_SET[1]:
+            into.resources += applications_of(argo, deployer)
+        else:
+            renderers = {KUSTOMIZATION: flux.render_kustomization, HELM_RELEASE: flux.render_helm_release}
+            renderers.get((deployer.group, deployer.kind), argo.render)(deployer, into)
+
+    def _next(self) -> int:
+        """First what renders a unit again as it is really deployed; last the releases, which need others' values."""
+        flux = Flux(self.kustomizations, self._lookup)
+        tops = [each.unit.path for each, above in self.parents.items() if above is None and each.unit.path]
+        waiting: list[tuple[bool, bool, int]] = []
+        for number, (deployer, _) in enumerate(self._pending):
+            is_release = deployer.kind == HELM_RELEASE[1]
+            folder = self._folder(deployer) if tops and not is_release else None
+            renders_again = folder is not None and any(each.is_relative_to(folder) for each in tops)
+            if renders_again and _key(deployer) not in self._followed and flux.is_ready(deployer):
+                return number
+            waiting.append((is_release, not flux.is_ready(deployer), number))
+        return min(waiting)[2]
+
+    def _folder(self, deployer: Resource) -> Path | None:
+        """The user's folder that a Kustomization or Application renders."""
+        workspace = self.kustomizations.workspace
+        with suppress(NotRenderedError), workspace.offline():
+            if deployer.kind == KUSTOMIZATION[1]:
+                return Flux(self.kustomizations, self._lookup).folder(deployer)
+            for source in sources_of(deployer) if deployer.kind == APPLICATION[1] else ():
+                if source.text("path"):
+                    return Argo(self.kustomizations).folder(source)
+        return None
+
+    def _is_of_another_environment(self, deployer: Resource, unit: Unit, parent: Rendered) -> bool:
+        """Whatever the unit of one environment deploys belongs to it. One list may have the Applications of all."""
+        top = self._top(parent).unit.path
+        if top is not None and (self.environments.name_of(top) or self.environments.chosen_in(top)):
+            return False
+        files = (each.text() for source in sources_of(deployer) for each in source.items("helm", "valueFiles"))
+        in_another = unit.path is not None and self.environments.excludes(unit.path)
+        return in_another or any(map(self.environments.excludes_values, files))
+
+    def _top(self, unit: Rendered) -> Rendered:
+        """The unit at the top of those that deploy this one."""
+        while (above := self.parents.get(unit)) not in (None, unit):
+            assert above is not None
+            unit = above
+        return unit
+
+    def _lookup(self, kind: str, namespace: str, name: str) -> Resource | None:
+        found = self._objects.get((kind, namespace, name)) or self._objects.get((kind, "", name))
+        return found[0] if found else None
+
+    def _remove(self, old: Rendered) -> None:
+        """Forget a unit, and all that it deploys."""
+        del self.parents[old]
+        self._pending = [each for each in self._pending if each[1] is not old]
+        self._followed = {key: each for key, each in self._followed.items() if each is not old}
+        self._objects = {key: each for key, each in self._objects.items() if each[1] is not old}
+        for child in [each for each, above in self.parents.items() if above is old]:
+            self._remove(child)
+
+    def _variant_of(self, new: Rendered) -> Rendered | None:
+        for resource in new.resources:
+            known, other = self._objects.get(_key(resource), (None, None))
+            if known is not None and resource.kind in _IDENTIFYING and _content(known) != _content(resource):
+                return other
+        return None
+
+    def _skip_variant(self, new: Rendered, other: Rendered) -> None:
+        """Of plain files, the whole folder is the variant, from where the paths part."""
+        self.skipped[new.unit] = Skipped.VARIANT
+        mine, theirs = new.unit.path, other.unit.path
+        if mine is None or theirs is None or {new.unit.kind, other.unit.kind} != {FILES}:
+            return
+        above = Path(os.path.commonpath([mine, theirs]))
+        if above not in (mine, theirs):
+            self.environments.exclude(above / mine.relative_to(above).parts[0])
+            for each in [each for each in self.parents if each.unit.kind == FILES]:
+                if each.unit.path and self.environments.excludes(each.unit.path):
+                    self._remove(each)
+                    self.skipped[each.unit] = Skipped.VARIANT
+
+
+def _key(resource: Resource) -> Key:
+    return resource.kind, resource.namespace, resource.name
+
+
+def _content(resource: Resource) -> str:
+    return canonical(plain(resource.node))

@@ -1,0 +1,171 @@
+"""What a kustomization includes, found without running kustomize.
+
+Source: https://kubectl.docs.kubernetes.io/references/kustomize/kustomization/
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from attrs import Factory, field
+
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.files import SUFFIXES
+from clusterproof.models.kubernetes.manifests.repository.workspace import Workspace
+from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
+
+NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
+INCLUDES = ("resources", "bases", "components")
+PLUGINS = ("generators", "transformers", "validators")
+"""The fields that name configurations of plugins, or kustomizations that make them."""
+
+_PATHS = {*INCLUDES, *PLUGINS, "configurations", "crds", "env", "envs", "files", "path", "paths"} | {
+    "patches",
+    "patchesStrategicMerge",
+    "targetFilePath",
+}
+"""The keys whose values kustomize loads, in a kustomization or in the configuration of a built-in plugin."""
+_DATA = {
+    "commonAnnotations",
+    "commonLabels",
+    "helmCharts",
+    "labels",
+    "options",
+    "fieldSpecs",
+    "metadata",
+    "buildMetadata",
+}
+"""The keys below which `path` or `env` means something else."""
+_REMOTE = re.compile(r"[a-z+]+://|git::|[\w.-]+@[\w.-]+:|[\w-]+(\.[\w-]+)+[/:]", re.IGNORECASE)
+
+
+def kustomization_in(folder: Path) -> Path | None:
+    """The kustomization of a folder, if it has one."""
+    return next((folder / name for name in NAMES if (folder / name).is_file()), None)
+
+
+@define(eq=False)
+class Kustomization:
+    """A kustomization and what it names, each by the text that names it.
+
+    manifests: the files of objects that it includes. files: all files that it needs. below: the kustomizations that it
+    includes. remote: what it takes from elsewhere. broken: why it cannot be read.
+    """
+
+    folder: Path
+    written: Resource
+    manifests: list[Path] = Factory(list)
+    files: dict[str, Path] = Factory(dict)
+    below: dict[str, Kustomization] = Factory(dict)
+    remote: list[str] = Factory(list)
+    broken: ManifestError | None = None
+
+    @property
+    def is_component(self) -> bool:
+        """Whether it is only a part of others."""
+        return self.written.kind == "Component"
+
+    def patches_in(self, entry: Resource, workspace: Workspace) -> list[Resource]:
+        """The documents of an entry in one of its lists of patches; none if they cannot be read."""
+        file = self.files.get(entry.text("path") or entry.text())
+        try:
+            return workspace.resources(file) if file else entry.embedded(*(("patch",) if entry.keys() else ()))
+        except ManifestError:
+            return []
+
+    def tree(self) -> list[Kustomization]:
+        """It and all that it includes, each once."""
+        found = {self.folder: self}
+        pending = [*self.below.values()]
+        while pending:
+            each = pending.pop()
+            if found.setdefault(each.folder, each) is each:
+                pending += (one for one in each.below.values() if one.folder not in found)
+        return [*found.values()]
+
+
+@define(eq=False)
+class Kustomizations:
+    """Reads each kustomization of a workspace once."""
+
+    workspace: Workspace
+    _known: dict[Path, Kustomization] = field(init=False, factory=dict)
+
+    def of(self, file: Path) -> Kustomization:
+        """The kustomization in a file."""
+        folder = file.parent
+        if folder not in self._known:
+            try:
+                self._known[folder] = Kustomization(folder, self._with_component(file))
+            except ManifestError as error:
+                self._known[folder] = Kustomization(folder, Resource.empty(error.file), broken=error)
+            self.follow(self._known[folder])
+        return self._known[folder]
+
+    def _with_component(self, file: Path) -> Resource:
+        """A kustomization as it is written, or with the component that is to be tried in it."""
+        written, component = self.workspace.document(file), self.workspace.settings.components.get(file.parent)
+        if component is None:
+            return written
+        components = [*(written.value("components") or ()), os.path.relpath(component, file.parent)]
+        return Resource.of_value({**written.value(), "components": components}, written.source)
+
+    def follow(self, kustomization: Kustomization) -> None:
+        """Find what a kustomization names. What is not there is left to kustomize, which says so."""
+        for key, text in _named(kustomization.written):
+            self._add(kustomization, key, text)
+        for text, file in [*kustomization.files.items()]:
+            if any(text in (kustomization.written.value(key) or ()) for key in PLUGINS):
+                with suppress(ManifestError):
+                    for configuration in self.workspace.resources(file):
+                        for _, inner in _named(configuration):
+                            self._add(kustomization, "path", inner)
+
+    def _add(self, kustomization: Kustomization, key: str, text: str) -> None:
+        path = Path(os.path.normpath(kustomization.folder / text))
+        with suppress(OSError, ValueError, RuntimeError):  # too long or no name at all, or a loop of links
+            if path.is_file():
+                kustomization.files[text] = path.resolve()
+                if key in INCLUDES:
+                    kustomization.manifests.append(path.resolve())
+            elif path.is_dir() and (file := kustomization_in(path.resolve())):
+                kustomization.below[text] = self.of(file)
+            elif _REMOTE.match(text):
+                kustomization.remote.append(text)
+
+    def listing(self, folder: Path) -> list[str]:
+        """The resources of the kustomization that Flux writes for a folder without one.
+
+        Source: https://fluxcd.io/flux/components/kustomize/kustomizations/#generating-a-kustomizationyaml-file
+        """
+        found: list[str] = []
+        for path in sorted(folder.iterdir()):
+            if path.name.startswith(".") or (path.is_symlink() and path.is_dir()):
+                continue
+            if path.is_dir():
+                below = [path.name] if kustomization_in(path) else [f"{path.name}/{x}" for x in self.listing(path)]
+                found += below
+            elif path.suffix != ".json" and self.is_manifest(path):
+                found.append(path.name)
+        return found
+
+    def is_manifest(self, file: Path) -> bool:
+        """Whether Flux and Argo CD take a file of a plain folder."""
+        if file.suffix not in SUFFIXES or not file.is_file():
+            return False
+        try:
+            return any(each.kind and each.name for each in self.workspace.resources(file.resolve()))
+        except ManifestError:
+            return True  # its mistake is reported with the others
+
+
+def _named(document: Resource) -> Iterator[tuple[str, str]]:
+    """The texts that kustomize would load, each with the first key of its path."""
+    for path, scalar, _ in leaves(document.node):
+        if path and path[-1] in _PATHS and _DATA.isdisjoint(path) and scalar.value and "\n" not in scalar.text:
+            yield path[0], scalar.text.split("=", 1)[-1] if path[-1] == "files" else scalar.text

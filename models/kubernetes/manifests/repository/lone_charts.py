@@ -1,0 +1,54 @@
+"""Renders a chart that no HelmRelease or Application names, so that its values have to be chosen."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.repository.charts import CHART_FILE
+from clusterproof.models.kubernetes.manifests.repository.helm import Release, render_release
+from clusterproof.models.kubernetes.manifests.repository.units import NotRenderedError, Rendered
+from clusterproof.models.kubernetes.manifests.repository.workspace import Workspace
+from clusterproof.models.kubernetes.objects.omissions import Reason
+
+MAX_ATTEMPTS = 3
+"""With the examples of a chart that does not render with its defaults."""
+
+
+def render_chart(
+    workspace: Workspace, chart: Path, of_environment: Sequence[Path], into: Rendered, *, own_namespace: bool
+) -> None:
+    """Add the objects of a chart with the user's values, else with those of the environment, else with its defaults.
+
+    own_namespace: name one like the chart, to keep other units apart. Raises NotRenderedError and ManifestError.
+    """
+    written = workspace.document(chart / CHART_FILE)
+    name = re.sub(r"[^a-z0-9]+", "-", (written.text("name") or chart.name).lower())[:53].strip("-") or "release"
+
+    def render(files: Sequence[Path], examples: Sequence[Path] = ()) -> None:
+        release = Release(
+            chart=chart,
+            name=name,
+            namespace=workspace.settings.namespace or (name if own_namespace else ""),
+            values=[*map(workspace.document, files)],
+            examples=[*map(workspace.document, examples)],
+            declared=written.source,
+        )
+        render_release(workspace, release, into)
+        into.values = [*map(workspace.shown, (*examples, *files))]
+
+    given = [Path(each).resolve() for each in workspace.settings.values]
+    try:
+        return render([*(of_environment if workspace.settings.environment or not given else ()), *given])
+    except NotRenderedError as error:
+        if error.reason is not Reason.FAILED or given:
+            raise
+        failed = NotRenderedError(Reason.VALUES, error.detail)
+    examples = [*sorted(chart.glob("*values*.y*ml")), *sorted(chart.glob("ci/*.y*ml"))]
+    for file in [each for each in examples if each.stem != "values"][:MAX_ATTEMPTS] if not of_environment else ():
+        with suppress(NotRenderedError, ManifestError):
+            return render((), [file])
+    raise failed

@@ -1,0 +1,168 @@
+"""What all renderers share: the files of the repository, each read once, the programs, and a scratch folder."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+
+from attrs import Factory, evolve, field
+
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.manifests.allowance import Allowance
+from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
+from clusterproof.models.kubernetes.manifests.files import read_text
+from clusterproof.models.kubernetes.manifests.lists import flatten
+from clusterproof.models.kubernetes.manifests.repository.units import NotRenderedError
+from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
+from clusterproof.models.kubernetes.objects.omissions import Reason
+
+MAX_PROGRAM_SECONDS = 600
+"""A template can loop for ever."""
+
+_INSTALL = {
+    "helm": "https://helm.sh/docs/intro/install/",
+    "kustomize": "https://kubectl.docs.kubernetes.io/installation/kustomize/",
+    "git": "https://git-scm.com/downloads",
+}
+_NO_NETWORK = {
+    **dict.fromkeys(("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"), "http://127.0.0.1:0"),
+    **dict.fromkeys(("NO_PROXY", "no_proxy"), ""),
+    "GIT_ALLOW_PROTOCOL": "none",
+}
+"""Remote references are removed before a program runs. Should one be overlooked, its request fails."""
+_NETWORK = {"GIT_ALLOW_PROTOCOL": "https:http:ssh", "GIT_TERMINAL_PROMPT": "0"}
+
+
+@frozen(kw_only=True)
+class Settings:
+    """What the user asks for and allows.
+
+    programs: whether helm and kustomize may run. fetch: whether remote charts and bases may be downloaded. values:
+    files of values for charts. namespace: for charts. progress: is told the name of each unit before it is rendered.
+    """
+
+    programs: bool = False
+    fetch: bool = False
+    environment: str = ""
+    values: tuple[str, ...] = ()
+    namespace: str = ""
+    components: Mapping[Path, Path] = Factory(dict)
+    """Components to build into kustomizations, by the folders of these."""
+    progress: Callable[[str], None] = lambda _: None
+
+
+@define(eq=False)
+class Workspace:
+    """The folder that the user names. All other paths are absolute, without links.
+
+    root: of the git repository, else the folder itself. ran_programs: whether any program was started.
+    """
+
+    typed: Path
+    settings: Settings
+    allowance: Allowance = Factory(Allowance)
+    folder: Path = field(init=False)
+    root: Path = field(init=False)
+    ran_programs: bool = field(init=False, default=False)
+    downloads: dict[tuple[str, ...], Path] = field(init=False, factory=dict)
+    _resources: dict[Path, list[Resource]] = field(init=False, factory=dict)
+    _scratch: Path | None = field(init=False, default=None)
+
+    def __attrs_post_init__(self) -> None:
+        self.folder = self.typed.resolve()
+        self.root = next((p for p in (self.folder, *self.folder.parents) if (p / ".git").exists()), self.folder)
+
+    def shown(self, path: Path) -> str:
+        """A path as the user would type it."""
+        if path.is_relative_to(self.folder):
+            return str(self.typed / path.relative_to(self.folder))
+        return str(path) if self.typed.is_absolute() else os.path.relpath(path)
+
+    def is_downloaded(self, path: Path) -> bool:
+        """Whether a file is none of the user's."""
+        return self._scratch is not None and path.is_relative_to(self._scratch)
+
+    def inside(self, path: Path) -> Path:
+        """A path that a file names, without links. Raises NotRenderedError if it leaves the repository."""
+        found = path.resolve()
+        if not (found.is_relative_to(self.root) or self.is_downloaded(found)):
+            raise NotRenderedError(Reason.FAILED, f"{self.shown(found)} is outside of {self.shown(self.root)}")
+        return found
+
+    def resources(self, path: Path, text: str | None = None) -> list[Resource]:
+        """The objects of a file. text: if it was read already. Raises ManifestError."""
+        if path not in self._resources:
+            file = self.shown(path)
+            documents = parse_manifests(read_text(Path(file)) if text is None else text, file, self.allowance)
+            self._resources[path] = [Resource(node, file) for each in documents for node in flatten(each, file)]
+        return self._resources[path]
+
+    def document(self, path: Path) -> Resource:
+        """The whole first document of a file of settings, null if it is empty. Raises ManifestError."""
+        file = self.shown(path)
+        documents = parse_documents(read_text(Path(file)), file)
+        return Resource(documents[0], file) if documents else Resource.empty(file)
+
+    @contextmanager
+    def offline(self) -> Iterator[None]:
+        """Download nothing meanwhile."""
+        allowed, self.settings = self.settings, evolve(self.settings, fetch=False)
+        try:
+            yield
+        finally:
+            self.settings = allowed
+
+    def new_folder(self) -> Path:
+        """An empty folder that `close` removes."""
+        self._scratch = self._scratch or Path(tempfile.mkdtemp(prefix="clusterproof-")).resolve()
+        return Path(tempfile.mkdtemp(dir=self._scratch))
+
+    def close(self) -> None:
+        """Remove all scratch folders."""
+        if self._scratch is not None:
+            shutil.rmtree(self._scratch, ignore_errors=True)
+
+    def command(self, *choices: Sequence[str]) -> list[str]:
+        """The first command whose program is installed. Raises NotRenderedError if none may or can run."""
+        wanted = choices[0][0]
+        if not self.settings.programs:
+            raise NotRenderedError(Reason.NOT_ALLOWED, wanted)
+        for program, *words in choices:
+            if found := shutil.which(program):
+                return [str(Path(found).absolute()), *words]
+        raise NotRenderedError(Reason.NO_PROGRAM, f"{wanted} is not installed (see {_INSTALL[wanted]})")
+
+    def run(self, words: Sequence[str], folder: Path, *, network: bool = False) -> str:
+        """The output of a command that runs in a scratch folder. Raises NotRenderedError if it fails."""
+        self.ran_programs, program = True, Path(words[0]).name
+        plugins = {"HELM_PLUGINS": str(folder / "no-plugins")}
+        environment = {**os.environ, **plugins, **(_NETWORK if network else _NO_NETWORK)}
+        try:
+            ran = subprocess.run(
+                words,
+                cwd=folder,
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                timeout=MAX_PROGRAM_SECONDS,
+                check=False,
+            )
+        except subprocess.TimeoutExpired:
+            raise NotRenderedError(Reason.FAILED, f"{program} did not end in {MAX_PROGRAM_SECONDS} s") from None
+        if ran.returncode:
+            said = _last_error(ran.stderr.decode(errors="replace")).replace(str(folder), "")
+            raise NotRenderedError(Reason.FAILED, f"{program}: {said or f'exit code {ran.returncode}'}")
+        return ran.stdout.decode(errors="replace")
+
+
+def _last_error(text: str) -> str:
+    """What a program says from its word `Error:` on, without the warnings before and Helm's hint after it."""
+    error = re.split(r"^[Ee]rror: ", text, flags=re.MULTILINE)[-1]
+    return " ".join(error.partition("Use --debug flag")[0].split())

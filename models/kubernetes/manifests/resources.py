@@ -1,0 +1,211 @@
+"""One document of a manifest, with the places at which users change it."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from attrs import Factory, evolve
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
+from clusterproof.models.kubernetes.manifests.lists import text_at
+from clusterproof.models.kubernetes.manifests.setters import FieldPath, Setters, setter_of
+from clusterproof.models.kubernetes.manifests.yaml_tree import (
+    Entry,
+    ListNode,
+    MapNode,
+    Node,
+    ScalarNode,
+    parse_documents,
+)
+from clusterproof.models.kubernetes.objects import Source
+
+
+@frozen(eq=False)
+class Resource:
+    """A document. If a program made it, its lines are those of the base or template that it comes from."""
+
+    node: Node
+    file: str
+    setters: Setters = Factory(dict)
+
+    @classmethod
+    def empty(cls, file: str, line: int = 1) -> Resource:
+        """A document without content."""
+        return cls(ScalarNode(None, "", line), file)
+
+    @classmethod
+    def of_value(cls, value: object, at: Source) -> Resource:
+        """A plain value as a document, all of which stands at one place."""
+        (node,) = parse_documents(json.dumps([value]), at.file)
+        return cls(with_lines_of(node, None, at.line), at.file).items()[0]
+
+    @property
+    def kind(self) -> str:
+        """Its kind."""
+        return self.text("kind")
+
+    @property
+    def group(self) -> str:
+        """The group of its API, empty for the core group."""
+        return self.text("apiVersion").rpartition("/")[0]
+
+    @property
+    def name(self) -> str:
+        """Its name."""
+        return self.text("metadata", "name")
+
+    @property
+    def namespace(self) -> str:
+        """Its namespace, empty if it names none."""
+        return self.text("metadata", "namespace")
+
+    @property
+    def source(self) -> Source:
+        """Where it begins."""
+        return Source(self.file, self.node.line)
+
+    def text(self, *path: str) -> str:
+        """The scalar at a path as it is written, empty if there is none."""
+        found = node_at(self.node, *path)
+        return found.text if isinstance(found, ScalarNode) and found.value is not None else ""
+
+    def value(self, *path: str) -> Any:
+        """The plain value at a path, None if there is none."""
+        found = node_at(self.node, *path)
+        return None if found is None else value_of(found)
+
+    def keys(self, *path: str) -> list[str]:
+        """The keys of the mapping at a path."""
+        found = node_at(self.node, *path)
+        return [*found.entries] if isinstance(found, MapNode) else []
+
+    def part(self, *path: str) -> Resource:
+        """What stands at a path; null at the place of its parent if nothing does."""
+        found = node_at(self.node, *path) or ScalarNode(None, "", self.place(path).line)
+        inside = {field[len(path) :]: place for field, place in self.setters.items() if field[: len(path)] == path}
+        return Resource(found, self.file, inside)
+
+    def embedded(self, *path: str) -> list[Resource]:
+        """The documents in the string at a path, all at its place. Raises ManifestError."""
+        at = self.place(path)
+        try:
+            documents = parse_documents(self.text(*path), at.file)
+        except ManifestError as error:
+            raise ManifestError(at.file, at.line, ".".join(path) or error.field, error.message) from None
+        return [Resource(with_lines_of(each, None, at.line), at.file) for each in documents]
+
+    def items(self, *path: str) -> list[Resource]:
+        """The items of the list at a path."""
+        whole = self.part(*path)
+        return [evolve(whole, node=item) for item in whole.node.items] if isinstance(whole.node, ListNode) else []
+
+    def place(self, path: FieldPath) -> Source:
+        """Where to change a field; the place of its nearest parent if it is missing."""
+        node, line = self.node, self.node.line
+        for name in path:
+            if not isinstance(node, MapNode) or name not in node.entries:
+                break
+            entry = node.entries[name]
+            node, line = entry.node, entry.line
+        return setter_of(self.setters, path) or Source(self.file, line)
+
+
+def node_at(node: Node, *path: str) -> Node | None:
+    """The node at a path, None if there is none."""
+    for name in path:
+        if not isinstance(node, MapNode) or name not in node.entries:
+            return None
+        node = node.entries[name].node
+    return node
+
+
+def value_of(node: Node) -> Any:
+    """The value of a node, as JSON has it."""
+    match node:
+        case ScalarNode():
+            return node.value
+        case ListNode():
+            return [value_of(item) for item in node.items]
+        case MapNode():
+            return {name: value_of(entry.node) for name, entry in node.entries.items()}
+
+
+def leaves(node: Node, path: FieldPath = (), line: int = 0) -> Iterator[tuple[FieldPath, ScalarNode, int]]:
+    """Every scalar with its path, and with the line of its key."""
+    match node:
+        case ScalarNode():
+            yield path, node, line or node.line
+        case ListNode():
+            for item in node.items:
+                yield from leaves(item, path)
+        case MapNode():
+            for name, entry in node.entries.items():
+                yield from leaves(entry.node, (*path, name), entry.line)
+
+
+def with_lines_of(node: Node, written: Node | None, line: int) -> Node:
+    """A node with the lines of the one that it was made from. line: for what that one does not have."""
+    line = line if written is None else written.line
+    match node:
+        case ScalarNode():
+            return ScalarNode(node.value, node.text, line)
+        case ListNode():
+            others = written.items if isinstance(written, ListNode) else ()
+            items = (with_lines_of(each, _same_item(each, n, others), line) for n, each in enumerate(node.items))
+            return ListNode(tuple(items), line, node.size, node.height)
+        case MapNode():
+            known = written.entries if isinstance(written, MapNode) else {}
+            entries: dict[str, Entry] = {}
+            for name, entry in node.entries.items():
+                other, key_line = (known[name].node, known[name].line) if name in known else (None, line)
+                entries[name] = Entry(key_line, with_lines_of(entry.node, other, key_line))
+            return MapNode(entries, line, node.size, node.height)
+
+
+def _same_item(item: Node, index: int, others: tuple[Node, ...]) -> Node | None:
+    """The item with the same name, else the one in the same place."""
+    name = text_at(item, "name")
+    named = next((each for each in others if name and text_at(each, "name") == name), None)
+    return named or (others[min(index, len(others) - 1)] if others else None)
+
+
+def with_scalars(node: Node, change: Callable[[ScalarNode], Node]) -> Node:
+    """A node in which every scalar is changed, also the keys."""
+    match node:
+        case ScalarNode():
+            return change(node)
+        case ListNode():
+            return evolve(node, items=tuple(with_scalars(each, change) for each in node.items))
+        case MapNode():
+            entries: dict[str, Entry] = {}
+            for name, entry in node.entries.items():
+                key = change(ScalarNode(name, name, entry.line))
+                entries[key.text if isinstance(key, ScalarNode) else name] = evolve(
+                    entry, node=with_scalars(entry.node, change)
+                )
+            return evolve(node, entries=entries)
+
+
+def with_text(node: Node, path: FieldPath, text: str | None) -> Node:
+    """A node with a string at a path, whose parent has to exist. None removes the field."""
+    if not isinstance(node, MapNode) or (len(path) > 1 and path[0] not in node.entries):
+        return node
+    entries = dict(node.entries)
+    if len(path) > 1:
+        entries[path[0]] = evolve(entries[path[0]], node=with_text(entries[path[0]].node, path[1:], text))
+    elif text is None:
+        entries.pop(path[0], None)
+    else:
+        entries[path[0]] = Entry(node.line, ScalarNode(text, text, node.line))
+    return evolve(node, entries=entries)
+
+
+def in_default_namespace(resource: Resource, namespace: str) -> Resource:
+    """An object as `kubectl apply -n` stores it. namespace: may be empty."""
+    if not namespace or resource.namespace or resource.kind in CLUSTER_SCOPED:
+        return resource
+    return evolve(resource, node=with_text(resource.node, ("metadata", "namespace"), namespace))

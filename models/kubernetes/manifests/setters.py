@@ -1,0 +1,17 @@
+"""The fields of an object whose values come from another file: the patch of an overlay, or the values of a chart."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from clusterproof.models.kubernetes.objects import Source
+
+FieldPath = tuple[str, ...]
+"""The keys that lead to a field. Lists add nothing: ("spec", "containers", "image")."""
+
+Setters = Mapping[FieldPath, Source]
+
+
+def setter_of(setters: Setters, path: FieldPath) -> Source | None:
+    """The place that sets a field, or the nearest field around it."""
+    return next((setters[path[:end]] for end in range(len(path), -1, -1) if path[:end] in setters), None)
