@@ -162,7 +162,7 @@ class Ledger:
 
 
 def test_an_object_of_an_ordinary_class_is_a_constant():
-    """It can be read. A change would be no step, so it is an error."""
+    """An object without @state can be read, and a change is an error because it would be no step."""
 
     def read(c: Any) -> None:
         c.rooms[A] = c.notes[0].first + 4
