@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import random
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 import attrs
@@ -16,6 +16,7 @@ from clusterproof.checker.evidence.replay import START_SEED
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
+from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.answers import Answer, Counterexample, located
 from clusterproof.checker.searching.judging import LIVENESS
@@ -210,8 +211,13 @@ class _Runs:
         shown, reason = (attrs.evolve(found, shortest=False),), f"{found.says}; {REPORT_IT}"
         answer = Answer(about=found.about, verdict=Verdict.REFUTED, reason=reason, counterexamples=shown)
         result = with_traces(compiled, answer, terrain.sightings.seen)
-        traces = (attrs.evolve(each, run={**each.run, **drawn}) for each in result.traces)
-        return attrs.evolve(result, traces=tuple(traces))
+        return attrs.evolve(result, traces=tuple(_marked(trace, drawn) for trace in result.traces))
+
+
+def _marked(trace: Trace, start: Mapping[str, int]) -> Trace:
+    """The trace with the request for a bug report. start: its seed, if it is no initial state of the proof."""
+    why = trace.why and attrs.evolve(trace.why, notes=(*trace.why.notes, REPORT_IT))
+    return attrs.evolve(trace, why=why, run={**trace.run, **start})
 
 
 def _error(about: PropertyInstance, error: Exception, path: Path) -> PropertyResult:

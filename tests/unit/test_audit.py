@@ -25,6 +25,7 @@ from clusterproof import (
 )
 from clusterproof.checker.check import check_system, with_audit
 from clusterproof.checker.checking.selection import instances_of, result_for, selected
+from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
@@ -94,7 +95,7 @@ def test_a_false_proof_is_refuted(false: Any) -> None:
     true, broken = audit_of(counting(not_negative, false)).properties
 
     assert (true.verdict, broken.verdict) == (Verdict.UNDETERMINED, Verdict.REFUTED)
-    assert broken.traces
+    assert "report it as a bug" in " ".join(trace_text(broken.traces[0], "", 100).split())
 
 
 def test_a_fair_loop_refutes_liveness() -> None:
