@@ -13,6 +13,7 @@ from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line
 from clusterproof.models.kubernetes.manifests.files import files_in
 from clusterproof.models.kubernetes.manifests.repository.candidates import Candidate, Candidates, values_of
+from clusterproof.models.kubernetes.manifests.repository.charts import CHART_FILE
 from clusterproof.models.kubernetes.manifests.repository.environments import Environments, rank
 from clusterproof.models.kubernetes.manifests.repository.gitops import Deployment, is_deployer, rendered
 from clusterproof.models.kubernetes.manifests.repository.kustomizations import Kustomizations, kustomization_in
@@ -154,7 +155,7 @@ class _Search:
         inside = candidate.path.is_relative_to(self.workspace.folder)
         parts = candidate.path.relative_to(self.workspace.folder).parts if inside else ()
         return (
-            not self._is_wanted(candidate),
+            not (self._is_wanted(candidate) or self._wanted in parts),
             rank(" ".join(parts)),
             candidate.unit.kind == FILES,
             len(parts) * (candidate.unit.kind != FILES),
@@ -164,6 +165,7 @@ class _Search:
         deployment = self.deployment
         reached = {path for each, above in deployment.parents.items() for path in each.folders if above is not None}
         reached |= {path for each in deployment.parents if self._assembles(each) for path in each.folders}
+        reached |= {path for each in deployment.parents for path in each.folders if (path / CHART_FILE).is_file()}
         for each in candidates:
             if each in self.seen:
                 continue
@@ -194,7 +196,7 @@ class _Search:
     def _source(self, candidate: Candidate) -> Source | None:
         if candidate.kustomization is not None:
             return Source(candidate.kustomization.written.file, 1)
-        return Source(self.workspace.shown(candidate.path / "Chart.yaml"), 1) if candidate.unit.kind == CHART else None
+        return Source(self.workspace.shown(candidate.path / CHART_FILE), 1) if candidate.unit.kind == CHART else None
 
     def _render(self, candidate: Candidate, into: Rendered, *, several: bool) -> None:
         if candidate.kustomization is not None:

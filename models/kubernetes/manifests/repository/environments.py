@@ -154,6 +154,6 @@ class Environments:
         names = [each.stem for each in others if each.name not in _SHARED]
         staged = [each for each in names if stage_of(each)]
         is_bare = path.stem.lower() in _STAGES and any(each.lower() in _STAGES for each in staged if each != path.stem)
-        if is_bare or (path.is_dir() and len(staged) > max(len(names) / 2, 1)):
-            return Member(path.parent, path.stem if path.is_file() else path.name)
+        if is_bare or (path.is_dir() and len(staged) > len(names) / 2 and len({*map(stage_of, staged)}) > 1):
+            return Member(path.parent, path.stem if is_bare else stage_of(path.name))
         return None

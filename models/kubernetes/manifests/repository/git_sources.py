@@ -27,8 +27,13 @@ def checkout(workspace: Workspace, url: str, revision: str, path: str) -> Path:
         raise NotRenderedError(Reason.REMOTE, url)
     if (url, revision) not in workspace.downloads:
         git, folder = workspace.command(("git",)), workspace.new_folder()
-        for words in (["init"], ["fetch", "--depth=1", "--", url, revision or "HEAD"], ["checkout", "FETCH_HEAD"]):
-            workspace.run([*git, *words], folder, network=True)
+        wanted = ["--", url, revision or "HEAD"]
+        workspace.run([*git, "init"], folder)
+        try:
+            workspace.run([*git, "fetch", "--depth=1", *wanted], folder, network=True)
+        except NotRenderedError:  # a plain web server has only the whole history
+            workspace.run([*git, "fetch", *wanted], folder, network=True)
+        workspace.run([*git, "checkout", "FETCH_HEAD"], folder)
         workspace.downloads[url, revision] = folder
     return workspace.downloads[url, revision]
 

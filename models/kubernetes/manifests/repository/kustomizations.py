@@ -70,8 +70,8 @@ class Kustomization:
         """Whether it is only a part of others."""
         return self.written.kind == "Component"
 
-    def patches_in(self, entry: Resource, workspace: Workspace) -> list[Resource]:
-        """The documents of an entry in one of its lists of patches; none if they cannot be read."""
+    def documents_in(self, entry: Resource, workspace: Workspace) -> list[Resource]:
+        """The documents of an entry in one of its lists of patches or plugins; none if they cannot be read."""
         file = self.files.get(entry.text("path") or entry.text())
         try:
             return workspace.resources(file) if file else entry.embedded(*(("patch",) if entry.keys() else ()))
@@ -119,12 +119,11 @@ class Kustomizations:
         """Find what a kustomization names. What is not there is left to kustomize, which says so."""
         for key, text in _named(kustomization.written):
             self._add(kustomization, key, text)
-        for text, file in [*kustomization.files.items()]:
-            if any(text in (kustomization.written.value(key) or ()) for key in PLUGINS):
-                with suppress(ManifestError):
-                    for configuration in self.workspace.resources(file):
-                        for _, inner in _named(configuration):
-                            self._add(kustomization, "path", inner)
+        for key in PLUGINS:
+            for entry in kustomization.written.items(key):
+                for configuration in kustomization.documents_in(entry, self.workspace):
+                    for _, text in _named(configuration):
+                        self._add(kustomization, "path", text)
 
     def _add(self, kustomization: Kustomization, key: str, text: str) -> None:
         path = Path(os.path.normpath(kustomization.folder / text))

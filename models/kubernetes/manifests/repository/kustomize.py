@@ -135,7 +135,7 @@ class _Build:
         """The patches, each with a target: then kustomize does not mind if the object is in a base that is missing."""
         for key in ("patchesStrategicMerge", "patches"):
             for entry in kustomization.written.items(key):
-                patches = [] if entry.keys("target") else kustomization.patches_in(entry, self.workspace)
+                patches = [] if entry.keys("target") else kustomization.documents_in(entry, self.workspace)
                 if not patches:
                     yield entry.value() if entry.keys() else {"path": entry.text()}
                 for patch in patches:
@@ -153,11 +153,10 @@ class _Build:
             omission = Omission(kind="base", name=text, reason=Reason.REMOTE, detail=text, source=item.source)
             self.into.omitted.append(omission)
             return ""
-        if key in PLUGINS and text in kustomization.files:
-            for plugin in self.workspace.resources(kustomization.files[text]):
-                if plugin.text("apiVersion") != "builtin":
-                    self._without_plugin(key, plugin)
-                    return ""
+        for plugin in kustomization.documents_in(item, self.workspace) if key in PLUGINS else ():
+            if plugin.kind and plugin.text("apiVersion") != "builtin":
+                self._without_plugin(key, plugin)
+                return ""
         return text
 
     def _without_plugin(self, key: str, plugin: Resource) -> None:

@@ -95,7 +95,7 @@ class Origins:
             self._patches[kustomization] = found = []
             for key in ("patchesStrategicMerge", "patches", "patchesJson6902"):
                 for entry in kustomization.written.items(key):
-                    for patch in kustomization.patches_in(entry, self.workspace):
+                    for patch in kustomization.documents_in(entry, self.workspace):
                         own = Resource.of_value({"kind": patch.kind, "name": patch.name}, patch.source)
                         found.append((entry.part("target") if entry.keys("target") else own, patch))
         return self._patches[kustomization]

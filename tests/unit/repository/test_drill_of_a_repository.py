@@ -1,0 +1,160 @@
+"""What `clusterproof drill` says about a repository."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from repositories import HELM, SOURCE, chart, custom, needs_helm, needs_kustomize, workload, write
+
+from clusterproof.checker.cli import main
+
+REMOTE = custom(SOURCE, "HelmRepository", "charts", url="https://charts.invalid") + custom(
+    HELM,
+    "HelmRelease",
+    "db",
+    chart={"spec": {"chart": "db", "sourceRef": {"kind": "HelmRepository", "name": "charts"}}},
+)
+BASE = {"base/kustomization.yaml": "resources: [web.yaml]\n", "base/web.yaml": workload("web")}
+
+
+@pytest.fixture
+def drill(capsys):
+    """Return a function that drills one event, and returns the exit code and all that is printed on one line."""
+
+    def run(*words, event="rollout"):
+        code = main(["drill", *words, "--event", event, "--cores", "1"])
+        return code, " ".join(" ".join(capsys.readouterr()).split())
+
+    return run
+
+
+def test_what_is_not_drilled_is_counted(drill):
+    """The first lines and the JSON count what is missing, no outage is unqualified, and only --strict fails."""
+    operated = custom("k8s.keycloak.org/v2alpha1", "Keycloak", "login") + custom("example.org/v1", "Widget", "a")
+    write({"web.yaml": workload("web", 2), "more.yaml": REMOTE + operated})
+    code, text = drill("-f", ".", "--json", "../out.json")
+    coverage = json.loads(Path("../out.json").read_text())["coverage"]
+
+    assert text.startswith(
+        "Drilled 1 of 3 workloads. Not drilled: 1 HelmRelease from other repositories (--fetch); 1 Keycloak. "
+        "Objects of unknown kinds may make pods, too: Widget."
+    )
+    assert "No outage in what was drilled" in text
+    assert [(each["name"], each["reason"]) for each in coverage["not_drilled"]] == [
+        ("db", "remote"),
+        ("login", "operator"),
+    ]
+    assert (code, drill(".", "--strict")[0], coverage["complete"]) == (0, 3, False)
+
+
+def test_a_complete_drill(drill):
+    """If everything is drilled, the answer comes first and --strict passes."""
+    write({"web.yaml": workload("web", 2)})
+    code, text = drill("-f", ".", "--strict")
+
+    assert (code, text[:64]) == (0, "No outage: 1 Service keeps answering. Drilled 1 of 1 workload. N")
+
+
+def test_a_refused_object(drill):
+    """The rest is drilled, and the exit code is 2 only if the object is deployed."""
+    write({"k8s/web.yaml": workload("web", 2), "tests/bad.yaml": workload("bad", -1)})
+    assert drill("-f", ".")[0] == 0
+
+    write({"k8s/bad.yaml": workload("bad", -1)})
+    code, text = drill("-f", ".")
+    assert (code, "Refused: k8s/bad.yaml:6: spec.replicas: " in text, "Drilled 1 of 2" in text) == (2, True, True)
+
+
+def test_an_event_that_cannot_happen(drill):
+    """A drill in which no event can happen does not pass."""
+    write({"web.yaml": workload("web", 2)})
+    code, text = drill("-f", ".", "--workers", "3", "--zones", "1", event="zone-lost")
+
+    assert (code, text.startswith("Nothing was simulated, because this cannot happen here: zone-lost.")) == (2, True)
+
+
+def test_a_service_that_never_answers_fails_with_any_event(drill):
+    """A container that never starts cannot crash, and its Service is down all the same."""
+    never = workload("web").replace("      containers:", "      nodeName: gone\n      containers:")
+    write({"web.yaml": never.replace("port: 8080\n---", "port: nothing\n---")})
+
+    assert drill("-f", ".", event="container-crash")[0] == 1
+
+
+def test_environments_are_named(drill):
+    """The report says which environment it is about, the units can be listed, and a wrong name is refused."""
+    write({f"k8s/{name}/web.yaml": workload("web", 2) for name in ("dev", "prod")})
+
+    assert "Environment: prod; there are also dev (--environment NAME)." in drill("-f", ".")[1]
+    assert drill("-f", ".", "--list-units", "--environment", "dev")[1].startswith(
+        "files k8s/dev read files k8s/prod not read: another environment"
+    )
+    assert drill("-f", ".", "--environment", "prdo") == (
+        2,
+        "clusterproof: --environment: there is no environment 'prdo'; did you mean prod?",
+    )
+
+
+def test_a_missing_program(drill, monkeypatch):
+    """Without helm the report says where to get it and drills the rest, and a check file never asks for it."""
+    write({**chart("chart"), "web.yaml": workload("web", 2), "all.clusterproof.yaml": "manifests: .\n"})
+    monkeypatch.setenv("PATH", "")
+
+    assert "Drilled 1 of 2 workloads. Not drilled: 1 chart because helm is not installed (see https:" in drill(".")[1]
+    assert "1 chart because a check file starts no program" in drill("all.clusterproof.yaml")[1]
+    assert "there is nothing to drill: chart/Chart.yaml:1: chart chart: helm is not installed" in drill("chart")[1]
+
+
+@needs_helm
+def test_a_change_of_a_chart_names_key_and_template(drill):
+    """The report names the key of the values and the line of the template."""
+    write(chart("."))
+    _, text = drill("-f", ".", event="container-crash")
+
+    assert "One pod: shop-shop (web.replicas in values.yaml:3, for templates/web.yaml:6)" in text
+    assert "there is no chart here" in drill("-f", "values.yaml", "--values", "values.yaml")[1]
+
+
+@needs_helm
+def test_a_trace_of_a_chart_needs_no_helm(monkeypatch):
+    """A counterexample of a rendered folder replays without the programs."""
+    write(chart("chart"))
+    assert main(["check", "-f", "chart", "--property", "service-available", "--out", "../out", "--cores", "1"]) == 1
+    monkeypatch.setenv("PATH", "")
+
+    assert [main(["replay", str(each)]) for each in Path("../out").glob("*.json")] == [0]
+
+
+@needs_kustomize
+@pytest.mark.parametrize(
+    ("overlay", "says"),
+    [
+        ("namePrefix: a-\nnamespace: shop\n", "Built with kustomize and drilled again: all changes work."),
+        (
+            "replicas:\n- {name: web, count: 1}\n",
+            "prod/kustomization.yaml:3 sets it after the component, so make the change there.",
+        ),
+    ],
+)
+def test_written_fixes_are_built_and_drilled(drill, overlay, says):
+    """A fix is said to work only if it does in the user's kustomization, which stays as it is."""
+    write({**BASE, "prod/kustomization.yaml": f"resources: [../base]\n{overlay}"})
+    _, text = drill("-f", ".", "--write-fixes", "prod/fixes", event="container-crash")
+
+    assert "add this to prod/kustomization.yaml: components: [fixes]" in text
+    assert text.endswith(says)
+    assert "components" not in Path("prod/kustomization.yaml").read_text()
+
+
+@needs_kustomize
+def test_each_kustomization_gets_its_own_fixes(drill):
+    """Changes for several kustomizations and plain files are separate components, which are tried together."""
+    write(
+        {**BASE, "a/kustomization.yaml": "resources: [../base]\nnamePrefix: a-\n", "plain/cart.yaml": workload("cart")}
+    )
+    _, text = drill("-f", ".", "--write-fixes", "fixes", event="container-crash")
+
+    assert sorted(each.name for each in Path("fixes").iterdir()) == ["for-a", "for-other-manifests"]
+    assert text.endswith("all changes work.")

@@ -1,0 +1,232 @@
+"""What the objects of Flux and Argo CD deploy."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from pathlib import Path
+
+import pytest
+from repositories import (
+    ARGO,
+    FLUX,
+    HELM,
+    SOURCE,
+    chart,
+    custom,
+    needs_helm,
+    needs_kustomize,
+    omitted,
+    place,
+    read,
+    replicas,
+    workload,
+    write,
+)
+
+OWN = {"kind": "GitRepository", "name": "flux-system"}
+URL = "https://git.invalid/team/shop.git"
+
+
+def flux(name, path, **spec):
+    """Return a Kustomization of Flux for a folder of the repository."""
+    return custom(FLUX, "Kustomization", name, **{"path": path, "sourceRef": OWN, **spec})
+
+
+def argo(name, path, **source):
+    """Return an Application for a folder of the repository."""
+    return custom(
+        ARGO, "Application", name, source={"repoURL": URL, "path": path, **source}, destination={"namespace": name}
+    )
+
+
+def config_map(name, **data):
+    """Return a ConfigMap in the namespace of the other objects."""
+    return custom("v1", "ConfigMap", name).replace("spec: {}", f"data: {json.dumps(data)}")
+
+
+def test_flux_deploys_one_cluster():
+    """Only what the chosen cluster names is read, whatever its folder is called."""
+    files = {f"apps/{name}/app.yaml": workload(name) for name in ("web", "staging", "retired", "toy")}
+    for cluster, apps in (("prod", ["web", "staging"]), ("dev", ["toy"])):
+        files[f"clusters/{cluster}/apps.yaml"] = "".join(flux(each, f"./apps/{each}") for each in apps)
+        files[f"clusters/{cluster}/flux-system/sync.yaml"] = flux("flux-system", f"./clusters/{cluster}")
+        files[f"clusters/{cluster}/flux-system/kustomization.yaml"] = "resources: [sync.yaml]\n"
+    found = read(files, programs=False)
+
+    assert (sorted(replicas(found)), found.folders[0].environment) == (["staging", "web"], "prod")
+    assert [*replicas(read({}, programs=False, environment="dev"))] == ["toy"]
+
+
+@pytest.mark.parametrize(
+    ("written", "expected"),
+    [("${A}", 2), ("${B}", 3), ("${C:=4}", 4), ("${A:-5}", 2), ("${C}", 1), ("${A}${B}", 23)],
+)
+def test_variables_are_filled_in(written, expected):
+    """Variables come from the Kustomization before ConfigMaps, may have defaults, and are empty otherwise."""
+    variables = {"substitute": {"A": "2"}, "substituteFrom": [{"kind": "ConfigMap", "name": "settings"}]}
+    files = {
+        "flux/all.yaml": flux("web", "./apps/web", postBuild=variables) + flux("settings", "./apps/settings"),
+        "apps/web/app.yaml": workload("web", written),
+        "apps/settings/map.yaml": config_map("settings", A="9", B="3"),
+    }
+
+    assert replicas(read(files)) == {"web": expected}
+
+
+def test_an_unknown_variable_is_not_guessed():
+    """If a variable may be in a Secret that is not there, its object is named and not refused."""
+    variables = {"substituteFrom": [{"kind": "Secret", "name": "settings"}]}
+    found = read({"flux.yaml": flux("web", "./web", postBuild=variables), "web/app.yaml": workload("web", "${A}")})
+
+    assert omitted(found) == [("Deployment", "web", "variable")]
+
+
+@needs_kustomize
+def test_flux_changes_what_it_builds():
+    """The patches and the namespace of a Kustomization are applied, and a change belongs to the patch."""
+    patch = {"target": {"kind": "Deployment"}, "patch": "- {op: replace, path: /spec/replicas, value: 3}"}
+    files = {"flux.yaml": flux("a", "./web", patches=[patch], targetNamespace="shop"), "web/app.yaml": workload("web")}
+    found = read(files)
+
+    assert found.omitted == ()
+    assert (replicas(found), place(found, "web", replicas=2)) == ({"shop/web": 3}, "flux.yaml:5")
+
+
+@needs_helm
+@pytest.mark.parametrize(
+    ("spec", "expected"),
+    [
+        ({"valuesFrom": [{"kind": "ConfigMap", "name": "values"}]}, {"apps/a-shop": 2}),
+        (
+            {"valuesFrom": [{"kind": "ConfigMap", "name": "values"}], "values": {"web": {"replicas": 4}}},
+            {"apps/a-shop": 4},
+        ),
+        (
+            {"valuesFrom": [{"kind": "ConfigMap", "name": "values", "valuesKey": "n", "targetPath": "web.replicas"}]},
+            {"apps/a-shop": 3},
+        ),
+        ({"targetNamespace": "b"}, {"b/b-a-shop": 1}),
+    ],
+)
+def test_a_release_of_a_local_chart(spec, expected):
+    """A HelmRelease renders its chart once, with its values in Flux's order."""
+    release = custom(HELM, "HelmRelease", "a", chart={"spec": {"chart": "./charts/shop", "sourceRef": OWN}}, **spec)
+    values = config_map("values", n="3", **{"values.yaml": "web: {replicas: 2}"})
+
+    assert replicas(read({**chart("charts/shop"), "flux/a.yaml": release + values})) == expected
+
+
+@needs_helm
+def test_what_a_release_lacks_is_said():
+    """A post-renderer makes the drill incomplete, and missing values get a warning."""
+    spec = {"postRenderers": [{"kustomize": {}}], "valuesFrom": [{"kind": "Secret", "name": "gone"}]}
+    release = custom(HELM, "HelmRelease", "a", chart={"spec": {"chart": "./charts/shop", "sourceRef": OWN}}, **spec)
+    found = read({**chart("charts/shop"), "flux/a.yaml": release})
+
+    assert omitted(found) == [("HelmRelease", "a", "plugin")]
+    assert "a is drilled without Secret/gone" in found.warnings[0]
+
+
+def test_another_repository_is_fetched_only_on_request(server):
+    """A path in another git repository is not taken for the user's folder of the same name."""
+    write({"../other/web/app.yaml": workload("theirs"), ".git/config": f'[remote "origin"]\n\turl = {URL}\n'})
+    git = ["git", "-C", "../other", "-c", "user.name=a", "-c", "user.email=a@example.org"]
+    for words in (["init"], ["add", "."], ["commit", "-m", "a"], ["clone", "--bare", ".", server.folder / "o.git"]):
+        subprocess.run([*git, *words], check=True, capture_output=True)
+    subprocess.run(["git", "-C", server.folder / "o.git", "update-server-info"], check=True)
+    source = custom(SOURCE, "GitRepository", "other", url=f"{server.url}/o.git")
+    files = {"flux/a.yaml": source + flux("a", "./web", sourceRef={"kind": "GitRepository", "name": "other"})}
+    found = read({**files, "web/app.yaml": workload("ours")})
+
+    assert (replicas(found), omitted(found)) == ({"ours": 1}, [("Kustomization", "a", "remote")])
+    assert server.requests == []
+    assert sorted(replicas(read({}, fetch=True))) == ["ours", "theirs"]
+
+
+@needs_helm
+@pytest.mark.parametrize(
+    ("helm", "expected"),
+    [
+        ({"valueFiles": ["values-prod.yaml"]}, 2),
+        ({"valueFiles": ["/settings/web.yaml", "gone.yaml"], "ignoreMissingValueFiles": True}, 6),
+        ({"valueFiles": ["values-prod.yaml"], "values": "web: {replicas: 3}"}, 3),
+        ({"values": "web: {replicas: 3}", "valuesObject": {"web": {"replicas": 4}}}, 4),
+        ({"valuesObject": {"web": {"replicas": 4}}, "parameters": [{"name": "web.replicas", "value": "5"}]}, 5),
+    ],
+)
+def test_an_application_of_a_chart(helm, expected):
+    """An Application renders its chart with its values in Argo CD's order, and those of other stages are left out."""
+    applications = argo("a", "charts/shop", helm=helm) + argo(
+        "b", "charts/shop", helm={"valueFiles": ["values-dev.yaml"]}
+    )
+    values = {f"charts/shop/values-{stage}.yaml": "web: {replicas: 2}" for stage in ("prod", "dev")}
+    files = {**chart("charts/shop"), **values, "settings/web.yaml": "web: {replicas: 6}", "argo/all.yaml": applications}
+
+    assert replicas(read(files)) == {"a/a-shop": expected}
+
+
+@needs_helm
+def test_applications_that_a_chart_makes():
+    """An application of applications is followed, with values from a second source."""
+    sources = [
+        {"repoURL": URL, "ref": "own"},
+        {"repoURL": URL, "path": "charts/shop", "helm": {"valueFiles": ["$own/v.yaml"]}},
+    ]
+    made = custom(ARGO, "Application", "a", sources=sources, destination={"namespace": "{{ .Release.Name }}"})
+    files = {"root/Chart.yaml": "apiVersion: v2\nname: root\nversion: 1.0.0", "root/templates/a.yaml": made}
+
+    assert replicas(read({**files, **chart("charts/shop"), "v.yaml": "web: {replicas: 2}"})) == {"root/a-shop": 2}
+
+
+def test_an_application_of_a_folder():
+    """A plain folder is read as Argo CD reads it, and a plugin is named."""
+    files = {f"apps/web/{name}.yaml": workload(Path(name).name) for name in ("a", "b", "below/c")}
+    directory = {"recurse": True, "exclude": "{b.yaml,x}"}
+    applications = argo("x", "apps/web") + argo("y", "apps/web", directory=directory) + argo("z", "apps/web", plugin={})
+    found = read({**files, "argo.yaml": applications})
+
+    assert (sorted(replicas(found)), omitted(found)) == (["x/a", "x/b", "y/a", "y/c"], [("Application", "z", "plugin")])
+
+
+GIT = {"repoURL": URL, "directories": [{"path": "apps/*"}, {"path": "apps/c", "exclude": True}]}
+
+
+@pytest.mark.parametrize(
+    ("generator", "path", "name", "expected"),
+    [
+        ({"list": {"elements": [{"app": "a"}]}}, "apps/{{app}}", "{{ .app }}", ["a/a"]),
+        ({"git": GIT}, "{{path}}", "{{path.basename}}", ["a/a", "b/b"]),
+        ({"git": GIT}, "{{ .path.path }}", "{{ index .path.segments 1 }}", ["a/a", "b/b"]),
+        ({"git": {"repoURL": URL, "files": [{"path": "apps/**/app.json"}]}}, "{{path}}", "{{team.name}}", ["x/c"]),
+        ({"matrix": {"generators": [{"git": GIT}, {"clusters": {}}]}}, "{{path}}", "{{path[1]}}", ["a/a", "b/b"]),
+    ],
+)
+def test_application_sets(generator, path, name, expected):
+    """Generators that need only the repository make their Applications."""
+    spec = {"source": {"repoURL": URL, "path": path}, "destination": {"namespace": name}}
+    generating = custom(
+        ARGO, "ApplicationSet", "all", generators=[generator], template={"metadata": {"name": name}, "spec": spec}
+    )
+    files = {f"apps/{each}/app.yaml": workload(each) for each in "abc"}
+
+    assert (
+        sorted(replicas(read({**files, "apps/c/app.json": '{"team": {"name": "x"}}', "a.yaml": generating})))
+        == expected
+    )
+
+
+@pytest.mark.parametrize(
+    ("generator", "path"), [({"pullRequest": {}}, "a"), ({"git": GIT}, "{{ .path.path | lower }}")]
+)
+def test_other_application_sets_are_named(generator, path):
+    """What cannot be evaluated is named, and the folders are read as they are."""
+    template = {"metadata": {"name": "a"}, "spec": {"source": {"repoURL": URL, "path": path}}}
+    found = read(
+        {
+            "apps/a/app.yaml": workload("a"),
+            "a.yaml": custom(ARGO, "ApplicationSet", "all", generators=[generator], template=template),
+        }
+    )
+
+    assert (replicas(found), omitted(found)) == ({"a": 1}, [("ApplicationSet", "all", "generator")])
