@@ -19,10 +19,12 @@ from clusterproof.checker.cli.reports.acceptance import Accepted, with_accepted
 from clusterproof.checker.cli.reports.answers import is_expected
 from clusterproof.checker.cli.reports.evidence_files import trace_files
 from clusterproof.checker.cli.reports.expected import accepted_of
+from clusterproof.checker.cli.reports.gaps import omission_gaps
 from clusterproof.checker.cli.reports.progress import ProgressLine
 from clusterproof.checker.cli.reports.verdict_answers import verdict_answers
 from clusterproof.checker.cli.reports.words import command_of, from_here
 from clusterproof.checker.processes import cores
+from clusterproof.checker.pytest_plugin.gaps import gap_items
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.results.result import CheckResult, PropertyResult
@@ -75,6 +77,8 @@ class CheckFile(pytest.File):
             abouts = instances_of(Compiled(subject.system), properties)
         except Exception as error:  # noqa: BLE001  (whatever it is, a user sees one line)
             raise self.CollectError(told(error)[0]) from None
+        if self.request.drill is None:
+            yield from gap_items(self, omission_gaps(subject.omitted))
         for name, object_name in dict.fromkeys((about.judged.name, about.object_name) for about in abouts):
             shown = f"{name}[{object_name}]" if object_name else name
             yield PropertyItem.from_parent(self, name=printable(shown), key=(name, object_name))

@@ -11,7 +11,9 @@ import pytest
 
 from clusterproof.checker.cli.drill.result import DrillPlan, DrillResult, planned_drill
 from clusterproof.checker.cli.drill.words import cell, circumstances, duration
+from clusterproof.checker.cli.reports.gaps import omission_gaps
 from clusterproof.checker.cli.reports.progress import ProgressLine
+from clusterproof.checker.pytest_plugin.gaps import gap_items
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.targets.request import Request
 from clusterproof.checker.testing import PropertyFailed
@@ -26,13 +28,17 @@ class _Drill:
 
     @cached_property
     def result(self) -> DrillResult:
-        """The answers."""
-        return self.plan.run(ProgressLine().applications)
+        """The answers. Ctrl-C ends the tests, and not only the drill."""
+        result = self.plan.run(ProgressLine().applications)
+        if result.not_drilled:
+            raise KeyboardInterrupt
+        return result
 
 
-def drill_items(parent: pytest.File, request: Request) -> Iterator[DrillItem]:
-    """An item for each Service and each event. Raises UsageError and ManifestError."""
+def drill_items(parent: pytest.File, request: Request) -> Iterator[pytest.Item]:
+    """An item for each Service and each event, and for what is not drilled. Raises UsageError and ManifestError."""
     drill = _Drill(planned_drill(request))
+    yield from gap_items(parent, omission_gaps(drill.plan.coverage.omitted))
     for service in drill.plan.services:
         for event in drill.plan.events:
             name = printable(f"{event.name}[{service}]")

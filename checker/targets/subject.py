@@ -51,6 +51,11 @@ class Subject:
     part: Part | None = None
 
     @property
+    def omitted(self) -> list[Any]:
+        """The Omissions of its manifests."""
+        return [each for manifests in self.applied for each in manifests.omitted]
+
+    @property
     def elsewhere(self) -> frozenset[str]:
         """The properties that other parts of the check are about, too."""
         return self.part.elsewhere if self.part else frozenset()

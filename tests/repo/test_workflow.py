@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shlex
 import subprocess
 import sys
@@ -72,6 +73,21 @@ def test_commands_exist(checkout: Checkout) -> None:
     found = [each["args"].replace("${{ matrix.part }}", "1/4") for each in given if "args" in each]
 
     assert [parse(shlex.split(words)).command for words in found] == ["drill", "drill", "explore", "check", "check"]
+
+
+def test_the_options_for_the_action_exist(checkout: Checkout) -> None:
+    """The command line accepts the options that docs/ci.md proposes for `args`."""
+    rows = re.findall(
+        r"^\| `(--[^`]+)` \|", (checkout.root / "docs" / "ci.md").read_text().partition("\n## ")[0], re.MULTILINE
+    )
+    options = parse(shlex.split(f"drill -f . {' '.join(rows)}"))
+
+    assert (options.environment, options.values, options.fetch, options.strict) == (
+        "staging",
+        ["values-prod.yaml"],
+        True,
+        True,
+    )
 
 
 def test_several_machines_check_every_part(checkout: Checkout, tmp_path: Path) -> None:

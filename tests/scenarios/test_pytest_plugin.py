@@ -234,3 +234,16 @@ def test_a_state_machine_under_the_ci_profile(pytester: pytest.Pytester) -> None
     done.assert_outcomes(failed=1)
     lines = ["*expected  the lamp is off*", "*state = LampStateMachine()*", "*state.hand_switch(step=*"]
     done.stdout.fnmatch_lines(lines)
+
+
+def test_what_is_not_drilled_is_a_test_too(pytester: pytest.Pytester) -> None:
+    """A refused object is a failed test, and one whose pods are not simulated is a skipped test."""
+    (pytester.path / "web.clusterproof.yaml").write_text("manifests: k8s\ndrill: {events: container-crash}\n")
+    (pytester.path / "k8s" / "more.yaml").write_text(
+        "apiVersion: k8s.keycloak.org/v2alpha1\nkind: Keycloak\nmetadata: {name: login}\n---\n"
+        "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: db}\nspec: {replicas: -1}\n"
+    )
+    done = run(pytester, "-v", "-k", "not crash")
+
+    done.assert_outcomes(failed=1, skipped=1)
+    done.stdout.fnmatch_lines(["*::refused[[]Deployment/db] FAILED*", "*::left-out[[]Keycloak/login] SKIPPED*"])

@@ -50,10 +50,13 @@ def run(options: argparse.Namespace) -> int:
         progress.close()
     result = attrs.evolve(result, is_strict=options.strict)
     terminal = Terminal.of(sys.stdout)
-    since = ""
+    since, gaps = "", [*gaps_of(result)]
     if earlier is not None:
         result = attrs.evolve(result, answers=[*with_known(result.answers, earlier)])
-        since = changes(result.answers, earlier, options.baseline, terminal, complete=not gaps_of(result))
+        if gaps:  # a finding about what was not drilled is not gone
+            drilled = {row.name for row in result.rows}
+            earlier = {key: each for key, each in earlier.items() if each.about in drilled}
+        since = changes(result.answers, earlier, options.baseline, terminal)
     report = Report(
         command="drill",
         result=result,
@@ -61,7 +64,7 @@ def run(options: argparse.Namespace) -> int:
         exit_code=result.exit_code,
         text=since + Screen(result=result, terminal=terminal, verbose=options.verbose).text(),
         data=partial(json_report, result),
-        gaps=gaps_of(result),
+        gaps=gaps,
         inputs=inputs_of(request),
     )
     code = deliver(report, options)

@@ -2,12 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from clusterproof.checker.cli.drill.result import DrillResult
-from clusterproof.checker.cli.reports.report_files import Gap
-from clusterproof.checker.cli.reports.words import counted
+from clusterproof.checker.cli.reports.gaps import Gap, omission_gaps
 
 
-def gaps_of(result: DrillResult) -> list[Gap]:
-    """Every reason why the answers are not about all that is deployed."""
-    left = f"Interrupted: {counted(result.not_drilled, 'application')} not drilled."
-    return [Gap(kind="interrupted", text=left)] if result.not_drilled else []
+def gaps_of(result: DrillResult) -> Iterator[Gap]:
+    """Every reason why the answers are not about all that is deployed. The first one sums them up."""
+    from clusterproof.models.kubernetes.objects.omissions import Reason
+
+    coverage = result.coverage
+    if result.not_drilled:
+        yield Gap(kind="interrupted", text=coverage.text)
+    elif coverage.omitted or coverage.unknown_kinds:
+        yield Gap(kind="left out", text=coverage.text, fails=False)
+    if {answer.state for answer in result.answers} == {"not checked"}:
+        yield Gap(kind="no answer", text="None of the events can happen here, so nothing was simulated.")
+    omitted = (each for each in coverage.omitted if each.reason is not Reason.INTERRUPTED)
+    yield from omission_gaps(omitted, is_strict=result.is_strict)

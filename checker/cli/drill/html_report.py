@@ -161,6 +161,7 @@ def _why(outcome: Any) -> Facts:
 
 
 def _facts(result: DrillResult, names: Mapping[str, str]) -> Iterator[tuple[str, tuple[str, ...]]]:
+    yield "Covered", tuple(result.coverage.first_lines(verbose=True))
     yield "Accepted", tuple(accepted_lines(result.answers))
     if result.shortage:
         yield "Room", (result.shortage,)

@@ -17,12 +17,14 @@ from clusterproof.checker.cli.reports.details import details
 from clusterproof.checker.cli.reports.evidence_files import Evidence, write_evidence
 from clusterproof.checker.cli.reports.expected import Expected
 from clusterproof.checker.cli.reports.first_screen import first_screen
+from clusterproof.checker.cli.reports.gaps import Gap, omission_gaps
 from clusterproof.checker.cli.reports.outcome import Outcome
 from clusterproof.checker.cli.reports.output import NOT_WRITTEN
-from clusterproof.checker.cli.reports.report_files import Gap, Report
+from clusterproof.checker.cli.reports.report_files import Report
 from clusterproof.checker.cli.reports.shared_traces import as_file
 from clusterproof.checker.cli.reports.terminal import Terminal
 from clusterproof.checker.cli.reports.verdict_answers import verdict_answers
+from clusterproof.checker.cli.reports.words import counted
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import NOTHING_CHECKED, FailOn, Verdict, exit_code
@@ -92,8 +94,10 @@ def _gaps(outcome: Outcome, is_interrupted: bool) -> Iterator[Gap]:
         yield Gap(kind="interrupted", text="The search was interrupted.")
     if outcome.result.verdict is None and not outcome.subject.elsewhere:
         yield Gap(kind="no answer", text="Nothing was checked.")
-    if outcome.strict:
-        yield from (Gap(kind="left out", text=warning) for warning in outcome.warnings)
+    if outcome.strict and outcome.warnings:
+        count = counted(len(outcome.warnings), "warning")
+        yield Gap(kind="no answer", text=f"--strict found {count}, such as: {outcome.warnings[0]}")
+    yield from omission_gaps(outcome.subject.omitted, is_strict=outcome.strict)
 
 
 def _json(outcome: Outcome, directory: Path) -> dict[str, Any]:

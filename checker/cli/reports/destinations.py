@@ -28,7 +28,8 @@ def destinations_of(options: argparse.Namespace) -> dict[str, str]:
 def inputs_of(request: Request) -> list[Path]:
     """The files and folders that an expanded request names."""
     applied = [choice.object_name for choice in request.actions if choice.action == "apply"]
-    names = (*request.manifests, *applied, request.nodes, request.cluster, request.target.rpartition(":")[0])
+    values = request.rendering.values if request.rendering else ()
+    names = (*request.manifests, *applied, *values, request.nodes, request.cluster, request.target.rpartition(":")[0])
     return [Path(name.removeprefix(KUSTOMIZE)) for name in names if name]
 
 

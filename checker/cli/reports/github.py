@@ -9,7 +9,8 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from clusterproof.checker.cli.reports.answers import Alert, Answer, alerts
-from clusterproof.checker.cli.reports.report_files import Gap, Report
+from clusterproof.checker.cli.reports.gaps import Gap
+from clusterproof.checker.cli.reports.report_files import Report
 from clusterproof.checker.cli.reports.repository import as_uri, in_repository
 from clusterproof.checker.cli.reports.words import counted
 from clusterproof.checker.cli.reports.workflow_log import is_github, send_command

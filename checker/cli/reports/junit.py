@@ -5,7 +5,8 @@ from __future__ import annotations
 from xml.etree.ElementTree import Element, SubElement, indent, tostring
 
 from clusterproof.checker.cli.reports.answers import Answer, State
-from clusterproof.checker.cli.reports.report_files import Gap, Report
+from clusterproof.checker.cli.reports.gaps import Gap
+from clusterproof.checker.cli.reports.report_files import Report
 from clusterproof.checker.render.escape import printable
 
 _ELEMENTS = {
@@ -38,9 +39,7 @@ def junit_text(report: Report) -> str:
 def _as_answer(gap: Gap) -> Answer:
     """A gap as a test case, so that the file does not look complete."""
     state: State = "no answer" if gap.fails else "not checked"
-    return Answer(
-        name=gap.kind.replace(" ", "-"), about=gap.about, state=state, text=gap.text, file=gap.file, line=gap.line
-    )
+    return Answer(name=gap.name, about=gap.about, state=state, text=gap.text)
 
 
 def _message(answer: Answer) -> str:

@@ -7,27 +7,12 @@ import importlib
 import json
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import Any, Literal
+from typing import Any
 
 from clusterproof.checker.cli.reports.answers import Answer, all_findings
+from clusterproof.checker.cli.reports.gaps import Gap
 from clusterproof.checker.cli.reports.words import counted
 from clusterproof.data_classes import frozen
-
-
-@frozen(kw_only=True)
-class Gap:
-    """A reason why a result does not cover everything that the user asked for.
-
-    kind: left out: it cannot be modelled or rendered. refused: it has a mistake. text: a sentence. fails: whether it
-    makes the run fail. about, file, line: as in an Answer.
-    """
-
-    kind: Literal["interrupted", "left out", "refused", "no answer"]
-    text: str
-    fails: bool = True
-    about: str = ""
-    file: str = ""
-    line: int = 0
 
 
 @frozen(kw_only=True)

@@ -14,7 +14,8 @@ from importlib.metadata import PackageNotFoundError, version
 from typing import Any
 
 from clusterproof.checker.cli.reports.answers import Answer, alerts
-from clusterproof.checker.cli.reports.report_files import Gap, Report
+from clusterproof.checker.cli.reports.gaps import Gap
+from clusterproof.checker.cli.reports.report_files import Report
 from clusterproof.checker.cli.reports.repository import as_uri, lines_of
 from clusterproof.checker.render.escape import printable
 
@@ -22,11 +23,11 @@ SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 FINGERPRINT = "clusterproof/v1"
 """The name is not primaryLocationLineHash: GitHub's upload action computes that one, and warns about differences."""
 
-_GAP_RULES = {
-    "left out": ("left-out", "Left out", "The result says nothing about this part of the manifests."),
-    "refused": ("refused", "Refused", "This has a mistake, so the result says nothing about it."),
+_GAP_HELP = {
+    "left out": "The result says nothing about this part of the manifests.",
+    "refused": "Kubernetes would refuse this object, so the result says nothing about it.",
 }
-"""The id, the name and the help of the rule for each kind of gap that has a place."""
+"""By the kinds of gaps that have a place."""
 
 Lines = Callable[[str], Sequence[str]]
 """Returns the lines of a file of the repository."""
@@ -61,14 +62,18 @@ def _results(report: Report) -> Iterator[tuple[Answer, str, str]]:
     for alert in alerts(report.answers):
         yield alert.first, alert.text, "error"
     for gap in report.gaps:
-        if gap.file and gap.kind in _GAP_RULES:
-            rule, cause, about = _GAP_RULES[gap.kind]
-            place: dict[str, Any] = {"about": gap.about, "file": gap.file, "line": gap.line}
-            yield (
-                Answer(name=rule, state="no answer", rule=rule, cause=cause, help=about, **place),
-                gap.text,
-                _level(gap),
+        if gap.file:
+            finding = Answer(
+                name=gap.name,
+                about=gap.about,
+                state="no answer",
+                rule=gap.name,
+                cause=gap.kind.capitalize(),
+                help=_GAP_HELP[gap.kind],
+                file=gap.file,
+                line=gap.line,
             )
+            yield finding, gap.text, _level(gap)
 
 
 def _level(gap: Gap) -> str:

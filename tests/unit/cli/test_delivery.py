@@ -30,6 +30,7 @@ spec:
 {apiVersion: v1, kind: Service, metadata: {name: NAME}, spec: {selector: {app: NAME}, ports: [{port: 80}]}}
 ---
 """
+OPERATED = "{apiVersion: k8s.keycloak.org/v2alpha1, kind: Keycloak, metadata: {name: login}, spec: {instances: 1}}"
 DRILL = ("drill", "--event=container-crash", "--cores=1")
 GOOD = ("check", "bridge.py:good")
 ALL_FILES = ("--json=r.json", "--junit=r.xml", "--sarif=r.sarif", "--html=r.html")
@@ -161,6 +162,42 @@ def test_a_file_name_need_not_be_utf_8(command: Command, monkeypatch: pytest.Mon
     assert json.loads(Path("r.json").read_text())["findings"][0]["file"] == name
     assert '"caf%E9.yaml"' in Path("r.sarif").read_text()
     assert all("udce9.yaml" in Path(file).read_text("utf-8") for file in ("r.xml", "r.html", "summary.md"))
+
+
+@pytest.mark.parametrize(
+    ("more", "options", "code", "case"),
+    [
+        (OPERATED, (), 0, "left-out[Keycloak/login]']/skipped"),
+        (OPERATED, ("--strict",), 3, "left-out[Keycloak/login]']/error"),
+        (application("db", -1), (), 2, "refused[Deployment/db]']/error"),
+        ("", ("--event=zone-lost", "--workers=2", "--zones=1"), 2, "no-answer']/error"),
+    ],
+)
+def test_an_incomplete_drill_says_so_in_every_file(
+    command: Command, monkeypatch: pytest.MonkeyPatch, more: str, options: tuple[str, ...], code: int, case: str
+) -> None:
+    """If there is no outage, but something was not drilled, no file looks like a clean run."""
+    Path("app.yaml").write_text(application("web", 2) + more)
+    monkeypatch.setenv("GITHUB_ACTIONS", "true")
+    monkeypatch.setenv("GITHUB_STEP_SUMMARY", "summary.md")
+
+    assert command(*(DRILL if more else ["drill"]), "-f", "app.yaml", *ALL_FILES, *options).code == code
+    (run,) = json.loads(Path("r.sarif").read_text())["runs"]
+    notified = [each["message"]["text"] for each in run["invocations"][0]["toolExecutionNotifications"]]
+    assert notified == json.loads(Path("r.json").read_text())["incomplete"] != []
+    assert ET.parse("r.xml").find(f".//testcase[@name='{case}") is not None
+    assert '"headline":"Incomplete. ' in Path("r.html").read_text("utf-8")
+    assert "the result is incomplete" in Path("summary.md").read_text()
+
+
+def test_what_was_not_drilled_is_not_gone(command: Command) -> None:
+    """A finding of the baseline does not count as gone when its workload is refused."""
+    Path("app.yaml").write_text(application("web", 1) + application("db", 1))
+    command(*DRILL, "-f", "app.yaml", "--json=old.json")
+    Path("app.yaml").write_text(application("web", 2) + application("db", -1))
+    changes = command(*DRILL, "-f", "app.yaml", "--baseline=old.json").out.partition("\n\n")[0]
+
+    assert ("fixed   One pod: web" in changes, "db" in changes) == (True, False)
 
 
 def assert_marked_as_interrupted() -> None:

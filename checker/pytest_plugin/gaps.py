@@ -1,0 +1,36 @@
+"""An item for each part of the manifests that the other items say nothing about."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from clusterproof.checker.cli.reports.gaps import Gap
+from clusterproof.checker.render.escape import printable
+
+
+def gap_items(parent: pytest.File, gaps: Iterable[Gap]) -> Iterator[GapItem]:
+    """An item for each gap."""
+    for gap in gaps:
+        yield GapItem.from_parent(parent, name=printable(f"{gap.name}[{gap.about}]"), gap=gap)
+
+
+class GapItem(pytest.Item):
+    """Fails for an object that Kubernetes would refuse, and is skipped for anything else that was left out."""
+
+    def __init__(self, *, gap: Gap, **options: Any) -> None:
+        super().__init__(**options)
+        self.gap = gap
+
+    def runtest(self) -> None:
+        """Fail or skip, with the reason."""
+        if self.gap.fails:
+            pytest.fail(printable(self.gap.text), pytrace=False)
+        pytest.skip(printable(self.gap.text))
+
+    def reportinfo(self) -> tuple[Path, None, str]:
+        """The location for reports: the file, and the name of the item."""
+        return self.path, None, self.name
