@@ -99,11 +99,11 @@ def test_elsewhere_github_is_told_nothing(
 def test_wrong_input_is_shown_on_its_line(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """A mistake in a manifest is also shown as an annotation on its line."""
     path = repository / "k8s" / "cart.yaml"
-    path.write_text(path.read_text().replace("replicas", "replica"))
+    path.write_text(path.read_text().replace("replicas: 1", "replicas: -1"))
 
     assert main(["drill", "-f", "cart.yaml"]) == 2
     first, second = capsys.readouterr().err.splitlines()
-    assert first.startswith("clusterproof: cart.yaml:5: spec.replica: ")
+    assert first.startswith("clusterproof: cart.yaml:5: spec.replicas: ")
     assert second == f"::error file=k8s/cart.yaml,line=5::{first.removeprefix('clusterproof: ')}"
 
 
