@@ -25,11 +25,13 @@ def deliver(report: Report, options: argparse.Namespace) -> int:
     """
     destinations = destinations_of(options)
     is_for_people = STANDARD_OUTPUT not in destinations.values()
-    if is_for_people:
-        print(report.text, end="", flush=True)
-    for name, where in destinations.items():
-        if not is_written(partial(_write, REPORT_FILES[name].text(report), where)):
-            report = evolve(report, exit_code=report.exit_code or NOT_WRITTEN)
+    try:
+        if is_for_people:
+            print(report.text, end="", flush=True)
+    finally:  # also if nobody reads the rest, as in `clusterproof drill | head`
+        for name, where in destinations.items():
+            if not is_written(partial(_write, REPORT_FILES[name].text(report), where)):
+                report = evolve(report, exit_code=report.exit_code or NOT_WRITTEN)
     if is_for_people:
         is_written(partial(tell_github, report))  # the summary only repeats the log
     return report.exit_code

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import signal
 import subprocess
 import sys
@@ -43,6 +44,18 @@ def test_a_closed_output_does_not_hide_the_verdict(bridge: Path) -> None:
     assert (out.returncode, both.returncode) == (0, 0)
     assert out.stderr.startswith("PROVED")
     assert out.stderr.endswith("clusterproof: standard output is closed\n")
+
+
+def test_a_closed_pipe_costs_no_file(bridge: Path) -> None:
+    """If nobody reads the report, the files are still written."""
+    reading, writing = os.pipe()
+    os.close(reading)
+    ran = subprocess.run(
+        [*COMMAND, "check", "bridge.py:good", "--json", "run.json"], cwd=bridge.parent, stdout=writing, check=False
+    )
+    os.close(writing)
+
+    assert (ran.returncode, (bridge.parent / "run.json").is_file()) == (141, True)
 
 
 @needs_full
