@@ -11,7 +11,8 @@ if TYPE_CHECKING:
     from clusterproof.models.kubernetes.objects.omissions import Omission
 
 MAX_KINDS = 5
-MAX_ENVIRONMENTS = 6
+MAX_ENVIRONMENTS = 4
+MAX_UNITS = 3
 
 
 def summary(omitted: Iterable[Omission]) -> str:
@@ -45,25 +46,25 @@ def choices(deployed: Deployed) -> Iterator[str]:
     """Which units, environment, variant and values of a folder were read, and how to get the others."""
     from clusterproof.models.kubernetes.manifests.repository.units import CHART, FILES, Skipped, listed
 
-    units = sorted(deployed.units, key=lambda each: each.unit.kind == FILES)
-    if len(units) > 1 and units[0].unit.kind != FILES:
-        yield f"Read: {listed([f'{each.unit.kind} {each.unit.name}' for each in units], 2)} (--list-units)."
+    units = [f"{each.unit.kind} {each.unit.name}" for each in deployed.units]
+    if len(units) > 1 and any(each.unit.kind != FILES for each in deployed.units):
+        yield f"Read {', '.join(units) if len(units) <= MAX_UNITS else f'{len(units)} units'} (--list-units)."
+    charts = [each for each in deployed.units if each.unit.kind == CHART and each.resources]
+    values = [file for each in charts for file in each.values]
     others = [each for each in deployed.environments if each != deployed.environment]
     if deployed.environment:
         rest = f"; there are also {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)" if others else ""
         yield f"Environment: {deployed.environment}{rest}."
-    elif others:
+    elif others and not values:
         yield f"Not read: the environment{'s' * (len(others) > 1)} {listed(others)} (--environment NAME)."
-    charts = [each for each in deployed.units if each.unit.kind == CHART and each.resources]
-    values = [file for each in charts for file in each.values]
     defaults = ["the chart's defaults"] if any(not each.values for each in charts) else []
     if charts:
         yield f"Values: {listed([*defaults, *values])} (--values FILE)."
     skipped = {why: [unit.name for unit, each in deployed.skipped.items() if each is why] for why in Skipped}
     if variants := skipped[Skipped.VARIANT]:
-        yield f"Not read, as variants of the same workloads: {listed(variants, 2)} (--environment FOLDER)."
+        yield f"Not read, as variants of the same workloads: {listed(variants, 1)} (--environment FOLDER)."
     if unused := skipped[Skipped.UNUSED]:
-        yield f"Not read, because nothing here deploys them: {listed(unused, 2)} (--list-units)."
+        yield f"Not read, because nothing here deploys them: {listed(unused, 1)} (--list-units)."
 
 
 def fixtures(deployed: Sequence[Deployed]) -> Iterator[str]:

@@ -92,7 +92,7 @@ class Coverage:
         """The numbers, what is refused, and what was chosen."""
         yield self.text
         yield from _some([f"Refused: {sentence(each)}" for each in self.refused], verbose=verbose)
-        yield from (line for each in self.folders for line in choices(each))
+        yield from filter(None, (" ".join(choices(each)) for each in self.folders))
 
     def notes(self, *, verbose: bool) -> Iterator[str]:
         """The names of what was not drilled, and the reasons that the numbers do not give."""
@@ -101,7 +101,7 @@ class Coverage:
 
         plain = {
             Reason.OPERATOR: "a controller that is not simulated makes the pods",
-            Reason.REMOTE: "it takes --fetch",
+            Reason.REMOTE: "nothing is downloaded without --fetch",
         }
         said = (Reason.REFUSED, Reason.INTERRUPTED, Reason.NO_PROGRAM, Reason.NOT_ALLOWED, Reason.FORBIDDEN, *plain)
         own = [
@@ -112,7 +112,7 @@ class Coverage:
             names = [
                 f"{o.kind}/{o.name}" if o.kind[0].isupper() else o.name for o in self.omitted if o.reason is reason
             ]
-            yield from [f"Not drilled: {listed(names)}, because {why}."] if names else ()
+            yield from [f"Not drilled: {listed(sorted(names, key=len))}, because {why}."] if names else ()
         yield from fixtures(self.folders)
 
     def to_json(self) -> dict[str, Any]:

@@ -27,11 +27,13 @@ def test_fields_without_a_key_belong_to_the_template():
     files = chart(".")
     optional = "      {{- with .Values.tolerations }}\n      tolerations:\n        {{- toYaml . | nindent 8 }}\n      {{- end }}\n"  # noqa: E501
     files["./templates/web.yaml"] = files["./templates/web.yaml"].replace("---\n", f"{optional}---\n")
+    condition = "spec:\n  {{- if not .Values.off }}\n  {{- end }}\n  replicas"
+    files["./templates/web.yaml"] = files["./templates/web.yaml"].replace("spec:\n  replicas", condition)
     found = read({**files, "./values.yaml": "web: {replicas: 1}\ntolerations: []\n"})
 
     assert place(found, "shop-shop", template={"spec": {"tolerations": [{"key": "a"}]}}) == "tolerations values.yaml:2"
     probe = {"containers": [{"name": "main", "readinessProbe": {"periodSeconds": 1}}]}
-    assert place(found, "shop-shop", template={"spec": probe}) == "templates/web.yaml:18"
+    assert place(found, "shop-shop", template={"spec": probe}) == "templates/web.yaml:20"
 
 
 def test_local_dependencies_need_no_build():

@@ -25,7 +25,7 @@ from clusterproof.models.kubernetes.objects import Source
 _KEY = re.compile(r"( *(?:- +)?)([\w./-]+):(?: +(.*))?$")
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
 _WITH = re.compile(r"\s*{{-?\s*with\b")
-_PRINTS = re.compile(r"\s*{{-?\s*(?!if\b|else\b|end\b|range\b|with\b|/\*|\$\w+ *:?=)\S")
+_PRINTS = re.compile(r"\s*{{-?+\s*+(?!if\b|else\b|end\b|range\b|with\b|/\*|\$\w+ *:?=)\S")
 _DOT = re.compile(r"(?:toYaml|tpl|{{-?) \.[ )]")
 
 Aliases = tuple[str, ...]
