@@ -34,8 +34,9 @@ from clusterproof.data_classes import define
 
 def read_check_file(path: Path) -> Request | None:
     """The request in a check file; None if it contains manifests. Raises ManifestError with file, line, field."""
+    from clusterproof.models.kubernetes.manifests.document import Document
     from clusterproof.models.kubernetes.manifests.errors import ManifestError
-    from clusterproof.models.kubernetes.manifests.fields import Document, Fields
+    from clusterproof.models.kubernetes.manifests.fields import Fields
     from clusterproof.models.kubernetes.manifests.files import read_text
     from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode, parse_documents
 

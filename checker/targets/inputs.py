@@ -190,7 +190,11 @@ def about_files(inputs: Inputs) -> tuple[str, ...]:
     """What users should know about their files: what was skipped or chosen, and probable mistakes."""
     missing = (f"not checked: {sentence(each)}" for manifests in inputs.applied for each in manifests.omitted)
     chosen = (line for manifests in inputs.applied for each in manifests.folders for line in choices(each))
-    return (*missing, *chosen, *(line for manifests in inputs.applied for line in manifests.warnings))
+    return (
+        *missing,
+        *chosen,
+        *(line for manifests in inputs.applied for line in dict.fromkeys((*manifests.misspelt, *manifests.warnings))),
+    )
 
 
 def not_modelled(inputs: Inputs) -> tuple[str, ...]:

@@ -49,6 +49,8 @@ EXAMPLE = "shop"
 NODES = {"control_plane": "managed", "workers": "4", "zones": "2"}
 """The default cluster."""
 
+MAX_FIRST_NOTES = 2
+
 
 @frozen(kw_only=True)
 class DrillResult:
@@ -70,6 +72,8 @@ class DrillResult:
     written: Sequence[Any] = ()
     addresses: Addresses = Factory(dict)
     coverage: Coverage = Factory(Coverage)
+    first_notes: Sequence[str] = ()
+    """Those of the notes that may explain the answers, so that they come before them."""
     is_strict: bool = False
     """Whether the run fails if something was not drilled."""
 
@@ -101,7 +105,8 @@ class DrillPlan:
     """What is going to be drilled.
 
     wrong: the findings about Services with a wrong selector. accepted: accepted outages. notes: what users should know
-    about their files. shortage, request, addresses: as in DrillResult. written: all objects as in their files.
+    about their files. first_notes, shortage, request, addresses: as in DrillResult. written: all objects as in their
+    files.
     """
 
     applications: Sequence[Any]
@@ -110,6 +115,7 @@ class DrillPlan:
     setting: Any
     wrong: Sequence[Any] = ()
     notes: Sequence[str] = ()
+    first_notes: Sequence[str] = ()
     shortage: str = ""
     written: Sequence[Any] = ()
     request: Request | None = None
@@ -155,6 +161,7 @@ class DrillPlan:
                 *self.notes,
                 assumed(self.setting, self.applications),
             ],
+            first_notes=self.first_notes,
             shortage=self.shortage,
             request=self.request,
             written=self.written,
@@ -202,6 +209,7 @@ def planned_drill(request: Request) -> DrillPlan:
             *assumed_volumes(inputs.applied[0]),
             *not_drilled(inputs.applied[0]),
         ],
+        first_notes=[f"Warning: {line}" for line in inputs.applied[0].misspelt[:MAX_FIRST_NOTES]],
         shortage=_shortage(inputs) if request.nodes or SIZES.keys() & request.settings.keys() else "",
         written=written,
         request=request,

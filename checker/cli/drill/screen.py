@@ -39,17 +39,19 @@ class Screen:
         coverage = self._coverage()
         is_short = not self.result.coverage.omitted and len(coverage) == 1
         notes = [*map(printable, self.result.coverage.notes(verbose=self.verbose)), *self.result.notes]
+        first = self.result.first_notes
         sections = [
             [] if is_short else coverage,
             list(self._broken(names)),
             [*self._headline(public), *(coverage if is_short else ())],
+            [line for note in first for line in self.terminal.row("", note, 0)],
             table,
             list(self.legend(columns, names)),
             self.terminal.row("", printable(self.result.shortage), 0) if self.result.shortage else [],
             list(cause_lines(self.result, self.terminal)),
             [*left, *what_else(self.result.drilled, self.result.outages, self.terminal)],
             list(self._accepted()),
-            [line for note in notes for line in self.terminal.row("", note, 0)],
+            [line for note in notes if note not in first for line in self.terminal.row("", note, 0)],
         ]
         return "\n\n".join("\n".join(lines) for lines in sections if lines) + "\n"
 

@@ -10,8 +10,9 @@ from pathlib import Path
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.custom.json_schema import EMPTY, Schema, read_object_value, read_schema
+from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
-from clusterproof.models.kubernetes.manifests.fields import Document, Fields
+from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents

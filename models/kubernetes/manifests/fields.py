@@ -17,7 +17,8 @@ from typing import NoReturn, TypeVar
 from attrs import field
 
 from clusterproof.data_classes import define
-from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line, quoted, shortened
+from clusterproof.models.kubernetes.manifests.document import Document
+from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.written import POD_DEFAULTS, SERVICE_DEFAULTS, canonical, plain
 from clusterproof.models.kubernetes.manifests.yaml_tree import Entry, ListNode, MapNode, Node, ScalarNode, describe
 from clusterproof.models.kubernetes.objects import Source
@@ -29,42 +30,6 @@ INT32_MAX, INT64_MAX = 2**31 - 1, 2**63 - 1
 _LONGEST_WORD = 100
 _VARIABLE = re.compile(r"\$\{?[A-Z]")
 _PLAIN_KEY = re.compile(r"[A-Za-z_][A-Za-z0-9_-]*", re.ASCII)
-
-
-@define
-class Document:
-    """The object that is being read, with its notes.
-
-    title: kind and name, as far as known, for the notes. not_modelled: the values of the reported fields, by their
-    place. strict: whether an unknown field is refused; the API server drops it, but kind does not.
-    """
-
-    file: str
-    title: str = ""
-    strict: bool = False
-    not_modelled: dict[str, object] = field(init=False, factory=dict)
-    _notes: list[tuple[int, str]] = field(init=False, factory=list)
-    _warnings: list[tuple[int, str]] = field(init=False, factory=list)
-
-    def note(self, line: int, path: str, remark: str) -> None:
-        """Record that a field is not modelled, as one sentence with its place."""
-        self._notes.append((line, self._sentence(line, path, remark)))
-
-    def warn(self, line: int, path: str, remark: str) -> None:
-        """Record that a valid field is probably a mistake."""
-        self._warnings.append((line, self._sentence(line, path, remark)))
-
-    def _sentence(self, line: int, path: str, remark: str) -> str:
-        end = "" if remark.endswith("?") else "."
-        return one_line(f"{Source(self.file, line)}: {shortened(self.title)} {shortened(path)} {remark}{end}")
-
-    def notes(self) -> Iterator[str]:
-        """The notes, in the order of the lines."""
-        return (text for _, text in sorted(self._notes, key=lambda note: note[0]))
-
-    def warnings(self) -> Iterator[str]:
-        """The warnings, in the order of the lines."""
-        return (text for _, text in sorted(dict.fromkeys(self._warnings), key=lambda note: note[0]))
 
 
 @define
@@ -308,33 +273,42 @@ class Fields:
         """Ignore fields without any effect, such as a description."""
         self._asked.update(names)
 
-    def close(self, not_modelled: Iterable[str] = (), advice: str = "") -> None:
+    def close(self, not_modelled: Iterable[str] = (), under: str = "") -> None:
         """Report the fields that are not modelled, and those that Kubernetes does not have and drops.
 
-        advice: what to do about an unknown field that resembles no other.
+        under: the field into which an unknown one probably belongs, if it resembles no other.
         """
         known = frozenset(not_modelled)
+        self.document.read_names |= self._asked
         for name in self.names():
             if name in self._asked:
                 continue
             if name not in known:
-                self._unknown(name, did_you_mean(name, known | self._asked) or advice)
+                self._unknown(name, _most_similar(name, known | self._asked), under)
             elif not _is_empty(node := self.node.entries[name].node) and not _is_default(name, node):
                 self.note(name, "is not modelled")
 
-    def _unknown(self, name: str, hint: str) -> None:
+    def _unknown(self, name: str, similar: str, under: str) -> None:
+        hint = f"; did you mean {similar}?" if similar else under and f"; write it under {under}"
+        if name in self.document.read_names and similar not in self._asked and not under:
+            similar, hint = name, "; check its indentation"
         if self.document.strict:
             self.fail(name, f"Kubernetes has no such field here{hint or '; remove it'}")
-        self.warn(name, f"has no effect, because Kubernetes has no such field here{hint}")
+        self.document.warn_of_unknown(self.line_of(name), self.place(name), similar or under or name, hint)
 
 
 def did_you_mean(word: str, candidates: Iterable[str]) -> str:
     """The most similar candidate as the end of a message; empty if none is similar."""
+    similar = _most_similar(word, candidates)
+    return f"; did you mean {similar}?" if similar else ""
+
+
+def _most_similar(word: str, candidates: Iterable[str]) -> str:
     if len(word) > _LONGEST_WORD:  # the time for the comparison grows with the square of the length
         return ""
     by_lower = {candidate.lower(): candidate for candidate in sorted(candidates)}
     near = difflib.get_close_matches(word.lower(), by_lower, n=1, cutoff=0.7)
-    return f"; did you mean {by_lower[near[0]]}?" if near else ""
+    return by_lower[near[0]] if near else ""
 
 
 def _string(node: Node, refuse: Callable[[str], NoReturn]) -> str:

@@ -11,9 +11,10 @@ from attrs import Factory, evolve
 
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
+from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line
-from clusterproof.models.kubernetes.manifests.fields import Document, Fields
+from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.files import is_directory, read_text, resolved
 from clusterproof.models.kubernetes.manifests.filled_keys import with_filled_keys
 from clusterproof.models.kubernetes.manifests.ingresses import missing_backends
@@ -120,6 +121,7 @@ class _Loader:
     stored: StoredObjects = Factory(StoredObjects)
     notes: list[str] = Factory(list)
     warnings: list[str] = Factory(list)
+    misspelt: list[str] = Factory(list)
     omitted: list[Omission] = Factory(list)
     node_ports: dict[tuple[int, str], Service] = Factory(dict)
 
@@ -186,6 +188,7 @@ class _Loader:
         self.read[written.key] = read, written
         self.notes.extend(document.notes())
         self.warnings.extend(document.warnings())
+        self.misspelt.extend(document.misspelt())
 
     def _replaces(self, top: Fields, read: ModelledObject | OtherObject, written: WrittenObject) -> bool:
         """Whether an object that is given again counts. Raises ManifestError, or keeps the last one as kubectl does."""
@@ -251,6 +254,7 @@ class _Loader:
             others=tuple(each for each in objects if isinstance(each, OtherObject)),
             not_modelled=tuple(self.notes),
             warnings=(*self.warnings, *self.stored.warnings(kept), *map(one_line, missing_backends(written, services))),
+            misspelt=tuple(self.misspelt),
             omitted=(*self.omitted, *self.stored.omissions(kept)),
             written=tuple(written),
         )

@@ -9,9 +9,10 @@ from __future__ import annotations
 from pathlib import Path
 
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
+from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
-from clusterproof.models.kubernetes.manifests.fields import Document, Fields
+from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.limits import MAX_LISTED_NODES
 from clusterproof.models.kubernetes.manifests.lists import flatten

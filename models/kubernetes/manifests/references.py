@@ -11,8 +11,9 @@ from collections.abc import Collection, Iterator
 
 from attrs import evolve
 
+from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import quoted
-from clusterproof.models.kubernetes.manifests.fields import Document, Fields
+from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.names import DATA_KEY, DNS_SUBDOMAIN
 from clusterproof.models.kubernetes.manifests.volumes import volumes_of
 from clusterproof.models.kubernetes.objects import PodSpec

@@ -15,7 +15,6 @@ LABEL_OPERATORS = ("In", "NotIn", "Exists", "DoesNotExist")
 NODE_OPERATORS = (*LABEL_OPERATORS, "Gt", "Lt")
 
 _FIELDS = ("matchLabels", "matchExpressions")
-_UNDER_MATCH_LABELS = "; labels of this selector stand under matchLabels"
 
 
 def read_label_selector(parent: Fields, name: str) -> LabelSelector | None:
@@ -27,7 +26,7 @@ def read_label_selector(parent: Fields, name: str) -> LabelSelector | None:
     match_expressions = tuple(
         read_requirement(expression, LABEL_OPERATORS) for expression in fields.items("matchExpressions")
     )
-    fields.close(advice=_UNDER_MATCH_LABELS)
+    fields.close(under="matchLabels")
     return LabelSelector(match_labels=match_labels, match_expressions=match_expressions)
 
 
@@ -65,9 +64,8 @@ def read_workload_selector(spec: Fields, template_labels: Labels) -> LabelSelect
         fields = spec.fields_or_empty("selector")
         for name in fields.names():
             if name not in _FIELDS:
-                fields.fail(
-                    name, f"Kubernetes has no such field here{did_you_mean(name, _FIELDS) or _UNDER_MATCH_LABELS}"
-                )
+                hint = did_you_mean(name, _FIELDS) or "; labels of this selector stand under matchLabels"
+                fields.fail(name, f"Kubernetes has no such field here{hint}")
         spec.fail("selector", "is empty; write matchLabels that the template's labels match")
     refuse_other_labels(spec, selector, template_labels)
     return selector

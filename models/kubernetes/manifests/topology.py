@@ -10,8 +10,9 @@ from collections.abc import Mapping, Sequence
 from ipaddress import ip_address
 from pathlib import Path
 
+from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
-from clusterproof.models.kubernetes.manifests.fields import Document, Fields
+from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.limits import MOST_NODES
 from clusterproof.models.kubernetes.manifests.names import LABEL_KEY, LABEL_VALUE

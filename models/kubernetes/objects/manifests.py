@@ -63,6 +63,8 @@ class Manifests:
     """not_modelled: fields in the files that the model ignores, one sentence each with file and line."""
     warnings: tuple[str, ...] = ()
     """warnings: valid fields that are probably mistakes, and skipped files; one sentence each."""
+    misspelt: tuple[str, ...] = field(default=(), repr=False, eq=False)
+    """misspelt: those of the warnings that are about a field which the model would read, if it were written right."""
     omitted: tuple[Omission, ...] = ()
     """omitted: what belongs to the manifests, and is missing here."""
     folders: tuple[Deployed, ...] = field(default=(), repr=False, eq=False)

@@ -189,32 +189,13 @@ def busy() -> Compiled:
     return compiled
 
 
-@cache
-def _schema(name: str) -> Any:
-    """Return a file of the API's schemas."""
-    from kubernetes_validate.utils import all_versions, schema_contents
-
-    version = max(all_versions(), key=lambda each: int(each.split(".")[1]))
-    return schema_contents(f"kubernetes-json-schema/v{version}-local-strict/{name}.json", version)
-
-
-@cache
-def _validator(api_version: str, kind: str) -> Any:
-    """Return what compares objects of a kind with its schema."""
-    from jsonschema import Draft202012Validator
-    from referencing import Registry, Resource
-
-    group, _, version = api_version.rpartition("/")
-    schema = _schema("-".join(filter(None, [kind.lower(), group.partition(".")[0], version])))
-    registry = map(Resource.from_contents, (schema, _schema("_definitions"))) @ Registry()
-    return Draft202012Validator(schema, registry=registry)
-
-
 @settings(max_examples=10, deadline=None)
 @given(st.data(), st.integers(0, 80))
 @pytest.mark.slow
 def test_every_state_can_be_shown(data: st.DataObject, steps: int) -> None:
     """In every state, objects of all kinds are valid for the API and can be shown as JSON, YAML and tables."""
+    from api_schemas import validator
+
     chance = data.draw(st.randoms(use_true_random=False))
     row = busy().initial_rows()[0]
     for _ in range(steps):
@@ -228,7 +209,7 @@ def test_every_state_can_be_shown(data: st.DataObject, steps: int) -> None:
         for one in resource.objects(instant):
             written = as_yaml(one)
             assert json.loads(as_json(one)) == yaml.safe_load(written) == one
-            assert [error.message for error in _validator(one["apiVersion"], one["kind"]).iter_errors(one)] == []
+            assert [error.message for error in validator(one["apiVersion"], one["kind"]).iter_errors(one)] == []
     for form in ("", "wide", "name"):
         answer = get(instant, request(["all,nodes,cm,pdb,endpointslices,events"], namespace=None, output=form))
         assert answer.code == (0 if answer.out else 1)

@@ -41,6 +41,7 @@ def test_an_odd_value_means_a_plain_one(load, deployment, part, odd, plain):
         ("spec", "replica: 3", "6: Deployment/web spec.replica", "; did you mean replicas?"),
         ("spec", "zzz: 3", "6: Deployment/web spec.zzz", "."),
         ("spec", '"a\\nb": 3', '6: Deployment/web spec["a\\nb"]', "."),
+        ("pod", "readinessProbe: {}", "template.spec.readinessProbe", "; check its indentation."),
         ("pod", "affinity: {podAntiAfinity: {}}", "affinity.podAntiAfinity", "; did you mean podAntiAffinity?"),
         ("container", "resources: {limit: {cpu: 1}}", "containers[0].resources.limit", "; did you mean limits?"),
     ],
@@ -54,12 +55,30 @@ def test_an_unknown_field_is_dropped_with_a_warning(load, deployment, part, line
     assert manifests.deployments == load(deployment()).deployments
 
 
+@pytest.mark.parametrize(
+    ("part", "lines", "matters"),
+    [
+        ("container", "readynessProbe: {}", True),
+        ("pod", "readinessProbe: {}", True),
+        ("container", "replicas: 2", True),
+        ("container", "workingDri: /", False),
+        ("spec", "zzz: 3", False),
+    ],
+)
+def test_unknown_fields_that_the_model_would_read_are_told_apart(load, deployment, part, lines, matters):
+    """Such a field is misspelt, or is at the wrong depth."""
+    manifests = load(deployment(**{part: lines}))
+
+    assert len(manifests.warnings) == 1
+    assert manifests.misspelt == (manifests.warnings if matters else ())
+
+
 def test_a_budget_with_a_plain_selector_selects_every_pod(load):
     """Labels right under the selector are unknown fields, so the selector is empty; the warning says where they go."""
     manifests = load("apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: a}\nspec: {selector: {a: b}}")
 
     assert manifests.pod_disruption_budgets[0].selector.match_labels == {}
-    assert manifests.warnings[0].endswith("labels of this selector stand under matchLabels.")
+    assert manifests.warnings[0].endswith("write it under matchLabels.")
 
 
 @pytest.mark.parametrize(

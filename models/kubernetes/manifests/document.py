@@ -1,0 +1,59 @@
+"""What is noticed while one object is read."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from attrs import field
+
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
+from clusterproof.models.kubernetes.objects import Source
+
+
+@define
+class Document:
+    """The object that is being read, with its notes.
+
+    title: kind and name, as far as known, for the notes. not_modelled: the values of the reported fields, by their
+    place. strict: whether an unknown field is refused; the API server drops it, but kind does not.
+    read_names: those of the fields that the readers asked for, anywhere in the object.
+    """
+
+    file: str
+    title: str = ""
+    strict: bool = False
+    not_modelled: dict[str, object] = field(init=False, factory=dict)
+    read_names: set[str] = field(init=False, factory=set)
+    _unknown: list[tuple[str, str]] = field(init=False, factory=list)
+    _notes: list[tuple[int, str]] = field(init=False, factory=list)
+    _warnings: list[tuple[int, str]] = field(init=False, factory=list)
+
+    def note(self, line: int, path: str, remark: str) -> None:
+        """Record that a field is not modelled, as one sentence with its place."""
+        self._notes.append((line, self._sentence(line, path, remark)))
+
+    def warn(self, line: int, path: str, remark: str) -> None:
+        """Record that a valid field is probably a mistake."""
+        self._warnings.append((line, self._sentence(line, path, remark)))
+
+    def warn_of_unknown(self, line: int, path: str, meant: str, hint: str) -> None:
+        """Record a field that Kubernetes drops. meant: the name of the field that the user probably wants."""
+        self.warn(line, path, f"has no effect, because Kubernetes has no such field here{hint}")
+        self._unknown.append((meant, self._warnings[-1][1]))
+
+    def _sentence(self, line: int, path: str, remark: str) -> str:
+        end = "" if remark.endswith("?") else "."
+        return one_line(f"{Source(self.file, line)}: {shortened(self.title)} {shortened(path)} {remark}{end}")
+
+    def notes(self) -> Iterator[str]:
+        """The notes, in the order of the lines."""
+        return (text for _, text in sorted(self._notes, key=lambda note: note[0]))
+
+    def warnings(self) -> Iterator[str]:
+        """The warnings, in the order of the lines."""
+        return (text for _, text in sorted(dict.fromkeys(self._warnings), key=lambda note: note[0]))
+
+    def misspelt(self) -> Iterator[str]:
+        """The warnings about unknown fields that the model would read, if they were spelt or indented right."""
+        return (text for meant, text in self._unknown if meant in self.read_names)
