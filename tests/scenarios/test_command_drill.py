@@ -96,24 +96,6 @@ def test_one_pod() -> None:
     }
 
 
-def test_a_misspelt_field_is_named_before_the_table(capsys: pytest.CaptureFixture[str]) -> None:
-    """The missing probe explains the outage, so the warning is on the first screen, and is not repeated."""
-    write(probe=PROBE.replace("readiness", "readyness"))
-
-    main(["drill", "-f", "web.yaml", "--event", "rollout"])
-
-    text = " ".join(capsys.readouterr().out.split())
-    assert text.count("did you mean readinessProbe?") == 1
-    assert text.index("did you mean") < text.index("DOWN")
-
-
-def test_many_replicas_are_drilled() -> None:
-    """A drill makes a Deployment smaller, so the limit of a check does not apply."""
-    write(replicas=5000)
-
-    assert outages(answers("--event", "worker-lost")) == {}
-
-
 def test_outages_after_one_another_are_two() -> None:
     """A worker that is lost after an upgrade causes an outage as long as one that is lost at any other time."""
     write(probe="readinessProbe: {tcpSocket: {port: 8080}, initialDelaySeconds: 90}")

@@ -118,7 +118,7 @@ class Screen:
             "never": "STAYS DOWN: until you act, see below.",
             "some": "some: a part of the requests fails.",
             "unfinished": "STUCK: requests are answered, but the rollout or upgrade does not end.",
-            "no answer": "?: no answer.",
+            "no answer": f"?: no answer ({self._why_no_answer(columns)}).",
         }
         text = " ".join(words[grade] for grade in words if grade in grades)
         if any(row.outcomes[event.name].sampled for row in self._rows for event in columns):
@@ -139,6 +139,12 @@ class Screen:
         if harmless:
             nothing = "No request fails" if True in served else "Nothing stops"
             yield from self.terminal.row("", f"{nothing} when {_listed([e.says for e in harmless])}.", 0)
+
+    def _why_no_answer(self, columns: Sequence[Any]) -> str:
+        """The first reason; all of them if the report is verbose."""
+        outcomes = (row.outcomes[event.name] for row in self._rows for event in columns)
+        reasons = list(dict.fromkeys(each.action.rstrip(".") for each in outcomes if each.grade.value == "no answer"))
+        return printable("; ".join(reasons if self.verbose else reasons[:1]))
 
     def _quorums(self, names: Mapping[str, str]) -> Mapping[str, list[str]]:
         """The Services that need several pods, by number."""

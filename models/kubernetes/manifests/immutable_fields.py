@@ -13,32 +13,12 @@ from attrs import field
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.quantity import parse_quantity
+from clusterproof.models.kubernetes.manifests.storage import VOLUME_SOURCES
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
 from clusterproof.models.kubernetes.objects.versions import Difference, has
 
 MUTABLE_SELECTORS = ("apps/v1beta1", "extensions/v1beta1")
 """The API versions in which a Deployment's selector could still be changed."""
-
-VOLUME_SOURCES = (
-    "awsElasticBlockStore",
-    "azureDisk",
-    "azureFile",
-    "cephfs",
-    "cinder",
-    "csi",
-    "fc",
-    "flexVolume",
-    "gcePersistentDisk",
-    "glusterfs",
-    "hostPath",
-    "iscsi",
-    "local",
-    "nfs",
-    "portworxVolume",
-    "rbd",
-    "vsphereVolume",
-)
-"""The fields with which a PersistentVolume names its storage."""
 
 CLAIM_DEFAULTS = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "volumeMode": "Filesystem"}
 

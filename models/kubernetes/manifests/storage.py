@@ -40,6 +40,8 @@ DISKS = (
     "vsphereVolume",
 )
 DIRECTORIES = ("flocker", "hostPath", "local")
+VOLUME_SOURCES = (*DISKS, *SHARED_FILE_SYSTEMS, *DIRECTORIES)
+"""The fields with which a PersistentVolume names its storage."""
 
 
 def read_claim(top: Fields) -> PersistentVolumeClaim:
@@ -113,11 +115,11 @@ def read_volume(top: Fields) -> PersistentVolume:
         storage_bytes=capacity,
         storage_class=DNS_SUBDOMAIN.optional(spec, "storageClassName"),
         claim=None if claim is None else (claim.text("namespace", "") or "default", claim.text("name", "")),
-        attached=one_of(spec, (*DISKS, *SHARED_FILE_SYSTEMS, *DIRECTORIES)) in DISKS,
+        attached=one_of(spec, VOLUME_SOURCES) in DISKS,
         nodes=terms,
         source=top.source,
     )
-    spec.ignore("persistentVolumeReclaimPolicy", *SHARED_FILE_SYSTEMS, *DISKS, *DIRECTORIES)
+    spec.ignore("persistentVolumeReclaimPolicy", *VOLUME_SOURCES)
     spec.close(("mountOptions", "volumeAttributesClassName", "volumeMode"))
     top.close(("status",))
     return volume
