@@ -23,8 +23,6 @@ REFUSED = {
     "kindnet/kind-default-cni.yaml.tmpl": (84, "YAML"),
     "kube-linter/pkg__command__lint__testdata__invalid.yaml": (2, "YAML"),
     "kube-linter/pkg__templates__sortedkeys__testdata__configmap-merge-unsorted.yaml": (3, "data.base-config"),
-    "kubeconform/fixtures__duplicate_property.yaml": (16, "spec.template.spec.containers"),
-    "kubeconform/fixtures__duplicates.yaml": (26, "metadata.name"),
     "kubeconform/fixtures__missing_kind.yaml": (1, "kind"),
     "metrics-server/manifests__base__deployment.yaml": (7, "spec.selector"),
     "metrics-server/manifests__components__high-availability__pdb.yaml": (2, "apiVersion"),
@@ -85,7 +83,7 @@ def test_a_big_real_file_is_read_whole(file, counts):
 
 
 def test_refused_files_are_in_known_projects():
-    """Refused files occur only in collections of linter tests, kustomize bases and trace inputs."""
+    """Refused files occur only in collections of linter tests and in kustomize bases."""
     refused = []
     for file in FILES:
         try:
@@ -97,7 +95,6 @@ def test_refused_files_are_in_known_projects():
     assert by_project == {
         "kind-config",
         "kindnet",
-        "kivi-failure-cases",
         "kube-linter",
         "kube-score",
         "kubeconform",
