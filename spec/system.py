@@ -104,11 +104,12 @@ class Representatives(list[S]):
     """Initial states that stand for all states in which a preparation, such as a deployment, may end.
 
     draw: returns any one of all these, or None. The systems that it brings to rest differ only in their initial state.
+    missing: why some of these have no representative, so that nothing is proved; empty if all have one.
     """
 
-    def __init__(self, states: Iterable[S], draw: Callable[[ComeToRest[S]], S | None]) -> None:
+    def __init__(self, states: Iterable[S], draw: Callable[[ComeToRest[S]], S | None], missing: str = "") -> None:
         super().__init__(states)
-        self.draw = draw
+        self.draw, self.missing = draw, missing
 
 
 @define(eq=False)

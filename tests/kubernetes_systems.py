@@ -8,6 +8,7 @@ from typing import Any
 import attrs
 
 from clusterproof import Action, Map, Property, System, Table, evolve
+from clusterproof.checker.searching.memo import remember
 from clusterproof.compiled import Compiled
 from clusterproof.models.kubernetes import objects
 from clusterproof.models.kubernetes.building.user_actions import UserActions
@@ -342,7 +343,7 @@ def small_system(
     parts = [part for p in properties for part in (CATALOGUE[p] if isinstance(p, str) else (p,))]
     nodes = topology(workers, pods=pods, mapped=mapped, version=version, control_planes=control_planes)
     nodes = attrs.evolve(nodes, default_storage=tuple(storage))
-    system, found = cluster_system(applied, nodes, scope, properties=parts)
+    system, found = cluster_system(applied, nodes, scope, properties=parts, remember=remember)
     assert found is None or found.complete
     return system
 

@@ -12,7 +12,7 @@ from typing import Any
 import attrs
 from attrs import field
 
-from clusterproof.checker.checking.exchanged import for_exchanged_states
+from clusterproof.checker.checking.left_out import for_all_initial_states
 from clusterproof.checker.checking.noted import Noted, unused_symmetry
 from clusterproof.checker.checking.selection import (
     OnRefuted,
@@ -111,7 +111,7 @@ class Run:
                 self._try_single_faults(results)
         if not wanted and self.noted.error:  # with a property, the property reports it
             return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=self.noted.error)]
-        results = for_exchanged_states(self.whole, results)
+        results = for_all_initial_states(self.whole, results)
         said = {about.judged.name for about in wanted if results[about].verdict is not None}
         return [named(results[a], by_name=chosen is not None and a.judged.name not in said) for a in wanted]
 

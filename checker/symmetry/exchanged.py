@@ -16,8 +16,8 @@ from clusterproof.compiled import Compiled
 from clusterproof.equal_names import is_all_built_in
 from clusterproof.system import Representatives, System
 
-MAX_STATES = 5_000
-"""So many initial states are made: more than three pods have on seventeen workers."""
+MAX_STATES = 2_000
+"""So many initial states are made: more than three pods have on twelve workers."""
 
 
 def may_act_on_names(system: System[Any]) -> str:
@@ -85,5 +85,5 @@ def _generators(hint: Any, ids: Sequence[Any]) -> tuple[Renaming, Renaming]:
 
 def _starting_from(compiled: Compiled, rows: Iterable[str]) -> System[Any]:
     given, states = compiled.system.initial, [compiled.schema.state(row) for row in rows]
-    initial = Representatives(states, given.draw) if isinstance(given, Representatives) else states
+    initial = Representatives(states, given.draw, given.missing) if isinstance(given, Representatives) else states
     return attrs.evolve(compiled.system, initial=initial)

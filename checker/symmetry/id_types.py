@@ -46,7 +46,8 @@ def typed_parts(value: Any, hints: Hints) -> list[tuple[Any, Hints]] | None:
     if parts is None:
         return None
     listed = list(parts)
-    return list(zip(listed, _hints_of_parts(type(value), len(listed), hints), strict=True))
+    cls: Any = type(value)
+    return list(zip(listed, _hints_of_parts(cls, len(listed), hints), strict=True))
 
 
 def typed_scalars(value: Any, hints: Hints) -> Iterator[tuple[Any, Hints]]:
@@ -78,7 +79,8 @@ def _declared(cls: Any, count: int, hints: Hints) -> list[list[Any]]:
         return [[hints_of_fields(cls).get(name, Any)] for name in names]
     declared: list[list[Any]] = [[] for _ in range(count)]
     for hint in hints:
-        origin, items = typing.get_origin(hint), typing.get_args(hint)
+        origin: Any = typing.get_origin(hint)
+        items = typing.get_args(hint)
         if isinstance(origin, type) and issubclass(cls, origin) and items:
             items = items if origin is tuple and items[-1] is not ... else items[:1] * count
             for part, item in zip(declared, items if len(items) == count else (), strict=False):

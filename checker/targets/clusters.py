@@ -152,7 +152,7 @@ class _Cluster:
             facts=cluster_facts(self.inputs, self.scope, start, groups),
             named=tuple(dict.fromkeys(map(dashed, self.request.properties))),
             is_cluster=True,
-            about_files=about_files(self.inputs),
+            about_files=(*about_files(self.inputs), *_refused(system)),
             warnings=not_modelled(self.inputs),
             applied=self.inputs.applied,
         )
@@ -172,6 +172,12 @@ def _group_subject(
     cluster = _Cluster(title=title, request=request, inputs=inputs, scope=scope, properties=[*properties, *room])
     subject = cluster.restricted(group.objects).subject(preparation)
     return attrs.evolve(subject, rooms=room[0].name if room else "")
+
+
+def _refused(system: System[Any]) -> list[str]:
+    """A line for each workload that is missing in some initial state, so that properties say nothing about it there."""
+    names = dict.fromkeys(name for c in system.initial_states for name, refused in c.refused.items() if refused)
+    return [f"{name} may not exist: a quota or a webhook refuses it when kubectl applies it" for name in names]
 
 
 def _why_incomplete(found: Deployed, preparation: Preparation, *, sampled: bool) -> str:

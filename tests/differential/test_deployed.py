@@ -97,7 +97,7 @@ def test_one_canonical_order_is_enough(documents, workers):
     """One fixed order of steps finds every final state, if every choice and every order of scheduling is tried."""
     system = fault_free(*documents, workers=workers)
 
-    assert set(deployed_states(system).states) == quiescent_in_every_order(system)
+    assert set(deployed_states(system, remember=remember).states) == quiescent_in_every_order(system)
 
 
 def test_independent_pods_are_scheduled_in_one_order():
@@ -134,7 +134,7 @@ def test_the_first_is_found_alone(documents, workers):
     """Always taking the first step ends in the first of all final states."""
     system = fault_free(*documents, workers=workers)
 
-    assert list(first_deployed_state(system).states) == list(deployed_states(system).states[:1])
+    assert list(first_deployed_state(system).states) == list(deployed_states(system, remember=remember).states[:1])
     assert first_deployed_state(system, keep_going=lambda states: states < 3).states == []
 
 

@@ -12,7 +12,7 @@ from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 
 Seat = NewType("Seat", int)
-SEATS, LATE = 5, 20
+SEATS, VERY_LATE = 5, 400  # random walks end before this hour
 
 
 @state
@@ -29,6 +29,7 @@ class Hall:
     guests: Table[Seat, Guest] = Table([Seat(n) for n in range(SEATS)])
     hour: int = 0
     scandal: bool = False
+    called: tuple[Seat, Seat] | None = None
 
 
 def has_rank(seat: Seat, s: Hall, rank: int) -> bool:
@@ -74,7 +75,7 @@ FALLS: dict[str, Callable[[Hall], bool]] = {
 }
 
 
-def hall(falls: Callable[[Hall], bool], *, in_action: bool) -> System[Hall]:
+def hall(falls: Callable[[Hall], bool], *, in_action: bool, late: int = 20) -> System[Hall]:
     """Return a hall in which falling ranks are a scandal at a late hour; an action or the property notices them."""
     host = Component("host")
 
@@ -86,13 +87,13 @@ def hall(falls: Callable[[Hall], bool], *, in_action: bool) -> System[Hall]:
 
     @host.action
     def wait(s: Hall) -> None:
-        require(s.hour < LATE and len(s.guests) == 3)
-        s.scandal = in_action and s.hour == LATE - 1 and falls(s)
+        require(s.hour < late and len(s.guests) == 3)
+        s.scandal = in_action and s.hour == late - 1 and falls(s)
         s.hour += 1
 
     @always
     def no_scandal(s: Hall) -> Claims:
-        yield claim(not (s.scandal if in_action else s.hour == LATE and falls(s)), "the ranks do not fall")
+        yield claim(not (s.scandal if in_action else s.hour == late and falls(s)), "the ranks do not fall")
 
     return System(Hall(), components=[host], properties=[no_scandal])
 
@@ -109,3 +110,24 @@ def test_a_plain_count_keeps_the_seats_interchangeable() -> None:
     result = check_system(hall(lambda s: s.guests.count(has_rank, s, 2) > 1, in_action=True), engine="learned")
 
     assert (result.verdict, result.symmetry) == (Verdict.PROVED, "5 Seats")
+
+
+def test_neighbours_that_are_only_written_are_told_apart() -> None:
+    """An action that reads no seat and names two neighbours treats the seats differently, but no rotation shows it."""
+    dance = Component("dance")
+
+    @dance.action
+    def call(s: Hall) -> None:
+        require(s.hour == VERY_LATE)
+        first = choose(range(SEATS))
+        s.called = (Seat(first), Seat((first + 1) % SEATS))
+
+    @always
+    def nobody_leads_a_lower_rank(s: Hall) -> Claims:
+        if s.called is not None:
+            yield claim(not (has_rank(s.called[0], s, 3) and has_rank(s.called[1], s, 2)), "3 does not lead 2")
+
+    (host,) = hall(lambda _: False, in_action=False, late=VERY_LATE).components
+    system = System(Hall(), components=[host, dance], properties=[nobody_leads_a_lower_rank])
+
+    assert check_system(system, engine="learned").verdict is Verdict.REFUTED

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from itertools import permutations
+import random
+from pathlib import Path
 from typing import Any
 
 import attrs
@@ -26,10 +27,14 @@ from kubernetes_systems import (
 )
 
 from clusterproof import System
+from clusterproof.checker.check import check_system
+from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.memo import remember
 from clusterproof.checker.symmetry.exchanged import with_exchanged_states
+from clusterproof.checker.testing import system_from
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
+from clusterproof.models.kubernetes.initial import deployed
 from clusterproof.models.kubernetes.initial.deployed import Deployed
 from clusterproof.models.kubernetes.state import Cluster
 
@@ -105,15 +110,6 @@ def test_the_same_states_as_without_reductions(documents: tuple[str, ...], nodes
     assert len(found) >= least
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    "documents", list(permutations((quota("pods: '2'"), stateful_set(2), replica_set(), pod(NAMED))))[::3]
-)
-def test_the_order_of_the_documents_hides_nothing(documents: tuple[str, ...]) -> None:
-    """With a quota and a full node at once, each order of the documents has the same states as without reductions."""
-    assert starts(*documents, pods=2) == starts(*documents, reductions=False, pods=2)
-
-
 def test_a_quota_with_room_for_all_costs_no_orders() -> None:
     """If a quota refuses nothing in the end, it has refused nothing before, so one order is enough."""
     _, found = deploy(quota("pods: '4'"), deployment(3), replica_set())
@@ -126,3 +122,25 @@ def test_without_reductions_no_placement_is_left_out() -> None:
     system, _ = deploy(pod(), workers=4, reductions=False)
 
     assert (len(system.initial_states), system.exchanged) == (4, {})
+
+
+def test_nothing_is_proved_if_the_orders_are_too_many(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """If the search of all orders stops at its limit, a test gets the states that were found, and no proof."""
+    monkeypatch.setattr(deployed, "MAX_STATES", 200)
+    (tmp_path / "web.yaml").write_text("\n---\n".join([deployment(2, container=CPU), autoscaler(1, 1)]))
+    system = system_from(manifests=[str(tmp_path / "web.yaml")], properties=["no-double-binding"])
+
+    assert {each.verdict for each in check_system(system).properties} == {Verdict.UNDETERMINED}
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_random_clusters_have_the_same_states_as_without_reductions(seed: int) -> None:
+    """Two workloads with random demands on a small worker begin in the same states, in any order of the documents."""
+    chance = random.Random(seed)
+    specs = [chance.choice(["", NAMED, NEAR_WEB, USED, "priorityClassName: high"]) for _ in range(4)]
+    workloads = deployment(spec=specs[0]), stateful_set(1, pod=specs[1]), daemon_set(pod=specs[2]), pod(specs[3])
+    documents = [*chance.sample(workloads, 2), IMPORTANT, claim(), quota(f"pods: '{chance.randint(1, 3)}'")]
+    chance.shuffle(documents)
+    pods = chance.randint(1, 2)
+
+    assert starts(*documents, pods=pods) == starts(*documents, reductions=False, pods=pods)

@@ -49,7 +49,9 @@ def courses(recording: Recording) -> tuple[Course, Walk]:
     nodes = _nodes(recording.workers)
     workers = tuple(NodeId(each.name) for each in nodes)
     scope = _scope(recording, workers, releases=len(applied) - 1)
-    system, _ = cluster_system(applied, Topology(name="observed", nodes=nodes, is_managed=True), scope)
+    system, _ = cluster_system(
+        applied, Topology(name="observed", nodes=nodes, is_managed=True), scope, remember=remember
+    )
     compiled = Compiled(system)
     remember(compiled)
     first: Cluster = system.initial_states[0]

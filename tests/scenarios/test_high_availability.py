@@ -14,6 +14,7 @@ from kubernetes_systems import deployment, small_system
 
 from clusterproof import Claims, Property, StepInfo, System, claim, reachable, step
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.searching.memo import remember
 from clusterproof.models.kubernetes import builtin
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
@@ -60,7 +61,7 @@ def test_losing_one_changes_nothing_for_users(tmp_path: Path) -> None:
     scope = Scope(faults={"stop-control-plane": FaultBudget(budget=1)}, default_faults=False)
     topology = load_topology(three_control_planes(tmp_path))
     applied = [load_manifests([builtin.path("hello-server") / "manifests.yaml"])]
-    result = check(cluster_system(applied, topology, scope, properties=parts)[0])
+    result = check(cluster_system(applied, topology, scope, properties=parts, remember=remember)[0])
 
     assert verdicts(result) == dict.fromkeys((*promised, somebody_answers.name), ONLY_PROVED)
     assert result.exhaustive

@@ -18,7 +18,7 @@ from clusterproof.checker.targets.finding import resolve
 from clusterproof.checker.targets.request import Request, with_paths
 from clusterproof.checker.targets.startup import WHEN_READY
 from clusterproof.checker.targets.subject import SHARE_OF_SECONDS, Preparation
-from clusterproof.system import Bounds, System
+from clusterproof.system import Bounds, Representatives, System
 
 _WITHOUT_STARTUP: WeakKeyDictionary[System[Any], tuple[Mapping[str, Any], float, str]] = WeakKeyDictionary()
 """Older requests do not contain the startup time of containers, and older pinned tests rely on that."""
@@ -29,16 +29,20 @@ def built(words: Mapping[str, Any], seconds: float, beside: str) -> System[Any]:
 
     words: the request as JSON. seconds: the time limit for finding the initial states. beside: the file that paths are
     relative to, empty for the current directory. Raises UsageError with one line if the system cannot be built, or if
-    not all initial states were found.
+    the time was too short for all initial states.
     """
     __tracebackhide__ = True
     directory = Path(beside).resolve().parent if beside else Path()
     try:
         request = _with_paths(Request.from_json(_in_full(words)), directory)
-        subject = resolve(request, Preparation(bounds=Bounds(seconds=seconds / SHARE_OF_SECONDS)))
+        preparation = Preparation(bounds=Bounds(seconds=seconds / SHARE_OF_SECONDS))
+        subject = resolve(request, preparation)
     except Exception as error:  # noqa: BLE001  (whatever it is, a test says it in one line)
         raise UsageError(told(error)[0]) from None
-    if subject.incomplete:
+    initial = subject.system.initial
+    if subject.incomplete and isinstance(initial, Representatives) and not (subject.unstarted or preparation.cut):
+        initial.missing = subject.incomplete  # more time would not help, and counterexamples can still be found
+    elif subject.incomplete:
         raise UsageError(f"{subject.incomplete}; give it more seconds")
     if subject.is_cluster and "startup" not in subject.request.settings:
         _WITHOUT_STARTUP[subject.system] = (words, seconds, beside)

@@ -26,10 +26,9 @@ from clusterproof.models.kubernetes.manifests.topology import default_topology
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import CustomObjectId, DeploymentId, FieldPath, qualified
 from clusterproof.models.kubernetes.state.workload_scopes import CustomObjectScope, Document
-from clusterproof.system import Timing
+from clusterproof.system import Representatives, Timing
 
 DEFAULT_FAULTS: Mapping[str, int] = {"crash-controller": 1}
-
 MOST_STATES = 20_000
 """The limit for a run without faults that does not end."""
 
@@ -89,11 +88,13 @@ def controller_system(
         budgets=further,
         keep_going=lambda states: states < MOST_STATES,
     )
-    if found is not None and not found.complete:
+    if found is not None and not found.complete and not found.states:
         raise SpecError(
             f"{controllers[0].name}: a run without faults does not end within {MOST_STATES:,} states.\n"
             '  write start="apply", and check that no counter grows forever'
         )
+    if isinstance(system.initial, Representatives) and found and found.states and (found.endless or not found.complete):
+        system.initial.missing = f'not every run without faults ends within {MOST_STATES:,} states; write start="apply"'
     notes = [note for k in controllers for note in k.assumptions]
     return attrs.evolve(system, narration=NARRATION, assumptions=(*system.assumptions, *_ASSUMPTIONS, *notes))
 

@@ -47,7 +47,7 @@ def alike_nodes(scope: ClusterScope) -> list[tuple[NodeId, ...]]:
         hostname = spec.labels.get(HOSTNAME)
         if n not in scope.control_planes and n not in text:
             is_own = hostname is not None and hostnames[hostname] == 1 and _is_unused(hostname, text)
-            labels = {**spec.labels, HOSTNAME: None if is_own else hostname or ()}
+            labels = {**spec.labels, HOSTNAME: None} if is_own else spec.labels
             classes.setdefault(repr((attrs.evolve(spec, name="", labels={}), sorted(labels.items()))), []).append(n)
     return [tuple(nodes) for nodes in classes.values() if len(nodes) > 1]
 

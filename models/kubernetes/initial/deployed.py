@@ -7,7 +7,7 @@ of the components. Without reductions, every step is taken in every order.
 from __future__ import annotations
 
 import random
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from functools import partial
 from typing import TypeVar
 
@@ -16,13 +16,13 @@ from attrs import field
 from clusterproof import System
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define, frozen
-from clusterproof.evaluation import Evaluation
 from clusterproof.instances import Instance, Step
 from clusterproof.models.kubernetes.initial.alike_nodes import EmptyNodes, many_alike_nodes
 from clusterproof.models.kubernetes.initial.calm_run import CalmRun
 from clusterproof.models.kubernetes.initial.equal_pods import WithoutNames, equal_pods
 from clusterproof.models.kubernetes.initial.races import Races, in_any_order, is_branched_on
 from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import PodId
 
 T = TypeVar("T")
 
@@ -68,13 +68,14 @@ def deployed_states(
     search = _Search(compiled, keep_going, names.key, MAX_STATES if scope.reductions else MAX_UNREDUCED_STATES)
 
     def reduced(row: str) -> Sequence[Step]:
+        races.look_at(row)
         return empty.without_superfluous(row, canonical_steps(compiled, row, races.racing, names))
 
     # Few orders come first. They find most states, also if a bound stops the rest, and traces count states in order.
     search.run(reduced)
     if not scope.reductions:
         search.run(lambda row: compiled.steps(row).steps)
-    while scope.reductions and search.complete and not search.endless and races.widen(search.taken, search.ends):
+    while scope.reductions and search.complete and not search.endless and races.widen(search.ends):
         search.run(reduced)
     return Deployed(list(map(compiled.schema.state, search.ends)), search.looked_at, search.complete, search.endless)
 
@@ -83,14 +84,13 @@ def deployed_states(
 class _Search:
     """Depth-first searches for the rows without steps, and what they have found together.
 
-    key_of: is equal for rows of which one is enough. taken: the instances that took a step.
+    key_of: is equal for rows of which one is enough.
     """
 
     compiled: Compiled
     keep_going: Callable[[int], bool]
     key_of: Callable[[str], object]
     max_states: int
-    taken: set[Instance] = field(init=False, factory=set)
     looked_at: int = field(init=False, default=0)
     complete: bool = field(init=False, default=True)
     endless: bool = field(init=False, default=False)
@@ -111,7 +111,6 @@ class _Search:
             if not steps:
                 self._ends.setdefault(key, row)
             for step in reversed(steps):
-                self.taken.add(step.instance)
                 reached = self.key_of(step.row)
                 if reached not in sources:
                     todo.append((reached, step.row))
@@ -159,29 +158,16 @@ def canonical_steps(
     names: of steps that only exchange equal pods, one is enough.
     """
     found: list[Step] = []
-    for instance, evaluation in _enabled(compiled, row, racing, names):
+    earlier, later = (set[PodId](), set[PodId]()) if names is None else names.repeated(row)
+    for instance, evaluation in compiled.enabled_with(row):
+        if not (later if instance in racing else earlier).isdisjoint(instance.arguments):
+            continue
         steps = [step for outcome in evaluation.outcomes if (step := compiled.step(row, instance, outcome)) is not None]
         if steps and instance not in racing:
             return steps
         found += steps
     waited_for = all(step.instance.urgent and not step.instance.last and step.row != row for step in found)
     return found if found and waited_for else compiled.steps(row).steps  # the clock may have its turn
-
-
-def _enabled(
-    compiled: Compiled, row: str, racing: Collection[Instance], names: WithoutNames | None
-) -> Iterable[tuple[Instance, Evaluation]]:
-    """The enabled instances in order, without those about a pod that is in the same state as another one."""
-    if names is None or not names.classes:
-        yield from compiled.enabled_with(row)
-        return
-    earlier, later = names.repeated(row)
-    for instance in compiled.instances:
-        repeated = later if instance in racing else earlier
-        if repeated.isdisjoint(instance.arguments):
-            evaluation = compiled.evaluate_with(row, instance)
-            if evaluation.outcomes or evaluation.exhausted:
-                yield instance, evaluation
 
 
 def _shuffled(chance: random.Random, those: Sequence[T]) -> Sequence[T]:

@@ -109,6 +109,7 @@ class Races:
     compiled: Compiled
     racing: frozenset[Instance] = field(init=False)
     _first: Cluster = field(init=False)
+    _only_grows: bool = field(init=False, default=True)
     _read: dict[Instance, set[int]] = field(init=False, factory=dict)
     _written: dict[Instance, set[int]] = field(init=False, factory=dict)
 
@@ -125,13 +126,22 @@ class Races:
             for outcome in evaluation.outcomes:
                 self._written.setdefault(instance, set()).update(dict(outcome.writes), outcome.issues)
 
-    def widen(self, taken: Collection[Instance], ends: Collection[str]) -> bool:
+    def look_at(self, row: str) -> None:
+        """Note whether an action could take a step from a row although it is not known to let the cluster grow."""
+        compiled = self.compiled
+        for instance, evaluation in compiled.enabled_with(row) if self._only_grows else ():
+            if instance.action not in GROWING and any(
+                compiled.apply(row, instance, each) for each in evaluation.outcomes
+            ):
+                self._only_grows = False
+
+    def widen(self, ends: Collection[str]) -> bool:
         """Add the races that a search has shown. Returns whether there are any, so that it must be repeated.
 
-        taken: the instances that took a step in it. ends: the rows in which nothing more happens.
+        ends: the rows of that search in which nothing more happens.
         """
         before, instances = self.racing, self.compiled.instances
-        if self._changes_objects() or any(each.action not in GROWING for each in taken if each.action is not None):
+        if self._changes_objects() or not self._only_grows:
             self.racing |= self._with_their_reports(each for each in instances if not _is_report(each))
         elif self._competes(ends):
             scope = self._first.scope

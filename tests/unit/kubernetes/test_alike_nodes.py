@@ -12,6 +12,7 @@ from kubernetes_systems import daemon_set, manifests, pod
 from clusterproof import Claims, Component, System, always, claim, eventually_always, require, step
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.searching.memo import remember
 from clusterproof.checker.symmetry import exchanged
 from clusterproof.checker.testing import replay
 from clusterproof.models.kubernetes.building.cluster_scope import build_scope
@@ -58,7 +59,7 @@ def placements(
 ) -> set[tuple[str, ...]]:
     """Return the nodes of the pods in the deployed states, in the order of the pods."""
     scope = Scope(default_faults=False, scheduler=scheduler)
-    system, found = cluster_system([manifests(*documents)], topology, scope)
+    system, found = cluster_system([manifests(*documents)], topology, scope, remember=remember)
     assert found is not None
     assert found.complete
     states: list[Cluster] = list(system.initial_states)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -20,6 +21,8 @@ from kubernetes_systems import (
 
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.targets.finding import resolve
+from clusterproof.checker.targets.request import Request
 
 
 def refuted(name: str, *documents: str, **options: Any) -> set[str]:
@@ -63,3 +66,13 @@ def test_an_outage_of_the_control_plane_is_no_refusal() -> None:
     options = {"start": "apply", "faults": {"stop-control-plane": 1}}
 
     assert not refuted("replicas-converge", quota("count/deployments.apps: '1'"), deployment(), **options)
+
+
+def test_the_report_names_what_is_missing_whatever_is_checked(tmp_path: Path) -> None:
+    """A check of a property that a missing workload cannot break still warns that it is missing."""
+    (tmp_path / "web.yaml").write_text("\n---\n".join([quota("count/deployments.apps: '0'"), deployment()]))
+    subject = resolve(Request(manifests=(str(tmp_path / "web.yaml"),), properties=("node-capacity",)))
+
+    assert (
+        "Deployment/web may not exist: a quota or a webhook refuses it when kubectl applies it" in subject.about_files
+    )

@@ -68,16 +68,18 @@ class AllNames:
         given: Collection[Named] = (),
         *,
         reads_more: bool = True,
+        writes: Collection[tuple[int, str]] = (),
     ) -> Renamer | None:
         """Look at a state under all names that make a difference to what is read, until one look fails.
 
         row: one, or two for a step. reads: what is read under the present names. seen: what else decides which names
         are tried; grows. given: the ids in the arguments. reads_more: more may be read to find out which ids are
-        equal. Returns the names under which the look failed. Raises TooManyNamesError.
+        equal. writes: those of an action. Returns the names under which the look failed. Raises TooManyNamesError.
         """
+        written = {named for slot, code in writes for named in self.ids_at(slot, code)}
         if self._ways(row, reads, given) <= self.most:
             with suppress(TooManyNamesError):
-                return self._failing(row, reads, look, given, None)[0]
+                return self._failing(row, reads, look, given, written, None)[0]
         fields = self._with_equals(reads)
         reads_all = fields.issubset(reads)
         if not (reads_all or reads_more):
@@ -87,7 +89,7 @@ class AllNames:
             kinds = self._kinds(row, fields, given)
             if reads_all and self._orders(kinds) > self.most:
                 raise TooManyNamesError
-            failing, found = self._failing(row, reads, look, given, kinds)
+            failing, found = self._failing(row, reads, look, given, written, kinds)
             if failing is not None:
                 return failing
             if found <= fields:
@@ -103,6 +105,7 @@ class AllNames:
         reads: Collection[int],
         look: Look,
         given: Collection[Named],
+        written: Collection[Named],
         kinds: _Kinds | None,
     ) -> tuple[Renamer | None, set[int]]:
         """The same, if ids of one kind are equal. Returns also what is read, with the same fields of other ids.
@@ -127,7 +130,29 @@ class AllNames:
                 if named not in names:
                     left += self._by_place(names, named, name, kinds) if by_place else self._by_name(names, named, name)
                     names = {**names, named: name}
+            for other in self._among_the_rest(renamer, names, written):
+                if look(other) is None:
+                    return other, found
         return None, found
+
+    def _among_the_rest(self, renamer: Renamer, names: _Names, written: Collection[Named]) -> Iterator[Renamer]:
+        """The same names for the ids that are looked at, and others for the rest, if an action writes one of these.
+
+        The action does the same under all such names. So if that is right for one exchange and one rotation of the
+        rest, it is for all of their names, which these two make up.
+        """
+        for number in {number for number, identity in written if (number, identity) not in names}:
+            each = self.classes[number]
+            kept = {(n, i): _new(renamer, of, i) for n, of in enumerate(self.classes) for i in of.ids}
+            rest = [(number, identity) for identity in each.ids if (number, identity) not in names]
+            new = [kept[named] for named in rest]
+            for order in ([*new[1::-1], *new[2:]], [*new[1:], new[0]]) if len(rest) > 1 else ():
+                yield self._renamer(kept | dict(zip(rest, order, strict=True)))
+
+    def ids_at(self, slot: int, character: str) -> Iterator[Named]:
+        """The ids that a slot is about, by its path or by this value."""
+        yield from self._in_paths[slot]
+        yield from ids_in_slot(self.compiled, slot, ord(character), self.classes)
 
     def _ways(self, row: str, reads: Collection[int], given: Collection[Named]) -> int:
         """How many names the ids have that are looked at under their present names."""

@@ -23,7 +23,7 @@ from clusterproof.checker.engines.learned.orbits.first_ids import FirstIds, Stan
 from clusterproof.checker.engines.learned.orbits.folded import Compared
 from clusterproof.checker.engines.learned.orbits.merging import Named, ids_named
 from clusterproof.checker.engines.learned.orbits.other_names import OtherNames
-from clusterproof.checker.engines.learned.orbits.plain_folds import PlainFolds
+from clusterproof.checker.engines.learned.orbits.plain_folds import is_plain
 from clusterproof.checker.engines.learned.orbits.pool_use import PoolUse
 from clusterproof.checker.symmetry.declared import told_apart
 from clusterproof.checker.symmetry.renaming import Renamer, hints_of
@@ -64,13 +64,11 @@ class SymmetryWatch:
     _all_names: AllNames = field(init=False)
     _seen: Counter[object] = field(init=False, factory=Counter)
     _pools: PoolUse = field(init=False)
-    _folds: PlainFolds = field(init=False)
 
     def __attrs_post_init__(self) -> None:
         self._names = OtherNames(self.compiled, self.classes, self.most_renamings)
         self._all_names = AllNames(self.compiled, self.classes.of)
         self._pools = PoolUse(self.compiled, self.classes)
-        self._folds = PlainFolds(self.compiled, self.classes.of)
         if len(self.classes.of) == 1:  # the renamings of several classes at once do not make up each other
             self._firsts = FirstIds(self.compiled, self.classes.of[0])
 
@@ -140,17 +138,17 @@ class SymmetryWatch:
     ) -> tuple[list[tuple[IdClass, Renamer]], tuple[int, ...]]:
         """The renamings under which a function does something else, and the slots that it reads only under others."""
         besides: dict[int, None] = {}
-        is_strict = known.folds is not None and not self._is_trusted(function)
-        if is_strict and (function in self.unfolded or not self._folds.are_plain(known.folds, row)):
+        folds = () if known.folds is None or self._is_trusted(function) else known.folds.each
+        if folds and (function in self.unfolded or not all(is_plain(fold, row, self._all_names) for fold in folds)):
             self.unfolded.add(function)
-            known, is_strict = evolve(known, folds=None), False
+            known, folds = evolve(known, folds=None), ()
 
         def passes(renamer: Renamer) -> Compared | None:
             return self._note(function, compare(renamer, known), besides)
 
         failing = self._failing(function, passes, besides, renamers)
         failing = failing or self._failing_under_all_names(function, given, row, known, passes, besides)
-        if is_strict and not failing and function in self.unfolded:  # its folds are not plain under other names
+        if folds and not failing and function in self.unfolded:  # its folds are not plain under other names
             return self._compare(function, given, row, known, compare, renamers)
         return failing, tuple(besides)
 
@@ -261,8 +259,10 @@ class SymmetryWatch:
             return read if found.there is None else found.there
 
         is_tested = self._is_tested(function)  # controllers look at many pods
+        outcomes = known.outcomes if isinstance(known, Evaluation) and not self._is_trusted(function) else ()
+        writes = {write for outcome in outcomes for write in outcome.writes}
         try:
-            failing = self._all_names.failing(row, read, look, besides, given, reads_more=not is_tested)
+            failing = self._all_names.failing(row, read, look, besides, given, reads_more=not is_tested, writes=writes)
         except TooManyNamesError:
             if is_tested or all(each.declared for each in self.classes.of):
                 return []  # who declares ids says that functions treat them equally

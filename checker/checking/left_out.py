@@ -1,4 +1,4 @@
-"""Takes back the verdicts that may be wrong in the initial states which a system leaves out as exchanged ones."""
+"""Takes back the verdicts that may be wrong in the initial states which a system leaves out."""
 
 from __future__ import annotations
 
@@ -11,15 +11,19 @@ from clusterproof.checker.symmetry.renaming import hints_of, is_one_of
 from clusterproof.compiled import Compiled
 from clusterproof.equal_names import is_all_built_in
 from clusterproof.instances import PropertyInstance
+from clusterproof.system import Representatives
 
 
-def for_exchanged_states(
+def for_all_initial_states(
     whole: Compiled, results: dict[PropertyInstance, PropertyResult]
 ) -> dict[PropertyInstance, PropertyResult]:
     """The results for some properties, as far as they also hold in the initial states that were left out.
 
-    There, one object has the fate of an equal one. So a verdict about it needs the same verdict about all of these.
+    In an exchanged state, an object has the fate of an equal one. So its verdict needs the same one about all these.
     """
+    initial = whole.system.initial
+    if isinstance(initial, Representatives) and initial.missing:
+        return {about: _undetermined(result, initial.missing) for about, result in results.items()}
     if not whole.system.exchanged:
         return results
     acting = may_act_on_names(whole.system)
@@ -27,15 +31,22 @@ def for_exchanged_states(
 
     def checked(about: PropertyInstance, result: PropertyResult) -> PropertyResult:
         who, other = acting or ("" if is_all_built_in(about.judged) else "it"), differing.get(_kind(whole, about))
-        if not result.rests_on_every_state or not (who or other):
+        if not (who or other):
             return result
         if other is None:
-            why = f"{who} may tell equal objects apart, and over {MAX_STATES:,} initial states exchange them: use fewer"
+            why = (
+                f"{who} may tell equal objects apart, which have over {MAX_STATES:,} initial states; use fewer objects"
+            )
         else:
             why = f"see {other.object_name}: initial states that only exchange the two were left out"
-        return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=why)
+        return _undetermined(result, why)
 
     return {about: checked(about, result) for about, result in results.items()}
+
+
+def _undetermined(result: PropertyResult, why: str) -> PropertyResult:
+    """The result if more states may be reached than were searched."""
+    return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=why) if result.rests_on_every_state else result
 
 
 def _may_differ(result: PropertyResult) -> bool:
