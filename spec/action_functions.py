@@ -1,4 +1,4 @@
-"""The functions that actions call: `require`, `choose` and `cover`."""
+"""The functions that actions call: `require`, `require_change`, `choose` and `cover`."""
 
 from __future__ import annotations
 
@@ -39,6 +39,20 @@ def require(condition: Any, /) -> Any:
         message = f"require() was given a {type(condition).__name__}, which is always true.\n"
         raise SpecError(message + "  call it, e.g. require(c.serving()), or write require(any(...))")
     return condition
+
+
+def require_change() -> None:
+    """The action is possible only if it changes one of the fields that it has assigned so far.
+
+    Call it before writes that always change something, such as a new serial number. The checker compares the values
+    when the function has ended, so the function need not read them, which `recomputes` relies on.
+    """
+    recorder = current_recorder()
+    if recorder is None or not recorder.may_write or recorder.counting:
+        raise SpecError("require_change() is called outside an action, or in a count.\n  call it after an assignment")
+    if recorder.comparisons.assigned is not None:
+        raise SpecError("require_change() is called twice.\n  call it once, after the last assignment that counts")
+    recorder.comparisons.assigned = frozenset((*recorder.writes, *recorder.replaced()))
 
 
 def choose(options: Iterable[T], /, *, label: str = "") -> T:

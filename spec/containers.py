@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from typing import TYPE_CHECKING, NoReturn, TypeVar
 
-from clusterproof.counting import Countable
+from clusterproof.counting import Arguments, Countable
 from clusterproof.errors import SpecError
 from clusterproof.ordered_sets import ordered
 from clusterproof.recorder import current_recorder, refuse_comparison
@@ -110,6 +110,19 @@ class Table(Map[K, V]):
 
         among: take the id from this part of the pool. If no id is left, the verdict becomes UNDETERMINED and names the
         pool.
+        """
+        _refuse_assignment()
+
+    def recompute(
+        self,
+        wanted: Callable[[K, *Arguments], V | None],  # noqa: ARG002  (values refuse)
+        /,
+        *arguments: *Arguments,  # noqa: ARG002
+        among: Iterable[K] | None = None,  # noqa: ARG002
+    ) -> None:
+        """Make each entry `wanted(id, *arguments)`, or delete it where that is None. Equal entries stay as they are.
+
+        wanted, among: as for `count`, but also for ids that do not exist. The function may not read this Table.
         """
         _refuse_assignment()
 

@@ -72,10 +72,10 @@ class Countable(Generic[K]):
         """The ids for which `where` is True, in order: see `count`."""
         return tuple(identity for identity, holds in self._scan("matching", where, arguments, among).found() if holds)
 
-    def _scan(self, name: str, where: Any, arguments: tuple[Any, ...], among: Iterable[Any] | None) -> _Scan:
+    def _scan(self, name: str, where: Any, arguments: tuple[Any, ...], among: Iterable[Any] | None) -> Scan:
         _refuse_function(name, where)
         place = getattr(self, "_place", None)
-        return _Scan(
+        return Scan(
             name=name,
             ids=self._all_ids() if among is None else _listed(name, among),
             id_type=None if place is None else place.key_type,
@@ -94,10 +94,11 @@ def is_there(_identity: object) -> bool:
 
 
 @frozen(kw_only=True, eq=False)
-class _Scan:
+class Scan:
     """One call of `count`, `total` or `matching`.
 
-    place, reader: of a collection in the state. shown: the arguments as they are recorded, see Fold.
+    place, reader: of a collection in the state. shown: the arguments as they are recorded, see Fold. differs: for
+    `Table.recompute`, whether an entry is not what `where` returns.
     """
 
     name: str
@@ -109,6 +110,7 @@ class _Scan:
     where: Callable[..., int]
     arguments: tuple[Any, ...]
     shown: tuple[Any, ...]
+    differs: Callable[[Any], bool] | None = None
 
     def found(self) -> list[tuple[Any, int]]:
         """Each id with its result: whether it counts, or its amount."""
@@ -124,6 +126,8 @@ class _Scan:
 
     def _amount(self, identity: Any) -> int:
         """Evaluate one id, including whether it exists."""
+        if self.differs is not None:
+            return self.differs(identity)
         kind = int if self.name == "total" else bool
         amount: Any = self.where(identity, *self.arguments) if self.there(identity) else kind()
         if type(amount) is not kind:
@@ -167,7 +171,7 @@ class _Scan:
                 id_type=self.id_type,
                 where=self.where,
                 arguments=self.shown,
-                collects=self.name == "matching",
+                collects=self.name not in ("count", "total"),
                 complete=complete,
                 parts=tuple(parts),
             )

@@ -213,6 +213,11 @@ class Drafts:
             raise self._refused
         self._refuse_changed_sources()
 
+    def replaced(self) -> Iterator[int]:
+        """The slots of the places that have another view by now."""
+        places = (node.shape.kids[key] for node, key in self._moved if node.reader is self.reader)
+        return (each.slot for place in places for each in place.walk() if each.slot >= 0)
+
     def commit(self) -> None:
         """Write each moved view to its place. Raises SpecError if one is in two places."""
         if not self._moved:

@@ -21,6 +21,7 @@ from clusterproof.doubts import Doubts
 from clusterproof.drafts import Drafts
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.folds import Folds
+from clusterproof.guards import NO_GUARD, Guard
 from clusterproof.parts import Indivisible
 from clusterproof.recorder import Disabled, PoolExhausted, Reader, Recorder, recording
 from clusterproof.schema import Schema
@@ -62,7 +63,8 @@ class Evaluation:
     """What one evaluation of an action read, in order, and its outcomes.
 
     soft_reads: reads that only decide which of several interchangeable ids is used. exhausted: the pools without a free
-    id. folds: what was counted, if anything; `reads` contains everything that was read.
+    id. folds: what was counted, if anything; `reads` contains everything that was read. guard: what the checker
+    has compared for the action.
     """
 
     reads: tuple[int, ...]
@@ -70,6 +72,12 @@ class Evaluation:
     soft_reads: frozenset[int] = NO_SLOTS
     exhausted: tuple[str, ...] = ()
     folds: Folds | None = None
+    guard: Guard = NO_GUARD
+
+    @property
+    def inputs(self) -> frozenset[int]:
+        """The slots that the function itself has read."""
+        return frozenset(self.reads) - self.guard.reads
 
     def result(self) -> object:
         """The outcomes, without an order."""
@@ -145,6 +153,7 @@ class Evaluator:
         self._before = self._reader(offset=0)
         self._after = self._reader(offset=len(self.schema.slots))
         self._drafts = Drafts(self._before, make_node)
+        self.recorder.replaced = self._drafts.replaced
         self._view = make_node(self.schema.root, self._before, self._drafts).view
 
     def _reader(self, offset: int) -> Reader:
@@ -177,7 +186,7 @@ class Evaluator:
                 recorder.begin_action()
                 recorder.may_write, recorder.notes_lines = True, not is_built_in(action.function)
                 while True:
-                    self._run_branch(action, arguments, outcomes, exhausted)
+                    self._run_branch(action, arguments, row, outcomes, exhausted)
                     if not recorder.next_branch():
                         return self._evaluation(outcomes, exhausted)
                     self._drafts.reset()
@@ -209,7 +218,7 @@ class Evaluator:
             self._drafts.reset()
 
     def _run_branch(
-        self, action: Action[Any], arguments: tuple[Any, ...], outcomes: list[Outcome], exhausted: list[str]
+        self, action: Action[Any], arguments: tuple[Any, ...], row: str, outcomes: list[Outcome], exhausted: list[str]
     ) -> None:
         recorder, enabled, returned = self.recorder, True, None
         try:
@@ -237,9 +246,12 @@ class Evaluator:
         self._refuse_writes_to_deleted()
         self._refuse_open_latches()
         self.declared_writes.refuse_others(recorder.writes, action, arguments, recorder.who)
-        outcomes.append(self._outcome())
+        outcome = self._outcome()
+        if not recorder.comparisons.allows(row, outcome.writes):
+            return
+        outcomes.append(outcome)
         if recorder.notes_lines:
-            self.schema.check_types(outcomes[-1].writes, recorder.lines, recorder.who)
+            self.schema.check_types(outcome.writes, recorder.lines, recorder.who)
 
     def _call(self, function: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
         try:
@@ -314,9 +326,10 @@ class Evaluator:
 
     def _evaluation(self, outcomes: list[Outcome], exhausted: list[str]) -> Evaluation:
         recorder = self.recorder
+        guard = recorder.comparisons.finish(recorder.reads, recorder.folds)
         folds = recorder.made_folds()
         reads = tuple(recorder.reads) if folds is None else folds.all_reads()
-        return Evaluation(reads, tuple(outcomes), recorder.soft_reads, tuple(exhausted), folds)
+        return Evaluation(reads, tuple(outcomes), recorder.soft_reads, tuple(exhausted), folds, guard)
 
     # ---------------------------------------------------------------- properties
     def judge(

@@ -1,6 +1,6 @@
 """The names of the language; `clusterproof` exports them."""
 
-from clusterproof.action_functions import choose, cover, require
+from clusterproof.action_functions import choose, cover, require, require_change
 from clusterproof.claims import (
     Claims,
     Property,
@@ -52,6 +52,7 @@ __all__ = [
     "leads_to",
     "reachable",
     "require",
+    "require_change",
     "state",
     "step",
     "strong",

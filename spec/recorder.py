@@ -17,6 +17,7 @@ from attrs import Factory
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.folds import Fold, Folds, folds_of
+from clusterproof.guards import Comparisons
 from clusterproof.known_parts import KnownParts
 from clusterproof.ordered_sets import ordered
 from clusterproof.parts import Part, members_behind
@@ -126,7 +127,8 @@ class Recorder:
     emptied: this part had no options, which ends its run.
 
     explaining: the objects to blame for a false claim are wanted. changes: how often this run has changed something.
-    lines: where each slot was assigned last, if `notes_lines`.
+    lines: where each slot was assigned last, if `notes_lines`. comparisons: see `guards`. replaced: the slots of the
+    records and collections that this run has assigned, which are not yet among the writes.
     """
 
     who: str = "?"
@@ -156,6 +158,8 @@ class Recorder:
     indivisible: bool = False
     emptied: bool = False
     changes: int = 0
+    comparisons: Comparisons = Factory(Comparisons)
+    replaced: Callable[[], Iterable[int]] = tuple
     notes_lines: bool = False
     lines: dict[int, str] = Factory(dict)
     _in_folds: set[int] = Factory(set)
@@ -169,6 +173,7 @@ class Recorder:
         self.script = []
         self.folds = []
         self._in_folds = set()
+        self.comparisons = Comparisons()
         self.begin_action()
 
     def begin_action(self) -> None:
@@ -179,6 +184,7 @@ class Recorder:
     def begin_branch(self) -> None:
         """Begin the next run of the same function. The reads stay; writes and choices are cleared."""
         self.writes = {}
+        self.comparisons.begin_run()
         self.marks = []
         self.labels = []
         self.widths = []

@@ -183,6 +183,10 @@ class _MapView(_Place, Map[Any, Any]):
 class _TableView(_MapView, Table[Any, Any]):
     __dict__ = property(_no_pickle)
 
+    def __init__(self, node: Node) -> None:
+        super().__init__(node)
+        self._slots: dict[tuple[Any, ...], frozenset[int]] = {}  # those of the entries with some ids
+
     @property
     def ids(self) -> tuple[Any, ...]:
         return tuple(self._place.kids)
@@ -231,6 +235,28 @@ class _TableView(_MapView, Table[Any, Any]):
             raise recorder.out_of_ids(f"{self._place.path} ({', '.join(map(str, pool))})")
         self[free] = value
         return free
+
+    def recompute(self, wanted: Callable[..., Any], /, *arguments: Any, among: Iterable[Any] | None = None) -> None:
+        recorder, scan = self._reader.recorder, self._scan("recompute", wanted, arguments, among)
+        if recorder.counting or not recorder.may_write:
+            recorder.begin_change()  # raises the error
+        if scan.ids not in self._slots:
+            below = (each.slot for key in scan.ids for each in self._kid(key).walk())
+            self._slots[scan.ids] = frozenset(slot for slot in below if slot >= 0)
+        slots = self._slots[scan.ids]
+
+        def differs(key: Any) -> bool:
+            value = wanted(key, *arguments)
+            if not slots.isdisjoint(recorder.reads):
+                message = f"{self._place.path}.recompute(): {wanted.__qualname__} reads the Table itself.\n"
+                raise SpecError(message + "  compute the entries from other fields, or assign them in a loop")
+            return key in self if value is None else key not in self or self[key] != value
+
+        is_draft = self._reader is not self._node.drafts.reader  # it has no slots yet
+        recorder.comparisons.note_table(wanted, frozenset() if is_draft else slots)
+        for key in [key for key, is_outdated in attrs.evolve(scan, differs=differs).found() if is_outdated]:
+            value = wanted(key, *arguments)
+            self[key] = ABSENT if value is None else value
 
     def _is_free(self, key: Any) -> bool:
         kid = self._kid(key)

@@ -13,7 +13,7 @@ from clusterproof.checker.engines.postponed.comparing import Comparing
 from clusterproof.checker.engines.postponed.equal_ids import EqualIds
 from clusterproof.checker.engines.postponed.names import Names
 from clusterproof.checker.engines.postponed.proofs import Proofs
-from clusterproof.checker.engines.postponed.restoring import Restoring
+from clusterproof.checker.engines.postponed.settling import Settling
 from clusterproof.checker.engines.postponed.waiting import Waiting
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.answers import Answer
@@ -42,12 +42,20 @@ def without_writes(note: Callable[..., None]) -> Callable[..., None]:
     return some
 
 
-def without_own_notes(note: Callable[..., None]) -> Callable[..., None]:
-    """Ignore that postponed actions read what they have written without recomputing it."""
+def without_inputs(note: Callable[..., None], ignored: Callable[[Waiting, Instance], Any]) -> Callable[..., None]:
+    """Ignore that postponed actions read some slots."""
 
-    def some(waiting: Waiting, row: str, who: Instance, found: Evaluation, read: frozenset[int]) -> None:
-        notes = waiting.writes[who] - waiting.recomputed[who] if who in waiting.writes else frozenset()
-        note(waiting, row, who, found, read - notes)
+    def some(waiting: Waiting, who: Instance, found: Evaluation) -> None:
+        note(waiting, who, attrs.evolve(found, reads=tuple(s for s in found.reads if s not in ignored(waiting, who))))
+
+    return some
+
+
+def without_besides(note: Callable[..., None]) -> Callable[..., None]:
+    """Ignore that some writes happen only if a report changes."""
+
+    def some(waiting: Waiting, who: Instance, found: Evaluation) -> None:
+        note(waiting, who, attrs.evolve(found, guard=attrs.evolve(found.guard, besides=frozenset())))
 
     return some
 
@@ -106,7 +114,8 @@ Condition = tuple[Any, str, Any]
 
 READS: Condition = (Waiting, "_note_action", without_reads(Waiting._note_action))
 WRITES: Condition = (Waiting, "_note_action", without_writes(Waiting._note_action))
-OWN_NOTES: Condition = (Waiting, "_note_action", without_own_notes(Waiting._note_action))
+INPUTS: Condition = (Waiting, "_note_postponed", without_inputs(Waiting._note_postponed, lambda w, _: w.written))
+BESIDES: Condition = (Waiting, "_note_postponed", without_besides(Waiting._note_postponed))
 EQUAL_SLOTS: Condition = (EqualIds, "with_equals", lambda _, slots: set(slots))
 COMPARED: Condition = (Comparing, "compares_while_written", lambda *_: False)
 COUNTED: Condition = (Recorder, "note_fold", lambda recorder, fold: recorder.folds.append(fold))
@@ -116,8 +125,7 @@ LAST: Condition = (proving, "_may_be_divided", lambda _: True)
 FAIRNESS: Condition = (proving, "_may_wait", with_instances(proving._may_wait, fairness=weak))
 CONSTRAINTS: Condition = (Compiled, "_prepare", without_constraint(Compiled._prepare))
 CIRCLES: Condition = (Proofs, "__attrs_post_init__", without_circles(Proofs.__attrs_post_init__))
-DECIDED_ALONE: Condition = (Restoring, "decides_alone", lambda *_: True)
-REST: Condition = (Restoring, "comes_to_rest", lambda *_: True)
+REST: Condition = (Settling, "has_no_circle", lambda *_: True)
 REST_ALONE: Condition = (Proofs, "_rests", True)
 SERIALS: Condition = (Proofs, "_somebody_counts_writes", lambda *_: False)
 NUMBERS: Condition = (Waiting, "issuing", {})
@@ -130,7 +138,5 @@ SILENCE: Condition = (Proofs, "_is_unaffected", without_silence(Proofs._is_unaff
 NEEDS: Condition = (Proofs, "_is_open", without_needs(Proofs._is_open))
 PROMISES: Condition = (Proofs, "_everything_is_promised", True)
 STEPS: Condition = (Proofs, "_says_nothing_else", lambda *_: True)
-CORRECTED: Condition = (Restoring, "restores", lambda *_, **__: True)
-CORRECTED_VALUE: Condition = (Restoring, "_values_besides", lambda *_: [None])
-CORRECTED_NONE: Condition = (Restoring, "_values_besides", lambda _, __, here: [1 - (here or 0)])
+CORRECTED: Condition = (Settling, "says_the_same", lambda *_, **__: True)
 NOTES: Condition = (Waiting, "noting", frozenset())

@@ -10,7 +10,7 @@ from postponed_comparisons import RED, Pump
 from postponed_traps import passing_one
 from variety import ANTI_AFFINITY
 
-from clusterproof import Claims, Component, System, always, claim, fresh, require, step, weak
+from clusterproof import Claims, Component, System, always, claim, fresh, require, require_change, step, weak
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.deployment_state import ProgressReason
 
@@ -20,9 +20,9 @@ def reporting(c: Component, needed: Callable[[Plant], int]) -> None:
 
     @c.action(writes=("copy", "y", "revision"), recomputes=("copy", "y"))
     def report(p: Plant) -> None:
-        new = needed(p)
-        require((p.copy, p.y) != (p.x, new))
-        p.copy, p.y, p.revision = p.x, new, fresh
+        p.copy, p.y = p.x, needed(p)
+        require_change()
+        p.revision = fresh
 
 
 def follows_its_own_report() -> System[Plant]:

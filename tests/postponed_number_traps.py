@@ -18,6 +18,7 @@ from clusterproof import (
     claim,
     fresh,
     require,
+    require_change,
     state,
     step,
     weak,
@@ -40,8 +41,8 @@ def stamped_or_not() -> System[Letter]:
 
     @c.action(writes=("copy", "stamp"), recomputes=("copy",))
     def follow(p: Letter) -> None:
-        require(p.copy != p.x)
         p.copy = p.x
+        require_change()
         if p.x == 1:
             p.stamp = fresh
 
@@ -68,8 +69,8 @@ def counts_the_copies() -> System[Plant]:
 
     @c.action(writes=("copy", "revision"), recomputes=("copy",))
     def follow(p: Plant) -> None:
-        require(p.copy != min(p.x, 1))
-        p.copy = 1
+        p.copy = min(p.x, 1)
+        require_change()
         p.revision = fresh
 
     passing_one(c)
@@ -89,8 +90,8 @@ def one_of_two_numbers() -> System[Plant]:
 
     @c.action(writes=("copy", "revision", "boxes.label"), recomputes=("copy",))
     def follow(p: Plant) -> None:
-        require(p.copy != p.x)
         p.copy = p.x
+        require_change()
         p.revision = fresh
         if p.x == 2:
             p.boxes[Part("a")].label = fresh
@@ -121,18 +122,16 @@ class Desk:
 
 
 def two_of_three_numbers() -> System[Desk]:
-    """A step issues two of three numbers if it comes early, and all or one of them if it comes last."""
+    """A step issues two of three numbers if it comes early, and all of them if it comes last."""
     c = Component("c", fair=weak)
 
     @c.action(writes=("one", "two", "three", "a", "b", "c"), recomputes=("one", "two", "three"))
     def follow(d: Desk) -> None:
-        one, two, three = min(d.x, 1), min(d.x, 1), d.x // 2
-        if d.one != one:
-            d.one, d.a = one, fresh
-        if d.two != two:
-            d.two, d.b = two, fresh
-        if d.three != three:
-            d.three, d.c = three, fresh
+        d.one, d.two, d.three = min(d.x, 1), min(d.x, 1), d.x // 2
+        require_change()
+        d.a = d.b = fresh
+        if d.x == 2:
+            d.c = fresh
 
     @c.action
     def go(d: Desk) -> None:
@@ -168,8 +167,8 @@ def taken_back_on_the_way(prop: Any = numbered) -> System[Plant]:
 
     @c.action(writes=("copy", "revision"), recomputes=("copy",))
     def follow(p: Plant) -> None:
-        require(p.copy != p.x)
         p.copy = p.x
+        require_change()
         p.revision = None if p.x == 1 else fresh
 
     passing_one(c)
@@ -188,9 +187,9 @@ def taken_back_by_the_second(prop: Any = no_alarm) -> System[Plant]:
 
     @c.action(writes=("z", "revision"), recomputes=("z",))
     def follow(p: Plant) -> None:
-        require(p.z != p.x)
-        p.revision = None if p.copy != p.x else fresh
         p.z = p.x
+        require_change()
+        p.revision = None if p.copy != p.x else fresh
 
     if prop is no_alarm:
 

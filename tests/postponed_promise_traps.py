@@ -70,19 +70,6 @@ def claims_in_between() -> System[Plant]:
     return plant(c, prop=small)
 
 
-def fails_on_the_way() -> System[Plant]:
-    """The property raises an exception while the copy is 1, which it never is if it is written last."""
-    c = Component("c", fair=weak)
-    copying(c, lambda p: p.x % 2)
-    passing_one(c)
-
-    @eventually_always
-    def can_be_divided(p: Plant) -> Claims:
-        yield claim(1 // (1 - (p.copy or 0)) == 1, "it can be divided")
-
-    return plant(c, prop=can_be_divided)
-
-
 def limited_copies() -> System[Plant]:
     """There is a budget for copies, and early ones use it up."""
     c = Component("c", fair=weak)

@@ -27,6 +27,7 @@ from clusterproof import (
     eventually_always,
     fresh,
     require,
+    require_change,
     state,
     step,
     weak,
@@ -92,10 +93,10 @@ def _reporting(draw: random.Random, field: str) -> tuple[Any, tuple[str, ...]]:
         if kind == "note" and one(o) == value:
             o.note = 1
         new = one(o) if kind != "both" else (one(o) + two(o)) % 3
-        if kind == "issue":
-            require(getattr(o, field) != new)
-            o.revision = fresh
         setattr(o, field, new)
+        if kind == "issue":
+            require_change()
+            o.revision = fresh
 
     return named(report, f"report_{field}", o=Office), {"note": ("note",), "issue": ("revision",)}.get(kind, ())
 

@@ -11,19 +11,21 @@ from typing import Any
 from phased_systems import DIALS, are, named, random_property, spots, striking
 from reporting_systems import NAMES, REPORTS, Box, Office, about_reports, source_of, turning
 
-from clusterproof import Component, Map, System, Table, fresh, require, weak
+from clusterproof import Component, Map, System, Table, fresh, require, require_change, weak
 
 
 def _summary(draw: random.Random) -> Any:
     """Return an action that writes all reports if one of them is out of date."""
     sources = {field: source_of(draw, field) for field in REPORTS}
-    when, always_acts, issues = spots(draw, 1), draw.random() < 0.3, draw.random() < 0.3
+    when, guard, issues = spots(draw, 1), draw.random(), draw.random() < 0.3
 
     def sum_up(o: Office) -> None:
         new = {field: source(o) for field, source in sources.items()}
-        require(always_acts or any(getattr(o, field) != value for field, value in new.items()))
+        require(guard < 0.9 or sum(getattr(o, field) for field in new) != sum(new.values()))  # a wrong guard
         for field, value in new.items():
             setattr(o, field, value)
+            if field == REPORTS[-1 if guard < 0.75 else 0] and guard > 0.3:  # rarely too early
+                require_change()
         if issues:
             o.revision = fresh
         if notes and are(o, when):

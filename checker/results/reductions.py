@@ -23,7 +23,8 @@ class Basis(Enum):
 class Reduction(Enum):
     """A way to search fewer states. title: its name in reports. basis: what its weakest condition rests on."""
 
-    PARTIAL_ORDER = "partial-order reduction", Basis.TEST
+    PARTIAL_ORDER = "partial-order reduction", Basis.CONSTRUCTION
+    STALE_REPORTS = "stale reports", Basis.ARGUMENT
     LATE_TERMINATION = "late termination", Basis.ARGUMENT
     SYMMETRY = "symmetry reduction", Basis.TEST
     DECLARED_SYMMETRY = "declared symmetry", Basis.PROMISE

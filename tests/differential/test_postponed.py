@@ -11,6 +11,7 @@ import attrs
 import phased_systems
 import postponed_comparisons
 import postponed_divided_traps
+import postponed_guard_traps
 import postponed_merged_traps
 import postponed_name_traps
 import postponed_note_traps
@@ -27,17 +28,16 @@ import reporting_systems
 import summary_systems
 from postponed_conditions import (
     ALL_OBJECTS,
+    BESIDES,
     BUDGETS,
     CIRCLES,
     COMPARED,
     CONSTRAINTS,
     CORRECTED,
-    CORRECTED_NONE,
-    CORRECTED_VALUE,
     COUNTED,
-    DECIDED_ALONE,
     EQUAL_SLOTS,
     FAIRNESS,
+    INPUTS,
     ISSUED,
     KEPT_OBJECTS,
     LAST,
@@ -46,7 +46,6 @@ from postponed_conditions import (
     NOTES,
     NUMBERS,
     OTHER_NAMES,
-    OWN_NOTES,
     PROMISES,
     READS,
     REST,
@@ -141,7 +140,7 @@ TRAPS: dict[Callable[[], System[Any]], list[Condition]] = {
     postponed_merged_traps.an_early_step_of_the_second: [OTHER_NAMES],
     postponed_merged_traps.an_early_step_of_the_third: [OTHER_NAMES],
     postponed_merged_traps.the_first_one_stops: [OTHER_NAMES, CORRECTED],
-    postponed_merged_traps.named_after_what_was_there: [NOTES, CORRECTED],
+    postponed_merged_traps.named_after_what_was_there: [INPUTS, NOTES, CORRECTED, REST_ALONE],
     postponed_number_traps.two_of_three_numbers: [ISSUED],
     postponed_pause_traps.stays_behind: [CORRECTED],
     postponed_pause_traps.noted_on_the_way: [NOTES],
@@ -153,36 +152,39 @@ TRAPS: dict[Callable[[], System[Any]], list[Condition]] = {
     postponed_number_traps.taken_back_by_the_second: [NUMBERS],
     postponed_number_traps.a_step_takes_it_back: [NUMBERS],
     postponed_number_traps.a_step_takes_it_back_on_the_way: [NUMBERS],
-    postponed_order_traps.chooses_for_ever: [REST_ALONE],
+    postponed_order_traps.chooses_for_ever: [INPUTS, REST_ALONE],
     postponed_order_traps.restless_after_a_copy_of_another: [REST_ALONE],
-    postponed_order_traps.restless_before_a_last_step: [REST_ALONE],
-    postponed_order_traps.scandal: [CORRECTED],
-    postponed_order_traps.scandal_for_good: [CORRECTED],
-    postponed_order_traps.scandal_among_many_words: [CORRECTED],
-    postponed_promise_traps.overdue_and_not_promised: [PROMISES, CORRECTED],
+    postponed_order_traps.restless_before_a_last_step: [INPUTS, REST_ALONE],
+    postponed_order_traps.scandal: [INPUTS, CORRECTED, REST_ALONE],
+    postponed_order_traps.scandal_for_good: [INPUTS, CORRECTED, REST_ALONE],
+    postponed_order_traps.scandal_among_many_words: [INPUTS, CORRECTED, REST_ALONE],
+    postponed_promise_traps.overdue_and_not_promised: [REST_ALONE, PROMISES, CORRECTED],
     postponed_promise_traps.nobody_promised: [FAIRNESS, PROMISES],
     postponed_promise_traps.limited_copies: [BUDGETS],
     postponed_promise_traps.claims_in_between: [SILENCE],
     postponed_promise_traps.again_and_again: [CIRCLES, REST_ALONE],
-    postponed_promise_traps.two_owners: [REST, REST_ALONE],
-    postponed_promise_traps.never_at_rest_alone: [REST_ALONE],
+    postponed_promise_traps.two_owners: [INPUTS, REST, REST_ALONE],
+    postponed_promise_traps.never_at_rest_alone: [INPUTS, REST_ALONE],
     postponed_promise_traps.never_at_rest_with_a_note: [REST_ALONE],
     postponed_promise_traps.stopped_before_the_end: [CORRECTED],
     postponed_promise_traps.never_taken_back: [CORRECTED],
-    postponed_promise_traps.keeps_the_last: [CORRECTED_VALUE],
-    postponed_promise_traps.keeps_nothing: [CORRECTED_NONE],
-    postponed_promise_traps.highest_so_far: [CORRECTED],
+    postponed_promise_traps.keeps_the_last: [CORRECTED],
+    postponed_promise_traps.keeps_nothing: [INPUTS, CORRECTED, REST_ALONE],
+    postponed_promise_traps.highest_so_far: [INPUTS, CORRECTED, REST_ALONE],
     postponed_promise_traps.note_on_the_way: [NOTES, REST_ALONE],
-    postponed_divided_traps.follows_its_own_report: [DECIDED_ALONE],
-    postponed_divided_traps.follows_a_report_of_another: [READS, DECIDED_ALONE],
-    postponed_divided_traps.corrects_only_with_its_copies: [DECIDED_ALONE],
-    postponed_divided_traps.follows_two_notes: [OWN_NOTES],
+    postponed_divided_traps.follows_its_own_report: [INPUTS],
+    postponed_divided_traps.follows_a_report_of_another: [READS, INPUTS],
+    postponed_divided_traps.corrects_only_with_its_copies: [INPUTS],
+    postponed_divided_traps.follows_two_notes: [INPUTS],
     postponed_divided_traps.acts_last_itself: [LAST],
-    postponed_divided_traps.a_late_rollout_goes_on: [DECIDED_ALONE],
     postponed_divided_traps.writes_both_in_one_step: [STEPS],
     postponed_divided_traps.reports_both_in_one_step: [STEPS],
-    postponed_odd_traps.one_gauge_sticks: [CORRECTED],
-    postponed_odd_traps.looks_at_one_more_dial: [CORRECTED],
+    postponed_guard_traps.compares_only_the_sum: [INPUTS, REST_ALONE, CORRECTED],
+    postponed_guard_traps.assigns_after_the_guard: [CORRECTED],
+    postponed_guard_traps.rings_when_it_changes: [BESIDES],
+    postponed_guard_traps.forgets_one_entry: [CORRECTED],
+    postponed_odd_traps.one_gauge_sticks: [INPUTS, CORRECTED, REST_ALONE],
+    postponed_odd_traps.looks_at_one_more_dial: [INPUTS, CORRECTED, REST_ALONE],
     postponed_name_traps.first_the_name_then_the_value: [READS],
     postponed_name_traps.about_one_name: [NAMES],
     postponed_name_traps.one_name_is_special: [NAMES],
@@ -193,6 +195,7 @@ TRAPS: dict[Callable[[], System[Any]], list[Condition]] = {
 """For each trap, the conditions that detect it."""
 
 OTHER_TRAPS = (
+    postponed_divided_traps.a_late_rollout_goes_on,
     recomputing_traps.read_while_behind,
     recomputing_traps.stopped_while_behind,
     recomputing_traps.stopped_by_another_copy,
@@ -211,11 +214,16 @@ OTHER_TRAPS = (
     postponed_odd_traps.runs_while_the_light_is_on,
     postponed_pause_traps.another_clock,
     postponed_pause_traps.before_a_step_and_a_pause,
-    postponed_promise_traps.fails_on_the_way,
 )
 """Traps whose conditions cannot be switched off alone."""
 
-HARMLESS = (postponed_comparisons.stays, postponed_pause_traps.up_to_date, postponed_name_traps.removed_with_its_name)
+HARMLESS = (
+    postponed_comparisons.stays,
+    postponed_pause_traps.up_to_date,
+    postponed_name_traps.removed_with_its_name,
+    postponed_guard_traps.guarded_copy,
+    postponed_guard_traps.recomputes_all_entries,
+)
 """Systems in which nobody notices that an action acted late."""
 
 
@@ -234,10 +242,7 @@ def test_every_condition_is_needed(trap, monkeypatch):
     assert mistakes(trap()) != []
 
 
-@pytest.mark.parametrize(
-    "harmless",
-    [postponed_comparisons.stays, postponed_pause_traps.up_to_date, postponed_name_traps.removed_with_its_name],
-)
+@pytest.mark.parametrize("harmless", HARMLESS)
 def test_properties_that_see_no_difference(harmless):
     """Properties are proved that see no difference, whatever the reports or names are meanwhile."""
     compiled = Compiled(harmless())

@@ -1,68 +1,62 @@
-"""The actions of the Kubernetes model that recompute fields keep their promises.
+"""The actions of the Kubernetes model that recompute fields come to rest, whatever reports they find.
 
-Checks of clusters rely on this without trying it. Here it is tried in every state of systems that together use
-everything that the model can do.
+A check verifies this only where these reports are settled, and trusts it where a stopped component has left them
+behind. Here they get other values, in random runs of systems that together use everything that the model can do.
 """
 
 from __future__ import annotations
 
+import random
 from functools import cache
 
 import pytest
 from variety import SYSTEMS
 
-from clusterproof import Bounds
-from clusterproof.checker.engines.choice import run_learned
-from clusterproof.checker.engines.postponed import restoring
-from clusterproof.checker.engines.postponed.proving import prove
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.searching.memo import remember
+from clusterproof.compiled import Compiled, patch
+from clusterproof.instances import Instance
 from clusterproof.models.kubernetes.cluster import COMPONENTS
-from clusterproof.properties.catalogue import CATALOGUE
 
-MOST_STATES = 10_000
+STATES = 150
 
-PROPERTIES = [judged for parts in CATALOGUE.values() for judged in parts]
+
+def after(compiled: Compiled, row: str, instance: Instance) -> list[str]:
+    """Return the rows after the steps of an instance."""
+    steps = (compiled.step(row, instance, outcome) for outcome in compiled.evaluate_with(row, instance).outcomes)
+    return [step.row for step in steps if step is not None and step.row != row]
 
 
 @cache
-def kept(name: str) -> dict[str, bool]:
-    """Search a system, and return which promises were tried, each with whether it was kept."""
-    found: dict[str, bool] = {}
-
-    def noting(what, tried, who):
-        def noted(self, *rest):
-            holds = tried(self, *rest)
-            for each in who(self, *rest):
-                found[f"{each} {what}"] = found.get(f"{each} {what}", True) and holds
-            return holds
-
-        return noted
-
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(restoring, "is_built_in", lambda _: False)
-        restores = restoring.Restoring
-        patch.setattr(restores, "rests", noting("rests", restores.rests, lambda self, _: self._actions))
-        alone = noting("decides alone", restores.decides_alone, lambda _, instance, *__: [instance.action])
-        patch.setattr(restores, "decides_alone", alone)
-        compiled = Compiled(SYSTEMS[name]())
-        abouts = [about for judged in PROPERTIES for about in compiled.property_instances(judged)]
-        prove(compiled, abouts, Options(bounds=Bounds(states=MOST_STATES)), run_learned)
+def rests(name: str) -> dict[str, bool]:
+    """Return for each action that acted with stale reports whether it had always nothing to do afterwards."""
+    compiled, chance, found = Compiled(SYSTEMS[name]()), random.Random(0), dict[str, bool]()
+    remember(compiled)
+    recomputed, schema = compiled.evaluator.declared_writes.recomputed, compiled.schema
+    own = {each: recomputed(each.action, each.arguments) for each in compiled.instances if each.action.recomputes}
+    rows = [chance.choice(compiled.initial_rows())]
+    while len(rows) < STATES:
+        rows.append(chance.choice([step.row for step in compiled.steps(rows[-1]).steps] or compiled.initial_rows()))
+    for row in rows:
+        for slots in own.values():
+            earlier = chance.choice(rows)
+            holders = {schema.entries[slot] for slot in slots} - slots - {-1}
+            if all(row[slot] == earlier[slot] for slot in holders):  # the report of an object that exists in both
+                row = patch(row, tuple((slot, earlier[slot]) for slot in slots))  # noqa: PLW2901
+        for instance in own:
+            for changed in after(compiled, row, instance):
+                action = str(instance.action)
+                found[action] = found.get(action, True) and not after(compiled, changed, instance)
     return found
 
 
 @pytest.mark.parametrize("name", SYSTEMS)
-def test_promises_are_kept(name):
-    """What an action recomputes depends on nothing that it wrote before, and the rest of its writes neither."""
-    assert [promise for promise, holds in kept(name).items() if not holds] == []
+def test_one_step_is_enough(name):
+    """With the reports of other moments, an action has nothing more to do after it has acted once."""
+    assert [action for action, does in rests(name).items() if not does] == []
 
 
-def test_every_promise_is_tried():
-    """Each action that recomputes fields is tried in some system."""
-    actions = [action for component in COMPONENTS for action in component.actions]
-    promised = {f"{action} rests" for action in actions if action.recomputes}
-    tried = {promise for name in SYSTEMS for promise in kept(name)}
+def test_every_action_is_tried():
+    """Each action that recomputes fields acts in some system."""
+    recomputing = {str(action) for component in COMPONENTS for action in component.actions if action.recomputes}
 
-    assert promised <= tried
-    assert "disruption-controller.sync decides alone" in tried
-    assert "replicaset-controller.update_status decides alone" in tried
+    assert recomputing <= {action for name in SYSTEMS for action in rests(name)}

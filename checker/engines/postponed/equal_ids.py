@@ -1,4 +1,4 @@
-"""Finds ids that are equal in a state, so that one of them is enough, and states that differ only by names."""
+"""Looks at the states that a search has left out because they differ from others only by names."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ Look = Callable[[str], Collection[int]]
 
 @define(eq=False)
 class EqualIds:
-    """The interchangeable ids of a system, and which of them are equal in a state.
+    """The interchangeable ids of a system.
 
     classes: each with the type of its ids, as in EngineRun.
     """
@@ -34,8 +34,6 @@ class EqualIds:
     compiled: Compiled
     classes: Collection[tuple[Any, frozenset[Any]]]
     _names: AllNames = field(init=False)
-    _row: str = field(init=False, default="")
-    _repeated: list[Renamer] = field(init=False, factory=list)
 
     def __attrs_post_init__(self) -> None:
         self._names = AllNames(self.compiled, _joined(self.classes))
@@ -47,22 +45,6 @@ class EqualIds:
     @cached_property
     def _equal_slots(self) -> dict[int, list[int]]:
         return slots_of_equals(self.compiled, self._names.classes)
-
-    def without_repeated(self, row: str, slots: Collection[int], tried: Iterable[Function | None]) -> list[int]:
-        """The slots without those that only repeat another one: exchanging two ids takes it there, and changes nothing.
-
-        tried: the functions that read these slots. If they ignore names, they do the same if one of the two has another
-        value. Others were compared only in states that occur, and may still distinguish the ids in any other.
-        """
-        ignore_names = all(each is not None and is_declared_to_ignore_names(each) for each in tried)
-        if not ignore_names or self._equal_slots.keys().isdisjoint(slots):
-            return list(slots)
-        if row != self._row:
-            self._row, self._repeated = row, self._find_repeated(row)
-        left = set(slots)
-        for exchange in self._repeated:
-            left -= {slot for slot in left if exchange.moved[slot] < slot and exchange.moved[slot] in left}
-        return [slot for slot in slots if slot in left]
 
     def under_other_names(self, tried: Iterable[Function | None], look: Look) -> Look:
         """The same look at a state and at all that differ only by names, because only one of them was kept.
@@ -86,20 +68,6 @@ class EqualIds:
             return seen
 
         return look_at_all
-
-    def _find_repeated(self, row: str) -> list[Renamer]:
-        """For each id that is equal to an earlier one the renaming that exchanges them."""
-        found = []
-        for number, each in enumerate(self._names.classes):
-            first: list[Any] = []
-            for identity in each.ids:
-                exchanges = (self._names.exchange((number, earlier), (number, identity)) for earlier in first)
-                equal = next((exchange for exchange in exchanges if exchange.fixes_row(row)), None)
-                if equal is None:
-                    first.append(identity)
-                else:
-                    found.append(equal)
-        return found
 
 
 def _joined(classes: Iterable[tuple[Any, frozenset[Any]]]) -> tuple[IdClass, ...]:

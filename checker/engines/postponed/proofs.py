@@ -14,7 +14,7 @@ from clusterproof.checker.engines.learned.orbits.all_names import TooManyNamesEr
 from clusterproof.checker.engines.postponed.comparing import Comparing
 from clusterproof.checker.engines.postponed.equal_ids import EqualIds
 from clusterproof.checker.engines.postponed.names import Names
-from clusterproof.checker.engines.postponed.restoring import Restoring
+from clusterproof.checker.engines.postponed.settling import Settling
 from clusterproof.checker.engines.postponed.waiting import Waiting
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.answers import Answer, EngineRun, alternatives, plain
@@ -27,23 +27,28 @@ from clusterproof.components import Action
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.instances import Instance, PropertyInstance
+from clusterproof.surroundings import is_built_in
 
 NOT_EXPECTED = UserCodeError, SpecError, ImpureError, TooManyNamesError
-"""What may be raised for values that a function does not expect, and that are only tried."""
+"""What may be raised for a step that is only imagined, or for a state under other names."""
 
 
 @define(eq=False, slots=False)
 class Proofs:
-    """The answers of a search that hold in all orders. waiting: the system that was searched."""
+    """The answers of a search that hold in all orders.
+
+    waiting: the system that was searched. reads_stale_reports: some answers trust built-in actions, see `_rests`.
+    """
 
     waiting: Waiting
     run: EngineRun
     answers: tuple[Answer, ...] = field(init=False, default=())
+    reads_stale_reports: bool = field(init=False, default=False)
     compiled: Compiled = field(init=False)
 
     def __attrs_post_init__(self) -> None:
         self.compiled = self.waiting.compiled
-        if self._may_miss_states() or self._somebody_counts_writes() or self._entangled:
+        if self._may_miss_states() or self._somebody_counts_writes():
             return
         groups = Names(self.waiting, self.run).groups()
         unaffected = (answers for answers in groups if self._is_unaffected(answers[0].about.judged, answers))
@@ -61,7 +66,6 @@ class Proofs:
                 found[answer.about] = {each.action for each, own in writes.items() if not own.isdisjoint(seen)}
                 if at_rest or judged.kind in LIVENESS:
                     found[answer.about] |= self.waiting.noting
-                found[answer.about] |= self._entangled
         return {about: actions for about, actions in found.items() if actions}
 
     def obstacles(self) -> Iterator[str]:
@@ -76,7 +80,7 @@ class Proofs:
     # ---------------------------------------------------------------- for all properties
     def _may_miss_states(self) -> bool:
         """Whether the search may not have found every state of the others: where postponed actions never rest."""
-        return not self.run.exhaustive or self.run.ends is None or not self._restoring.comes_to_rest()
+        return not self.run.exhaustive or self.run.ends is None or not self._settling.has_no_circle()
 
     def _somebody_counts_writes(self) -> bool:
         """Whether anybody holds a serial number, and so notices every write, or can see that there is none yet."""
@@ -93,20 +97,6 @@ class Proofs:
         slots = [*held, *issued]
         rows = self.run.rows.distinct({*slots, *(schema.entries[slot] for slot in slots)} - {-1})
         return any(is_noted(row, slot) for row in rows for slot in slots)
-
-    @cached_property
-    def _entangled(self) -> set[Action[Any]]:
-        """The actions of which the fields that they write at once may depend on those that wait."""
-        if self._may_miss_states():
-            return set()
-        entangled, written = set[Action[Any]](), self.waiting.written
-        for each, early in self.waiting.early.items():
-            if each.action is not None and each.action not in entangled:
-                with suppress(*NOT_EXPECTED):
-                    if self._restoring.decides_alone(each, early, written, self.run.rows):
-                        continue
-                entangled.add(each.action)
-        return entangled
 
     # ---------------------------------------------------------------- for one property
     def _is_unaffected(self, judged: Property[Any], answers: Sequence[Answer]) -> bool:
@@ -126,7 +116,7 @@ class Proofs:
                 return False
             if judged.kind in RESPONSES:  # proved in merged states, so all objects got their responses at the same time
                 return not seen
-            return not seen or (not silent and self._restores(abouts, silent, self.run.ends))
+            return not seen or (not silent and self._reads_what_is_settled(abouts, silent, self.run.ends))
         return False
 
     def _only_compares(self, abouts: Sequence[PropertyInstance]) -> bool:
@@ -143,14 +133,14 @@ class Proofs:
             return False
         if not self.waiting.at_rest.get(abouts[0].judged):
             return True
-        return self._rests and self._restores(abouts, silent, self.run.pauses)
+        return self._rests and self._reads_what_is_settled(abouts, silent, self.run.pauses)
 
-    def _restores(
+    def _reads_what_is_settled(
         self, abouts: Sequence[PropertyInstance], silent: Collection[PropertyInstance], states: Rows | None
     ) -> bool:
         """Whether a property says the same in these states, whatever postponed actions wrote before."""
         return states is not None and all(
-            self._restoring.restores(about, states, silent=about in silent) for about in abouts
+            self._settling.says_the_same(about, states, silent=about in silent) for about in abouts
         )
 
     def _is_open(self, answer: Answer) -> bool:
@@ -166,20 +156,30 @@ class Proofs:
 
     @cached_property
     def _rests(self) -> bool:
-        """Whether postponed actions come to rest in the same way after they once acted early."""
+        """Whether postponed actions come to rest in all orders.
+
+        One that reads a report of a stopped component may find any value there. Built-in ones are trusted to rest then.
+        """
         ends, pauses, turns = self.run.ends, self.run.pauses, self.run.turns
         if ends is None or pauses is None or turns is None or self.waiting.noting:
             return False
-        return self._restoring.rests(JoinedRows((ends, pauses, turns)))
+        states = JoinedRows((ends, pauses, turns))
+        unsure = [action for action in self.waiting.actions if not self._settling.rests(action, states)]
+        self.reads_stale_reports = bool(unsure)
+        return all(is_built_in(action.function) for action in unsure)
 
     @cached_property
-    def _restoring(self) -> Restoring:
-        return Restoring(
+    def _settling(self) -> Settling:
+        return Settling(
             compiled=self.compiled,
             own=self.waiting.recomputed,
             sources=self.waiting.sources,
             equal=self._equal,
         )
+
+    @cached_property
+    def _memo(self) -> Memo:
+        return Memo(self.compiled)
 
     @cached_property
     def _equal(self) -> EqualIds:
@@ -192,7 +192,7 @@ class Proofs:
         These steps change nothing that it reads except serial numbers, but it may depend on who acts. silent: the
         objects about which it made no claim.
         """
-        memo, said = Memo(self.compiled), False
+        memo, said = self._memo, False
 
         def look_at_step(row: str, about: PropertyInstance, by: Instance) -> Collection[int]:
             nonlocal said
@@ -232,7 +232,7 @@ class Proofs:
         compiled = self.compiled
         slots = (compiled.writable(by) or frozenset()).intersection(self.waiting.issuing)
         issued = tuple((slot, compiled.schema.encode(slot, compiled.next_serial)) for slot in slots)
-        changes = self._restoring.changes(by, row, early) if early else ()
-        rows = {row, *(patch(row, each) for each in changes)}
+        outcomes = self._memo.evaluate(row, by).outcomes if early else ()
+        rows = {row, *(patch(row, outcome.within(early).writes) for outcome in outcomes)}
         for count in range(len(issued) + 1):
             yield from (patch(each, some) for each in rows for some in combinations(issued, count))

@@ -67,10 +67,11 @@ def prove(
             tell(_lines(found.fields, str(found)))
             continue
         proofs = Proofs(attempt, run)
+        trusted = [Reduction.STALE_REPORTS] if proofs.reads_stale_reports else []
         runs.append(
             attrs.evolve(
                 run,
-                answers=tuple(answer.using(*used) for answer in proofs.answers),
+                answers=tuple(answer.using(*used, *trusted) for answer in proofs.answers),
                 fired=run.fired | {*attempt.writes},
                 postponed=True,
                 possible_marks=frozenset(marks_named_by(action.function for action in actions)),

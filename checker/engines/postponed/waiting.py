@@ -190,15 +190,23 @@ class Waiting:
         writes = [write for outcome in found.outcomes for write in outcome.writes if write[0] in self.issuing]
         return any(decode[slot][ord(value)] is None for slot, value in writes)
 
+    def _note_postponed(self, who: Instance, found: Evaluation) -> None:
+        """The same for a postponed action. It has to be a function of other fields than those that it recomputes."""
+        inputs, early = self.written & found.inputs, self.early.get(who, frozenset())
+        self.sources.setdefault(who, set()).update(inputs)
+        if who.action and self.takes_back(found):
+            raise CannotWait(_everything(who.action), "it takes a serial number back")  # a step property may see it
+        if own := inputs & self.recomputed[who]:
+            raise CannotWait(self._owners(own), "the action reads it; assign it and call require_change() instead")
+        if not early.isdisjoint(found.guard.besides):  # whether these are written depends on the comparison
+            inputs |= self.written & found.guard.slots
+        if early and inputs:
+            raise CannotWait(self._owners(inputs), f"what {_name(who)} writes at once may depend on it")
+
     def _note_action(self, row: str, who: Instance, found: Evaluation, read: frozenset[int]) -> None:
         """The same for an action. read: what it reads that postponed ones write."""
         if who in self.writes:
-            self.sources.setdefault(who, set()).update(read)
-            if who.action and self.takes_back(found):
-                raise CannotWait(_everything(who.action), "it takes a serial number back")  # a step property may see it
-            reports = read - self.recomputed[who] if who in self.early else ()
-            if reports:  # of others, or its own notes: what it writes at once may follow from them
-                raise CannotWait(self._owners(reports), f"what {_name(who)} writes at once may depend on it")
+            self._note_postponed(who, found)
             return
         noticed = set(read - found.soft_reads)
         for outcome in found.outcomes:

@@ -5,7 +5,7 @@ Source: pkg/controller/deployment/sync.go (syncDeploymentStatus, checkPausedCond
 
 from __future__ import annotations
 
-from clusterproof import cover, require
+from clusterproof import cover, require, require_change
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver, rollout_progress
 from clusterproof.models.kubernetes.components.deployment_controller import (
@@ -45,15 +45,14 @@ def update_status(c: Cluster, d: DeploymentId) -> None:
     """
     deployment = require(c.deployments.get(d))
     require(claims_and_reports_are_made(c, d))
-    before, after = counts_of(deployment), counted(c, d)
-    report = None
+    after, report = counted(c, d), None
     if d in c.rollout_progress and _is_judged(c, d):
-        report = rollout_progress.judged(c, d, manifest_of(c, d), before, after)
-    changes = report is not None and rollout_progress.changes(c, d, report)
-    require(before != after or changes)
+        report = rollout_progress.judged(c, d, manifest_of(c, d), counts_of(deployment), after)
     deployment.observed = True
     deployment.status_replicas, deployment.updated_replicas = after.replicas, after.updated_replicas
     deployment.ready_replicas, deployment.available_replicas = after.ready_replicas, after.available_replicas
+    if report is None or not rollout_progress.changes(c, d, report):
+        require_change()
     if report is not None:
         _cover_deadline(c, d, report)
         rollout_progress.write(c, d, manifest_of(c, d), report)

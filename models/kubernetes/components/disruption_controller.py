@@ -5,14 +5,14 @@ Source: pkg/controller/disruption/disruption.go
 
 from __future__ import annotations
 
-from clusterproof import Component, Timer, require, weak
+from clusterproof import Component, Timer, require, require_change, weak
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver, ownership
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.decisions import disruption as decisions
 from clusterproof.models.kubernetes.decisions.disruption import BudgetStatus, CoveredPod
 from clusterproof.models.kubernetes.decisions.selectors import matches
-from clusterproof.models.kubernetes.state import Cluster, PodDisruptionBudget
+from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import (
     BudgetId,
     ControllerRevisionId,
@@ -105,29 +105,18 @@ def sync(c: Cluster, b: BudgetId) -> None:
     require(budget.exists)
     wanted = wanted_status(c, b)
     if wanted is None:
-        require(budget.disruptions_allowed != 0)
         budget.disruptions_allowed = 0
+        require_change()
         apiserver.update(c, budget)
         return
     going = [p for p in c.scope.pods_of_budget[b] if p in c.pods and _is_settled(c, p)]
-    require(bool(going) or _differs(budget, wanted))
     budget.expected_pods, budget.desired_healthy = wanted.expected_pods, wanted.desired_healthy
     budget.current_healthy, budget.disruptions_allowed = wanted.current_healthy, wanted.disruptions_allowed
     budget.observed = True
     for p in going:
         c.pods[p].disrupted = Timer()
+    require_change()
     apiserver.update(c, budget)
-
-
-def _differs(budget: PodDisruptionBudget, wanted: BudgetStatus) -> bool:
-    """Whether the status is out of date. The first difference decides, so that checks ask about fewer states."""
-    return (
-        budget.current_healthy != wanted.current_healthy
-        or budget.disruptions_allowed != wanted.disruptions_allowed
-        or budget.desired_healthy != wanted.desired_healthy
-        or budget.expected_pods != wanted.expected_pods
-        or not budget.observed
-    )
 
 
 def _is_settled(c: Cluster, p: PodId) -> bool:

@@ -5,7 +5,7 @@ Source: staging/src/k8s.io/endpointslice/reconciler.go
 
 from __future__ import annotations
 
-from clusterproof import Component, require, weak
+from clusterproof import Component, require, require_change, weak
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver, node_objects
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
@@ -49,14 +49,9 @@ def _selects(c: Cluster, s: ServiceId, p: PodId) -> bool:
     return all(labels.get(key) == value for key, value in selector.items())
 
 
-def _is_stale(p: PodId, c: Cluster, s: ServiceId) -> bool:
-    endpoint = c.services[s].endpoints.get(p)
-    return wanted_condition(c, s, p) is not (None if endpoint is None else endpoint.condition)
-
-
-def _is_left(p: PodId, c: Cluster) -> bool:
-    """Whether the pod of an endpoint no longer exists."""
-    return p not in c.pods
+def _wanted_endpoint(p: PodId, c: Cluster, s: ServiceId) -> Endpoint | None:
+    condition = wanted_condition(c, s, p)
+    return None if condition is None else Endpoint(condition=condition)
 
 
 @controller.action(
@@ -68,18 +63,8 @@ def sync(c: Cluster, s: ServiceId) -> None:
     """Write the complete slice if it differs from the pods."""
     service = c.services[s]
     require(service.exists)
-    pods = c.scope.pods_of_service[s]
-    left = service.endpoints.matching(_is_left, c, among=pods)
-    stale = c.pods.matching(_is_stale, c, s, among=pods)
-    require(bool(left or stale))
-    for p in (*left, *stale):
-        wanted = wanted_condition(c, s, p)
-        if wanted is None:
-            del service.endpoints[p]
-        elif p in service.endpoints:
-            service.endpoints[p].condition = wanted
-        else:
-            service.endpoints[p] = Endpoint(condition=wanted)
+    service.endpoints.recompute(_wanted_endpoint, c, s, among=c.scope.pods_of_service[s])
+    require_change()
     if c.scope.services[s].cluster_ip == "None":  # no proxy has rules for it, because DNS uses the slice
         note_answers(c, s)
     apiserver.update(c, service)

@@ -6,7 +6,7 @@ pkg/controller/replicaset/replica_set.go
 
 from __future__ import annotations
 
-from clusterproof import Component, choose, cover, require, weak
+from clusterproof import Component, choose, cover, require, require_change, weak
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver, ownership
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
@@ -117,9 +117,7 @@ def update_status(c: Cluster, r: ReplicaSetId) -> None:
     pods = c.scope.replica_sets[r].pods
     ready = c.pods.count(_is_ready, c, r, among=pods)
     available = c.pods.count(_is_available, c, r, among=pods)
-    counts = (_active_count(c, r), ready, available)
-    differs = rs.available_replicas != available or not rs.observed  # then checks need not read the other counters
-    require(differs or counts != (rs.status_replicas, rs.ready_replicas, available))
     rs.observed = True
-    rs.status_replicas, rs.ready_replicas, rs.available_replicas = counts
+    rs.status_replicas, rs.ready_replicas, rs.available_replicas = _active_count(c, r), ready, available
+    require_change()
     apiserver.update(c, rs)

@@ -1,0 +1,130 @@
+"""Which reports are the same in all orders of steps, once the postponed actions have come to rest.
+
+A slot is settled in a state if its action assigns it there, and reads only settled slots and those that no postponed
+action writes. Then the action assigns the same value whatever it wrote before, and has nothing to do afterwards. This
+is read off the evaluation: no other values are tried.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping
+from functools import partial
+from typing import Any
+
+from attrs import field
+
+from clusterproof.checker.engines.postponed.equal_ids import EqualIds, Function
+from clusterproof.checker.searching.memo import Memo
+from clusterproof.checker.searching.rows import Rows, told_apart
+from clusterproof.compiled import Compiled
+from clusterproof.components import Action
+from clusterproof.data_classes import define
+from clusterproof.evaluation import Judgement
+from clusterproof.instances import Instance, PropertyInstance
+
+
+@define(eq=False, kw_only=True)
+class Settling:
+    """Finds out what is settled in the states of a search.
+
+    own: for each postponed instance the slots that it recomputes. sources: what it was seen to read that postponed
+    instances write. equal: the ids by which states were merged.
+    """
+
+    compiled: Compiled
+    own: Mapping[Instance, frozenset[int]]
+    sources: Mapping[Instance, set[int]]
+    equal: EqualIds
+    _owner: dict[int, Instance] = field(init=False)
+    _memo: Memo = field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self._memo = Memo(self.compiled)
+        self._owner = {slot: instance for instance, slots in self.own.items() for slot in slots}
+
+    @property
+    def _actions(self) -> set[Action[Any] | None]:
+        return {instance.action for instance in self.own}
+
+    def has_no_circle(self) -> bool:
+        """Whether no slot is recomputed twice, and no postponed instance depends on itself through others."""
+        if len(self._owner) < sum(map(len, self.own.values())):
+            return False
+        left = {one: {self._owner.get(slot) for slot in self.sources.get(one, ())} for one in self.own}
+        while free := [one for one, read in left.items() if read.isdisjoint(left)]:
+            for one in free:
+                del left[one]
+        return not left
+
+    def rests(self, action: Action[Any], states: Rows) -> bool:
+        """Whether an action reads only what is settled in these states, so that it comes to rest in all orders."""
+
+        def is_settled(row: str, reads: set[int]) -> bool:
+            known: dict[Instance, Collection[int] | None] = {}
+            return all(self._settled_by(one, row, reads, known) is not None for one in instances)
+
+        instances = [one for one in self.own if one.action is action]
+        return self._everywhere(states, self._actions, is_settled)
+
+    def says_the_same(self, about: PropertyInstance, states: Rows, *, silent: bool) -> bool:
+        """Whether a property holds in these states, and reads only what is settled.
+
+        silent: it has made no claim so far, and may not make one. Raises the exceptions of the property.
+        """
+        return self._everywhere(states, {about.judged, *self._actions}, partial(self._holds, about, silent=silent))
+
+    def _everywhere(
+        self, states: Rows, functions: Collection[Function | None], holds: Callable[[str, set[int]], bool]
+    ) -> bool:
+        """Whether something holds in all states, under all names. holds: adds what it reads of a row to the set."""
+        always = True
+
+        def look(row: str) -> Collection[int]:
+            nonlocal always
+            reads: set[int] = set()
+            always = always and holds(row, reads)
+            return reads
+
+        told_apart(states, set(), self.equal.under_other_names(functions, look))
+        return always
+
+    def _holds(self, about: PropertyInstance, row: str, reads: set[int], *, silent: bool) -> bool:
+        judgement, read = self._judge(about, row)
+        reads |= read
+        return judgement.holds and not (silent and judgement.claims) and self._are_settled(read, row, reads, {})
+
+    def _judge(self, about: PropertyInstance, row: str) -> tuple[Judgement, set[int]]:
+        """What a property says about a state, or about the time that passes in it, and what it reads for that."""
+        if about.judged.kind != "step":
+            judgement = self._memo.judge(about, row)
+            return judgement, set(judgement.reads)
+        later = self.compiled.advance_clock(row)
+        judgement = self._memo.judge(about, row, later[1] if later else row, self.compiled.clock.info)
+        reads = {slot % len(row) for slot in judgement.reads}
+        timers = {*self.compiled.timer_slots, *self.compiled.derived_slots}
+        return judgement, reads if reads.isdisjoint(
+            timers
+        ) else reads | timers  # the next one decides how long it takes
+
+    def _are_settled(
+        self, slots: Collection[int], row: str, reads: set[int], known: dict[Instance, Collection[int] | None]
+    ) -> bool:
+        owned = (slot for slot in slots if slot in self._owner)
+        return all(slot in (self._settled_by(self._owner[slot], row, reads, known) or ()) for slot in owned)
+
+    def _settled_by(
+        self, instance: Instance, row: str, reads: set[int], known: dict[Instance, Collection[int] | None]
+    ) -> Collection[int] | None:
+        """The slots that an instance settles in a row; None if it may do something else in other orders.
+
+        reads: gets what the answer depends on. known: the answers so far for this row.
+        """
+        if instance not in known:
+            known[instance] = None  # so it stays if the instance depends on itself
+            found = self._memo.evaluate(row, instance)
+            writes = [write for outcome in found.outcomes for write in outcome.writes]
+            assigned = found.guard.slots.union(slot for slot, _ in writes)
+            reads.update(found.reads, (slot for slot, _ in writes))
+            if all(row[slot] == value for slot, value in writes) and self._are_settled(found.inputs, row, reads, known):
+                known[instance] = assigned
+        return known[instance]

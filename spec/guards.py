@@ -1,0 +1,89 @@
+"""The comparisons that the checker makes for an action, so that the action need not read what it recomputes.
+
+`require_change` and `Table.recompute` read fields only to see whether assigning them changes anything. Whatever they
+find there, the fields have the assigned values afterwards. Partial-order reduction relies on this: see docs/adr/0064.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any
+
+from attrs import Factory
+
+from clusterproof.data_classes import define, frozen
+from clusterproof.folds import Fold
+
+
+@frozen
+class Guard:
+    """What was compared in an evaluation, also in runs that turned out to change nothing.
+
+    slots: they have their assigned values afterwards. reads: those that nothing but the comparison has read. besides:
+    the slots that are written only if one of them changes.
+    """
+
+    slots: frozenset[int] = frozenset()
+    reads: frozenset[int] = frozenset()
+    besides: frozenset[int] = frozenset()
+
+
+NO_GUARD = Guard()
+
+
+@define(eq=False)
+class Comparisons:
+    """Collects the comparisons of one evaluation.
+
+    assigned: what this run had assigned when it called `require_change`; None if it did not. tables: the slots that it
+    has recomputed before. functions: for each function of `Table.recompute` the slots that it is compared with.
+    """
+
+    assigned: frozenset[int] | None = None
+    tables: frozenset[int] = frozenset()
+    functions: dict[Callable[..., Any], frozenset[int]] = Factory(dict)
+    _slots: frozenset[int] = frozenset()
+    _besides: frozenset[int] = frozenset()
+    _compared: dict[int, None] = Factory(dict)
+
+    def begin_run(self) -> None:
+        """Begin the next run of the function."""
+        self.assigned, self.tables = None, frozenset()
+
+    def note_table(self, function: Callable[..., Any], slots: frozenset[int]) -> None:
+        """Record that some entries of a Table are compared with the values of a function."""
+        if self.functions.setdefault(function, slots) != slots:  # then its reads cannot be told apart
+            self.functions[function] = frozenset()
+        if self.assigned is None:
+            self.tables = _joined(self.tables, slots)
+
+    def allows(self, row: str, writes: Sequence[tuple[int, str]]) -> bool:
+        """Whether a run with these writes is possible. The first difference ends the comparison."""
+        self._slots = _joined(self._slots, self.tables)
+        if self.assigned is None:
+            return True
+        guarded = [write for write in writes if write[0] in self.assigned]
+        self._slots = _joined(self._slots, frozenset(slot for slot, _ in guarded))
+        self._besides = self._besides.union(slot for slot, _ in writes if slot not in self.assigned)
+        for slot, value in guarded:
+            self._compared[slot] = None
+            if row[slot] != value:
+                return True
+        return False
+
+    def finish(self, reads: dict[int, str | None], folds: Iterable[Fold]) -> Guard:
+        """Add the compared slots to what the function has read, and say which of them it has not read itself."""
+        if not self._slots and not self._besides:
+            return NO_GUARD
+        wanted = set(self._slots.intersection(reads))
+        for fold in folds:
+            others = self._slots - self.functions[fold.where] if fold.where in self.functions else self._slots
+            if others:
+                wanted.update(*(others.intersection(part.slots) for part in fold.parts))
+        reads.update(self._compared)
+        return Guard(self._slots, self._slots - wanted if wanted else self._slots, self._besides)
+
+
+def _joined(one: frozenset[int], other: frozenset[int]) -> frozenset[int]:
+    """The union, without a copy if one is empty: many evaluations share the slots of a large Table."""
+    return one | other if one and other else one or other
