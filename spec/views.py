@@ -12,7 +12,7 @@ from typing import Any, NoReturn, Self
 import attrs
 
 from clusterproof.containers import Map, SetOf, Table
-from clusterproof.counting import is_there
+from clusterproof.counting import Arguments, is_there
 from clusterproof.drafts import Drafts, Node
 from clusterproof.errors import SpecError
 from clusterproof.ordered_sets import OrderedSet, has_no_order
@@ -236,7 +236,9 @@ class _TableView(_MapView, Table[Any, Any]):
         self[free] = value
         return free
 
-    def recompute(self, wanted: Callable[..., Any], /, *arguments: Any, among: Iterable[Any] | None = None) -> None:
+    def recompute(
+        self, wanted: Callable[[Any, *Arguments], Any], /, *arguments: *Arguments, among: Iterable[Any] | None = None
+    ) -> None:
         recorder, scan = self._reader.recorder, self._scan("recompute", wanted, arguments, among)
         if recorder.counting or not recorder.may_write:
             recorder.begin_change()  # raises the error

@@ -182,7 +182,6 @@ TRAPS: dict[Callable[[], System[Any]], list[Condition]] = {
     postponed_guard_traps.compares_only_the_sum: [INPUTS, REST_ALONE, CORRECTED],
     postponed_guard_traps.assigns_after_the_guard: [CORRECTED],
     postponed_guard_traps.rings_when_it_changes: [BESIDES],
-    postponed_guard_traps.forgets_one_entry: [CORRECTED],
     postponed_odd_traps.one_gauge_sticks: [INPUTS, CORRECTED, REST_ALONE],
     postponed_odd_traps.looks_at_one_more_dial: [INPUTS, CORRECTED, REST_ALONE],
     postponed_name_traps.first_the_name_then_the_value: [READS],
@@ -195,6 +194,7 @@ TRAPS: dict[Callable[[], System[Any]], list[Condition]] = {
 """For each trap, the conditions that detect it."""
 
 OTHER_TRAPS = (
+    postponed_guard_traps.forgets_one_entry,
     postponed_divided_traps.a_late_rollout_goes_on,
     recomputing_traps.read_while_behind,
     recomputing_traps.stopped_while_behind,

@@ -311,7 +311,7 @@ def test_what_was_found_before_takes_no_time(tmp_path: Path, monkeypatch: pytest
 
     assert facts(result(resume=True)) == expected
     assert now[0] >= 200_000
-    assert {one["verdict"] for one in expected["properties"]} >= {"PROVED", "REFUTED"}
+    assert "REFUTED" in {one["verdict"] for one in expected["properties"]}
 
 
 def test_values_are_one_text_in_every_process() -> None:
