@@ -19,6 +19,7 @@ from clusterproof import (
     Map,
     SetOf,
     System,
+    Timer,
     always,
     choose,
     claim,
@@ -58,6 +59,8 @@ class Room:
     on: SetOf[Lamp] = SetOf(LAMPS)
     reported: int = 0
     closed: bool = False
+    flicker: bool = False
+    night: Timer = Timer(5)
 
 
 room = Component("room", fair=weak)
@@ -93,6 +96,23 @@ def partial_order(patch: pytest.MonkeyPatch) -> System[Any]:
     """No property is thought to notice when reports are written."""
     patch.setattr(Proofs, "_is_unaffected", lambda *_: True)
     return System(Room(), components=[room], properties=[never_reports_ten])
+
+
+def stale_reports(patch: pytest.MonkeyPatch) -> System[Any]:
+    """An action that never rests after one stale report is trusted like a built-in one."""
+    patch.setattr("clusterproof.checker.engines.postponed.proofs.is_built_in", lambda _: True)
+    staff, display = Component("staff", fair=weak, runs_when=lambda s: not s.closed), Component("display", fair=weak)
+    staff.action(writes=("reported",), recomputes=True)(report.function)
+
+    @display.action(writes=("flicker",), recomputes=True)
+    def show(s: Room) -> None:
+        s.flicker = s.reported == 9 and choose([False, True])
+
+    @eventually_always
+    def night_falls(s: Room) -> Claims:
+        yield claim(s.night.due(), "time has passed")
+
+    return System(Room(), components=[room, staff, display], properties=[night_falls], budgets={report: 0})
 
 
 def late_termination(_: pytest.MonkeyPatch) -> System[Any]:
@@ -197,6 +217,7 @@ def placement_symmetry(patch: pytest.MonkeyPatch) -> System[Any]:
 LEARNED = {"engine": "learned", "symmetry": True}
 PLANTED: dict[Reduction, tuple[Plant, dict[str, Any]]] = {
     Reduction.PARTIAL_ORDER: (partial_order, {}),
+    Reduction.STALE_REPORTS: (stale_reports, {}),
     Reduction.LATE_TERMINATION: (late_termination, {}),
     Reduction.SYMMETRY: (symmetry, LEARNED),
     Reduction.DECLARED_SYMMETRY: (declared_symmetry, LEARNED),
