@@ -33,7 +33,7 @@ Budget = int | _Unbounded
 
 
 @lru_cache(maxsize=4096)
-def _annotations(function: Callable[..., None]) -> tuple[tuple[str, ...], dict[str, Any]]:
+def _annotations(function: Callable[..., object]) -> tuple[tuple[str, ...], dict[str, Any]]:
     """The names of a function's parameters, and its annotations, which take long to resolve."""
     return tuple(inspect.signature(function).parameters), typing.get_type_hints(function)
 
@@ -47,11 +47,12 @@ class Action(Generic[P]):
     of the pods and whether they exist, and "pods[p]" the same only for the pod that is the argument p. None: it may
     assign anything. recomputes: the action sets these fields to what follows from other fields; see the tutorial. last:
     the step waits until no other urgent step is possible; for what nobody notices before time passes.
+    has_result: the function is annotated to return something.
     """
 
     component: Component
     name: str
-    function: Callable[..., None]
+    function: Callable[..., object]
     fault: bool = False
     fairness: Fairness | None = None
     urgent: bool = True
@@ -59,6 +60,10 @@ class Action(Generic[P]):
     writes: tuple[str, ...] | None = None
     recomputes: bool | tuple[str, ...] = False
     last: bool = False
+    has_result: bool = field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self.has_result = getattr(self.function, "__annotations__", {}).get("return") not in (None, "None", type(None))
 
     @property
     def parameters(self) -> dict[str, Any]:
@@ -119,7 +124,7 @@ def _recomputed(where: str, fields: bool | Iterable[str], writes: tuple[str, ...
     return names
 
 
-Step = Callable[Concatenate[S, P], None]
+Step = Callable[Concatenate[S, P], object]
 
 
 @define(eq=False)
@@ -169,7 +174,7 @@ class Component:
         recomputes: bool | Iterable[str] = False,
         last: bool = False,
     ) -> Any:
-        """Register an action: a function that assigns to the state it is given and returns nothing."""
+        """Register an action: a function that assigns to the state it is given, and may return a result."""
         _refuse_unknown_fairness(f"{self.name}.action", fair)
 
         def register(given: Any) -> Action[Any]:

@@ -12,6 +12,7 @@ from typing import Any
 
 from attrs import evolve, field
 
+from clusterproof.action_results import result_of
 from clusterproof.claims import RESPONSES, Claim, Property, StepInfo, Whenever
 from clusterproof.components import Action
 from clusterproof.conditions import asking_less
@@ -39,13 +40,15 @@ NO_SLOTS: frozenset[int] = frozenset()
 class Outcome:
     """One outcome of an action: the label of its choices, and its writes as (slot, character).
 
-    issues: the slots that get the next serial number. marks: the situations that `cover` recorded.
+    issues: the slots that get the next serial number. marks: the situations that `cover` recorded. result: what the
+    action returned; the label ends with it.
     """
 
     label: str
     writes: tuple[tuple[int, str], ...]
     issues: tuple[int, ...] = ()
     marks: tuple[str, ...] = ()
+    result: Any = None
 
     def within(self, slots: frozenset[int] | None) -> Outcome:
         """The same without what is written elsewhere; None stands for all slots.
@@ -130,7 +133,8 @@ class Evaluator:
     """Evaluates functions on rows of one schema.
 
     asks_less: read only the members of sets that matter; see `conditions`. doubts: what is known about the functions.
-    new: what was added to split sets and has no slot yet; see `split_sets`.
+    new: what was added to split sets and has no slot yet; see `split_sets`. stops: if a list, it gets the exceptions
+    that end the runs of actions.
     """
 
     schema: Schema
@@ -138,6 +142,7 @@ class Evaluator:
     asks_less: bool = False
     doubts: Doubts = field(factory=Doubts)
     new: dict[int, set[Any]] = field(init=False, factory=dict)
+    stops: list[BaseException] | None = field(init=False, default=None)
     recorder: Recorder = field(init=False)
     declared_writes: DeclaredWrites = field(init=False)
     _before: Reader = field(init=False)
@@ -223,8 +228,10 @@ class Evaluator:
         recorder, enabled, returned = self.recorder, True, None
         try:
             returned = self._call(action.function, arguments)
-        except (Disabled, PoolExhausted):
+        except (Disabled, PoolExhausted) as stop:
             enabled = False
+            if self.stops is not None:
+                self.stops.append(stop)
         self._checked(self._drafts.refuse_mistakes)
         self.schema.foreign.refuse_changes(self._before.row or "", recorder.who, action.function)
         went_on = enabled and recorder.emptied  # the function swallowed it, for example with a bare `except:`
@@ -238,15 +245,13 @@ class Evaluator:
             return
         if not enabled:
             return
-        if returned is not None:
-            message = f"{recorder.who} returned {returned!r}: an action changes the state it was given and returns "
-            instead = "require(...) for 'not enabled'" if isinstance(returned, bool) else "e.g. s.n = 1, without return"
-            raise SpecError(f"{message}nothing.\n  write {instead}")
+        if returned is not None or action.has_result:
+            returned = result_of(action, returned, recorder)
         self._checked(self._drafts.commit)
         self._refuse_writes_to_deleted()
         self._refuse_open_latches()
         self.declared_writes.refuse_others(recorder.writes, action, arguments, recorder.who)
-        outcome = self._outcome()
+        outcome = self._outcome(returned)
         if not recorder.comparisons.allows(row, outcome.writes):
             return
         outcomes.append(outcome)
@@ -299,7 +304,7 @@ class Evaluator:
                 message = f"{self.recorder.who} sets {self.schema.slots[slot].path}, a Latch, to {writes[slot]!r}.\n"
                 raise SpecError(message + "  only set it to True, or declare the field as bool")
 
-    def _outcome(self) -> Outcome:
+    def _outcome(self, result: Any) -> Outcome:
         recorder, schema = self.recorder, self.schema
         writes: list[tuple[int, str]] = []
         issues: list[int] = []
@@ -316,7 +321,7 @@ class Evaluator:
                 continue
             writes.append((slot, schema.encode(slot, value)))
         marks = tuple(recorder.marks)
-        return Outcome(", ".join(recorder.labels), tuple(writes), tuple(issues), marks)
+        return Outcome(", ".join(recorder.labels), tuple(writes), tuple(issues), marks, result)
 
     def _refuse_no_serial(self, slot: int, what: str) -> None:
         described = self.schema.slots[slot]

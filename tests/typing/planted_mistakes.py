@@ -83,12 +83,6 @@ def bind(c: Cluster, p: PodId) -> None:
     require(c.read > 1)  # mistake: may never have been read
 
 
-@scheduler.action
-def returns(c: Cluster) -> Cluster:  # mistake-below: an action returns nothing
-    """Returns a state, although an action returns nothing."""
-    return c
-
-
 @always
 def says_bool(c: Cluster) -> bool:  # mistake-below: a property yields claims
     """Returns a bool, although a property yields claims."""

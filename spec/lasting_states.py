@@ -1,0 +1,82 @@
+"""States for runs of any length.
+
+A row stands for values in tables that only grow. A run whose values never repeat would fill the memory, so the tables
+are replaced from time to time, and each state holds its values itself.
+"""
+
+from __future__ import annotations
+
+from operator import getitem
+from typing import Any, Generic, TypeVar
+
+from clusterproof.compiled import Compiled
+from clusterproof.errors import SpecError
+from clusterproof.recall import Recall
+from clusterproof.records import identity_of
+from clusterproof.system import System
+
+S = TypeVar("S")
+
+MAX_OPERATIONS = 10_000
+"""After so many operations the tables are replaced."""
+
+
+class Tables:
+    """The compiled system, with the values and evaluations seen so far. generation: how often it was replaced."""
+
+    def __init__(self, system: System[Any]) -> None:
+        self.compiled = Compiled(system)
+        self.compiled.recall = Recall()
+        self.generation = self._operations = 0
+
+    def begin(self, state: State[Any]) -> str:
+        """Begin an operation, and return the row of its state. Earlier rows may have lost their meaning."""
+        given: object = state
+        if not isinstance(given, State) or state.tables is not self:
+            raise SpecError(f"{state!r} is no state of this machine.\n  begin with machine.initial[0]")
+        self._operations += 1
+        if self._operations > MAX_OPERATIONS:
+            doubts, self.compiled = self.compiled.evaluator.doubts, Compiled(self.compiled.system)
+            self.compiled.recall, self.compiled.evaluator.doubts = Recall(), doubts
+            self.generation, self._operations = self.generation + 1, 0
+        return state.row
+
+
+class State(Generic[S]):
+    """A state with what is left of budgets and deadlines. States of one machine can be compared and hashed."""
+
+    __slots__ = ("_generation", "_hash", "_row", "_values", "tables")
+
+    def __init__(self, tables: Tables, row: str) -> None:
+        self.tables, self._row, self._generation = tables, row, tables.generation
+        self._values = tuple(map(getitem, tables.compiled.schema.decode, map(ord, row)))
+        self._hash: int | None = None
+
+    @property
+    def value(self) -> S:
+        """The state as an object of the specification's state class."""
+        value: S = self.tables.compiled.schema.state(self.row)
+        return value
+
+    @property
+    def row(self) -> str:
+        """The row in the current tables."""
+        if self._generation != self.tables.generation:
+            self._row = "".join(map(self.tables.compiled.schema.encode, range(len(self._values)), self._values))
+            self._generation = self.tables.generation
+        return self._row
+
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, State) or other.tables is not self.tables:
+            return False
+        if other._generation == self._generation:
+            return other._row == self._row
+        return bool(identity_of(other._values) == identity_of(self._values))
+
+    def __hash__(self) -> int:
+        if self._hash is None:
+            self._hash = hash(self._values)
+        return self._hash
+
+    def __repr__(self) -> str:
+        return repr(self.value)

@@ -1,0 +1,239 @@
+"""Takes the steps of a system one after the other, by the checker's own rules for timers, urgency and budgets."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from functools import cached_property
+from typing import Any, Generic, TypeVar
+
+from attrs import evolve, field
+
+from clusterproof.claims import StepInfo
+from clusterproof.compiled import Compiled
+from clusterproof.components import Action, unbounded
+from clusterproof.data_classes import frozen
+from clusterproof.errors import SpecError
+from clusterproof.evaluation import Outcome
+from clusterproof.instances import Instance, PropertyInstance
+from clusterproof.lasting_states import State, Tables
+from clusterproof.refusals import Refusal, refusal_of
+from clusterproof.system import BrokenClaim, System
+
+__all__ = ["BrokenClaim", "Call", "Machine", "Refusal", "State", "Step"]
+
+S = TypeVar("S")
+
+
+@frozen(eq=False)
+class Call:
+    """An action with its arguments, by the names of the parameters. The clock's call has no action."""
+
+    instance: Instance = field(repr=False)
+    args: dict[str, Any]
+
+    @property
+    def action(self) -> Action[Any] | None:
+        """The action; None for the clock."""
+        return self.instance.action
+
+    @property
+    def name(self) -> str:
+        """The name of the action, without its component."""
+        return self.instance.name
+
+    def __str__(self) -> str:
+        return str(self.instance)
+
+    def __repr__(self) -> str:
+        return f"<call {self}>"
+
+
+@frozen(kw_only=True, eq=False)
+class Step(Generic[S]):
+    """One outcome of a call, or a jump of the clock.
+
+    label: the choices and the result, as traces show them. result: what the action returned. marks: what `cover`
+    recorded. seconds: how far the clock jumped. raw: `after` before its serial numbers are renumbered.
+    """
+
+    call: Call
+    before: State[S] = field(repr=False)
+    after: State[S]
+    raw: State[S] = field(repr=False)
+    label: str = ""
+    result: Any = None
+    marks: tuple[str, ...] = ()
+    seconds: int = 0
+
+    @property
+    def action(self) -> Action[Any] | None:
+        """The action; None for the clock."""
+        return self.call.action
+
+    @property
+    def args(self) -> dict[str, Any]:
+        """The arguments, by the names of the parameters."""
+        return self.call.args
+
+    @property
+    def choices(self) -> str:
+        """What `choose` chose, e.g. "node=n1"."""
+        has_result = self.action is not None and self.action.has_result
+        return self.label.removesuffix(f"result={self.result}").removesuffix(", ") if has_result else self.label
+
+    def __str__(self) -> str:
+        return f"{self.call} -> {self.label}" if self.label else str(self.call)
+
+
+class Machine(Generic[S]):
+    """The steps of a system. Use a machine from one thread at a time.
+
+    constraint: False goes on beyond the system's constraint. budgets: False lets every action that may happen at all
+    happen any number of times. Both are for runs that are longer than checked ones.
+    """
+
+    def __init__(self, system: System[S], *, constraint: bool = True, budgets: bool = True) -> None:
+        if not constraint:
+            system = evolve(system, constraint=None)
+        if not budgets:
+            system = evolve(system, budgets={action: limit and unbounded for action, limit in system.budgets.items()})
+        self.system = system
+        self._tables = Tables(system)
+        self._calls = tuple(_call_of(instance) for instance in self._compiled.instances)
+        self.clock = Call(self._compiled.clock, {})
+        self.initial = tuple(State(self._tables, row) for row in self._compiled.initial_rows())
+
+    def calls(self) -> tuple[Call, ...]:
+        """All actions with all their arguments, possible or not."""
+        return self._calls
+
+    def call(self, action: Action[Any] | str, /, **args: Any) -> Call:
+        """The call of an action, given as itself, "name" or "component.name". Raises SpecError unless there is one."""
+        named = [each for each in self._calls if action in (each.action, each.name, str(each.action))]
+        found = [each for each in named if each.args == args]
+        if len(found) != 1:
+            known = ", ".join(dict.fromkeys(map(str, named or (each.action for each in self._calls))))
+            raise SpecError(f"{action} with {args} is {'ambiguous' if found else 'unknown'}.\n  there are: {known}")
+        return found[0]
+
+    def steps(self, state: State[S]) -> list[Step[S]]:
+        """Every possible step, also those that change nothing, and the clock's jump to the next timer."""
+        row = self._tables.begin(state)
+        if self._compiled.is_beyond(row):
+            return []
+        changing = self._compiled.steps(row).steps
+        in_turn = {each.instance.number for each in changing}
+        found = [step for call in self._calls for step in self._outcomes(state, call)]
+        found = [step for step in found if step.call.instance.number in in_turn or step.raw is state]
+        if self.clock.instance.number in in_turn:
+            found.append(self._jump(state, changing[-1].label, changing[-1].row))
+        return found
+
+    def take(self, state: State[S], call: Call) -> list[Step[S]]:
+        """The steps of one call, one for each outcome; none if it is not possible."""
+        if call is self.clock or call.instance.last:  # these depend on what else is possible
+            return [step for step in self.steps(state) if step.call is call]
+        row = self._tables.begin(state)
+        return [] if self._compiled.is_beyond(row) else list(self._outcomes(state, call))
+
+    def wait(self, state: State[S], seconds: int) -> Step[S] | None:
+        """Let time pass; None if an urgent step has to happen first.
+
+        The clock stops early when a timer or a deadline is due: `seconds` of the step says how much time has passed.
+        """
+        if not isinstance(seconds, int) or seconds < 1:
+            raise SpecError(f"wait({seconds!r}): write whole seconds, 1 or more")
+        if self.awaited(state) or self._compiled.is_beyond(row := state.row):
+            return None
+        later = self._compiled.advance_clock(row, seconds) if self.system.timing == "timed" else None
+        return self._jump(state, *(later or (f"+{seconds}s", row)))
+
+    def awaited(self, state: State[S]) -> list[Call]:
+        """The calls that keep the clock from going on: those that are urgent, or whose deadline has come."""
+        row, compiled = self._tables.begin(state), self._compiled
+        pressing = (i for i in compiled.instances if i.urgent or compiled.is_overdue(row, i))
+        return [self._calls[i.number] for i in pressing if self.system.timing == "timed" and self._holds_up(row, i)]
+
+    def why_not(self, state: State[S], call: Call) -> list[Refusal]:
+        """Why a call is not possible, such as the `require` that is false; empty if it is possible."""
+        if self.take(state, call):
+            return []
+        row, compiled = state.row, self._compiled
+        if compiled.is_beyond(row):
+            return [Refusal(cause="constraint", says="the state is beyond the constraint")]
+        if call.action is None or any(self._outcomes(state, call)):
+            first = ", ".join(str(each) for each in self.awaited(state) if each is not call)
+            return [Refusal(cause="last", says=f"{first} must happen first" if first else "no timer is running")]
+        budget = call.instance.budget_slot
+        if budget >= 0 and compiled.schema.value_at(row, budget) == 0:
+            return [Refusal(cause="budget", says=f"the budget of {call.action} is used up")]
+        stops = compiled.evaluator.stops = []
+        try:
+            compiled.evaluator.run_action(call.action, call.instance.arguments, row, str(call))
+        finally:
+            compiled.evaluator.stops = None
+        down = Refusal(cause="component", says=f"{call.instance.lane} does not run")
+        return list(dict.fromkeys(map(refusal_of, stops))) or [down]
+
+    def broken(self, state: State[S]) -> list[BrokenClaim]:
+        """The false claims of the `always` properties."""
+        row = self._tables.begin(state)
+        return [claim for about in self._judged["always"] for claim in self._false(about, row)]
+
+    def broken_by(self, step: Step[S]) -> list[BrokenClaim]:
+        """The false claims of the `step` properties, and those of the `always` properties after the step."""
+        found: list[BrokenClaim] = []
+        if self._judged["step"] and step.raw != step.before:  # as in a check, where this is no step
+            before, after = self._tables.begin(step.before), step.raw.row
+            for about in self._judged["step"]:
+                found += self._false(about, before, after, step.call.instance.info if about.judged.wants_step else None)
+        return found + self.broken(step.after)
+
+    @cached_property
+    def _judged(self) -> dict[str, list[PropertyInstance]]:
+        applying = [each for each in self.system.properties if self.system.timing == "timed" or not each.timed_only]
+        return {
+            kind: [about for each in applying if each.kind == kind for about in self._compiled.property_instances(each)]
+            for kind in ("always", "step")
+        }
+
+    def _false(
+        self, about: PropertyInstance, row: str, after: str | None = None, info: StepInfo | None = None
+    ) -> Iterable[BrokenClaim]:
+        if self._compiled.judge(about, row, after, info).holds:
+            return ()
+        claims = (made for made, _ in self._compiled.explained(about, row, after, info).claims if not made.holds)
+        name = about.judged.name
+        return [BrokenClaim(property_name=name, says=c.says, about=(*about.arguments, *c.about)) for c in claims]
+
+    @property
+    def _compiled(self) -> Compiled:
+        return self._tables.compiled
+
+    def _holds_up(self, row: str, instance: Instance) -> bool:
+        compiled = self._compiled
+        evaluation = compiled.evaluate(row, instance)
+        steps = (compiled.step(row, instance, outcome) for outcome in evaluation.outcomes)
+        exhausted = bool(evaluation.exhausted) and instance.urgent
+        return exhausted or any(step is not None and compiled.is_awaited(row, step) for step in steps)
+
+    def _outcomes(self, state: State[S], call: Call) -> Iterator[Step[S]]:
+        instance = self._compiled.instances[call.instance.number]
+        for outcome in self._compiled.evaluate(state.row, instance).outcomes:
+            yield self._step(state, call, instance, outcome)
+
+    def _step(self, state: State[S], call: Call, instance: Instance, outcome: Outcome) -> Step[S]:
+        made = self._compiled.step(state.row, instance, outcome)
+        after = state if made is None else State(self._tables, made.row)
+        raw = after if made is None or made.raw == made.row else State(self._tables, made.raw)
+        label, result = outcome.label, outcome.result
+        return Step(call=call, before=state, after=after, raw=raw, label=label, result=result, marks=outcome.marks)
+
+    def _jump(self, state: State[S], label: str, row: str) -> Step[S]:
+        after = State(self._tables, row)
+        return Step(call=self.clock, before=state, after=after, raw=after, label=label, seconds=int(label[1:-1]))
+
+
+def _call_of(instance: Instance) -> Call:
+    names = instance.action.parameters if instance.action else {}
+    return Call(instance, dict(zip(names, instance.arguments, strict=True)))
