@@ -6,7 +6,7 @@ pkg/apis/core/v1/defaults.go (SetDefaults_PodSpec), pkg/apis/core/validation/val
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Generator, Mapping, Sequence
 from contextlib import contextmanager
 from typing import Any
 
@@ -174,7 +174,7 @@ def _read_containers(spec: Fields, *, host_network: bool) -> tuple[tuple[Contain
 
 
 @contextmanager
-def _only_for_pods(spec: Fields) -> Iterator[None]:
+def _only_for_pods(spec: Fields) -> Generator[None, None, None]:
     """Rules that the API server applies to a pod, but not to the template that it is made from."""
     try:
         yield
