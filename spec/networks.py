@@ -18,6 +18,8 @@ faults, with a budget each: `System(components=[..., network], budgets={network.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from functools import cache, partial
 from typing import Any, Literal, NamedTuple, TypeVar, get_args, get_origin
 
@@ -25,7 +27,8 @@ from clusterproof.action_functions import choose, require
 from clusterproof.components import Action, Component
 from clusterproof.conditions import among
 from clusterproof.errors import SpecError
-from clusterproof.records import hints_of_fields
+from clusterproof.recorder import current_recorder
+from clusterproof.records import hints_of_fields, without_views
 
 M = TypeVar("M")
 
@@ -36,6 +39,35 @@ Fifo = frozenset[tuple[M, ...]]
 """Messages that arrive in the order in which they were sent: a queue for each pair of sender and receiver."""
 
 Kind = Literal["bag", "set", "fifo"]
+Verb = Literal["send", "receive", "lose", "duplicate", "reorder"]
+
+
+class Operation(NamedTuple):
+    """What a network did with the message at a place of its queue.
+
+    held: its field afterwards. choices: the labels of this run of the action, which grow until the run ends.
+    """
+
+    network: Network
+    kind: Verb
+    message: Any
+    at: int
+    held: Any
+    choices: list[str]
+
+
+_WATCHED: ContextVar[list[Operation] | None] = ContextVar("operations of networks", default=None)
+
+
+@contextmanager
+def watched() -> Iterator[list[Operation]]:
+    """Collect the operations of all networks, for diagrams."""
+    operations: list[Operation] = []
+    token = _WATCHED.set(operations)
+    try:
+        yield operations
+    finally:
+        _WATCHED.reset(token)
 
 
 class Network(Component):
@@ -69,8 +101,8 @@ class Network(Component):
         if duplicates and kind == "set":
             message = f"Network({field!r}, 'set') lets every message arrive again.\n"
             raise SpecError(message + "  leave out duplicates=True, or write 'bag'")
-        self._field = field
-        self._kind: Kind = kind
+        self.field = field
+        self.kind: Kind = kind
         for wanted, change in ((loses, self._lose), (duplicates, self._duplicate), (reorders, self._reorder)):
             if wanted:
                 setattr(self, change.__name__.lstrip("_"), self.fault(_named(change)))
@@ -81,13 +113,14 @@ class Network(Component):
         for message in messages:
             _ends(message)
             self._change(s, message, partial(_with, message))
+            self._note(s, "send", message)
 
     def receive(self, s: Any, to: Any, *types: type[M], sender: Any = None) -> M:
         """A message that arrives at `to`, of these types (default: any). The action is not possible without one.
 
         sender: who sent it, default: anybody. As a parameter of a fair action, nobody is ignored forever.
         """
-        held, kind, wanted = self._held(s), self._kind, types or (object,)
+        held, kind, wanted = self._held(s), self.kind, types or (object,)
 
         def arrives(entry: Any) -> bool:
             first: Any = _queue(entry, kind)[0]
@@ -97,46 +130,53 @@ class Network(Component):
         found: Any = choose(firsts, label="message")
         if kind != "set":
             self._change(s, found, lambda queue: queue[1:])
+        self._note(s, "receive", found)
         return found  # type: ignore[no-any-return]
 
     def waiting(self, s: Any) -> tuple[Any, ...]:
         """All messages on their way, for properties."""
-        return tuple(message for entry in self._held(s) for message in _queue(entry, self._kind))
+        return tuple(message for entry in self._held(s) for message in _queue(entry, self.kind))
 
     # ---------------------------------------------------------------- faults
     def _lose(self, s: Any) -> None:
         """A message is lost."""
         message, at = self._any_place(s)
         self._change(s, message, lambda queue: queue[:at] + queue[at + 1 :])
+        self._note(s, "lose", message, at)
 
     def _duplicate(self, s: Any) -> None:
         """A message arrives twice."""
         message, at = self._any_place(s)
         self._change(s, message, lambda queue: queue[: at + 1] + queue[at:])
+        self._note(s, "duplicate", message, at)
 
     def _reorder(self, s: Any) -> None:
         """A message overtakes the one before it."""
         message, at = self._any_place(s)
         require(at > 0)
         self._change(s, message, lambda queue: (*queue[: at - 1], queue[at], queue[at - 1], *queue[at + 1 :]))
+        self._note(s, "reorder", message, at)
+
+    def _note(self, s: Any, kind: Verb, message: Any, at: int = 0) -> None:
+        operations = _WATCHED.get()
+        if operations is not None and (recorder := current_recorder()) is not None:
+            operations.append(Operation(self, kind, without_views(message), at, self._held(s), recorder.labels))
 
     # ---------------------------------------------------------------- the field
     def _held(self, s: Any) -> Any:
-        declared = _kind_of(s.__class__, self._field)
-        if declared not in (None, self._kind):
-            message = f"{self._field} has the type for a network of the kind {declared!r}, not {self._kind!r}.\n"
-            raise SpecError(
-                message + f"  write Network({self._field!r}, {declared!r}), or change the type of the field"
-            )
-        return getattr(s, self._field)
+        declared = _kind_of(s.__class__, self.field)
+        if declared not in (None, self.kind):
+            message = f"{self.field} has the type for a network of the kind {declared!r}, not {self.kind!r}.\n"
+            raise SpecError(message + f"  write Network({self.field!r}, {declared!r}), or change the type of the field")
+        return getattr(s, self.field)
 
     def _any_place(self, s: Any) -> _Place:
-        kind = self._kind
+        kind = self.kind
         return choose((each for entry in self._held(s) for each in _places(entry, kind)), label="message")
 
     def _change(self, s: Any, message: Any, change: Callable[[tuple[Any, ...]], tuple[Any, ...]]) -> None:
         """Change the queue that a message belongs to."""
-        held, kind = self._held(s), self._kind
+        held, kind = self._held(s), self.kind
 
         def is_its_own(entry: Any) -> bool:
             first = _queue(entry, kind)[0]
@@ -145,7 +185,7 @@ class Network(Component):
         known = next(filter(is_its_own, among(held, is_its_own)), None)
         queue = change(() if known is None else _queue(known, kind))
         held = held if known is None else held - {known}
-        setattr(s, self._field, held | {_entry(queue, kind)} if queue else held)
+        setattr(s, self.field, held | {_entry(queue, kind)} if queue else held)
 
 
 @cache

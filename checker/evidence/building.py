@@ -12,6 +12,7 @@ import attrs
 from attrs import field
 
 from clusterproof.checker.evidence.differences import Differences, objects_present, state_values
+from clusterproof.checker.evidence.messages import follow_messages
 from clusterproof.checker.evidence.replay import replay_steps
 from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep, Why, Witness, place_of
 from clusterproof.checker.searching.answers import Counterexample, has_clock, plain
@@ -76,6 +77,10 @@ class _Story:
         judged, rows = found.about.judged, found.path.rows
         liveness = judged.kind in LIVENESS
         promised = [one for one in found.starved if one.fairness is not None]
+        messages, processes = follow_messages(compiled, found.path, self.shown)
+        steps = self._steps()
+        if messages:
+            steps = [attrs.evolve(step, process=process) for step, process in zip(steps, processes, strict=True)]
         return Trace(
             property_name=judged.name,
             object_name=found.about.object_name,
@@ -87,7 +92,8 @@ class _Story:
             shortest=not liveness,
             initial=tuple(compiled.system.narration.describe(compiled.schema.state(rows[0])))
             or objects_present(compiled, rows[0]),
-            steps=tuple(self._steps()),
+            steps=tuple(steps),
+            messages=messages,
             states=tuple(state_values(compiled, rows[number]) for number in (0, *self.shown)),
             loop_from=None if found.loop_from is None else self._shown_number(found.loop_from),
             stutters=found.stutters or judged is NO_DEADLOCK,

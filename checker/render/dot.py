@@ -1,4 +1,4 @@
-"""Graphs for Graphviz: the states of a trace with their changes, and small state spaces.
+"""Graphs for Graphviz: the states or the messages of a trace, and small state spaces.
 
 Every label is an HTML-like label made from escaped text, so names cannot contain Graphviz commands. No attribute with
 an address is set. Colours have six digits, because some versions of `dot` draw shorter ones black.
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import html
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from itertools import pairwise
 from textwrap import wrap
 
 import graphviz  # type: ignore[import-untyped]
@@ -26,6 +27,7 @@ from clusterproof.checker.render.phrases import (
     step_text,
     time_text,
 )
+from clusterproof.checker.render.sequence import LETTER, Line, Point, Text, diagram_of, drawing
 from clusterproof.checker.results.trace import Trace
 
 MAX_NODES = 500
@@ -39,6 +41,7 @@ AMBER, PALE_AMBER = "#92600a", "#fff3c4"
 GREEN, PALE_GREEN = "#1b7f4b", "#e3f9e5"
 # Only one name: a renderer without a font library measures a list of names as Times. SVG adds sans-serif.
 FONT = "Helvetica"
+_COLOURS = {"plain": INK, "heading": INK, "quiet": GREY, "fault": RED}
 
 
 class GraphTooLarge(ValueError):
@@ -55,8 +58,10 @@ def trace_graph(trace: Trace, siblings: Mapping[int, Sequence[str]] | None = Non
     """Draw a trace as a column of states, with the action on the edge and its changes in the node.
 
     siblings: for the index of a state, the steps that were possible there but not taken; they are drawn in grey. Raises
-    GraphTooLarge above 500 nodes.
+    GraphTooLarge above 500 nodes. A trace with messages becomes a sequence diagram instead.
     """
+    if trace.messages:
+        return _sequence_graph(trace)
     siblings = siblings or {}
     stubs = {index: _stubs(labels) for index, labels in siblings.items() if 0 <= index <= len(trace.steps)}
     _refuse_above_limit(len(trace.steps) + 2 + sum(map(len, stubs.values())))
@@ -75,6 +80,50 @@ def trace_graph(trace: Trace, siblings: Mapping[int, Sequence[str]] | None = Non
     _add_ending(graph, trace)
     _add_why(graph, trace)
     return graph
+
+
+def _sequence_graph(trace: Trace) -> graphviz.Digraph:
+    """Draw a sequence diagram. The layout neato keeps everything where it is put."""
+    _refuse_above_limit(len(trace.steps) + len(trace.messages))
+    drawn = drawing(diagram_of(trace))
+    graph = _new_graph(headline_parts(trace))
+    graph.attr("graph", layout="neato", inputscale="72", splines="false", outputorder="edgesfirst")
+    for number, line in enumerate(drawn.lines):
+        _add_line(graph, f"l{number}", line)
+    for number, text in enumerate(drawn.texts):
+        _add_text(graph, f"t{number}", text)
+    rows = [_row(_font(_text(text), RED, 11)) for text in filter(None, [ending(trace)])] + _why_rows(trace)
+    if rows:
+        height = sum(10 + 14 * (1 + row.count("<BR")) for row in rows)
+        middle = _position((drawn.width / 2, drawn.height + 16 + height / 2))
+        graph.node("why", label=_table(rows, AMBER, PALE_AMBER, border=1), pos=middle)
+    return graph
+
+
+def _position(point: Point) -> str:
+    return f"{point[0]:.1f},{-point[1]:.1f}!"
+
+
+def _add_line(graph: graphviz.Digraph, name: str, line: Line) -> None:
+    names = [f"{name}_{place}" for place in range(len(line.points))]
+    for each, point in zip(names, line.points, strict=True):
+        graph.node(each, label="", shape="point", width="0", style="invis", pos=_position(point))
+    width = {"lane": "0.6", "step": "6"}.get(line.kind, "1.3")
+    for source, target in pairwise(names):
+        head = "normal" if line.kind == "arrow" and target == names[-1] else "none"
+        style = "dashed" if line.dashed else "solid"
+        graph.edge(source, target, color=_COLOURS[line.style], penwidth=width, arrowhead=head, style=style)
+
+
+def _add_text(graph: graphviz.Digraph, name: str, text: Text) -> None:
+    """Graphviz centres a node. So a text gets a cell that is wide enough, and lies at one side of it."""
+    width = round(1.6 * LETTER * len(text.text)) + 8
+    align, shift = {"start": ("LEFT", 0.5), "middle": ("CENTER", 0), "end": ("RIGHT", -0.5)}[text.anchor]
+    words = _font(_text(text.text.lstrip()), _COLOURS[text.style], 11)
+    cell = f'<TD ALIGN="{align}" WIDTH="{width}">{f"<B>{words}</B>" if text.style == "heading" else words}</TD>'
+    indent = LETTER / 2 * (len(text.text) - len(text.text.lstrip()))
+    label = _markup(f'<TABLE BORDER="0" CELLPADDING="0" CELLSPACING="0"><TR>{cell}</TR></TABLE>')
+    graph.node(name, label=label, pos=_position((text.at[0] + indent + shift * width, text.at[1])))
 
 
 def state_space_graph(
@@ -200,15 +249,18 @@ def _add_ending(graph: graphviz.Digraph, trace: Trace) -> None:
     graph.edge(f"s{last}", f"s{target}", label=label, color=RED, style="dashed", penwidth="1.6", constraint="false")
 
 
-def _add_why(graph: graphviz.Digraph, trace: Trace) -> None:
-    parts = reasons(trace, brief=True)
-    if not parts and not trace.starved:
-        return
+def _why_rows(trace: Trace) -> list[str]:
     rows = []
-    for heading, lines in parts:
+    for heading, lines in reasons(trace, brief=True):
         rows.append(_row(f"<B>{_font(heading, AMBER, 12)}</B>"))
         rows += [_row(_font(_text(line.strip()), INK, 11)) for line in lines]
-    rows += [_row(_font(_text(starved_text(one)), INK, 11)) for one in trace.starved]
+    return rows + [_row(_font(_text(starved_text(one)), INK, 11)) for one in trace.starved]
+
+
+def _add_why(graph: graphviz.Digraph, trace: Trace) -> None:
+    rows = _why_rows(trace)
+    if not rows:
+        return
     graph.node("why", label=_table(rows, AMBER, PALE_AMBER, border=1), group="spine")
     graph.edge(f"s{len(trace.steps)}", "why", style="dotted", color=AMBER, arrowhead="none", weight="20")
 

@@ -14,12 +14,14 @@ import math
 import stat
 from collections.abc import Mapping
 from pathlib import Path
-from typing import Any
+from typing import Any, get_args
+
+import attrs
 
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.render.itf_values import MAX_DIGITS, value_from_json, value_to_json
 from clusterproof.checker.render.phrases import title
-from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep, Why, Witness
+from clusterproof.checker.results.trace import Change, Fate, Message, Starved, Trace, TraceStep, Why, Witness
 from clusterproof.checker.whole_files import write_whole
 
 __all__ = ["VERSION", "TraceFileError", "from_json", "read_trace", "to_json", "write_trace"]
@@ -62,6 +64,7 @@ def from_json(data: Any) -> Trace:
         raise TraceFileError(f"the trace: 'loop' is {loop_from}, but the states are 0 to {len(states) - 1}")
     names = set(top.texts("vars"))
     why = meta.optional_inner("why")
+    listed = meta.inners("messages") if "messages" in meta else []
     return Trace(
         property_name=meta.text("property"),
         object_name=meta.text("object"),
@@ -78,6 +81,7 @@ def from_json(data: Any) -> Trace:
         stutters=meta.flag("stutters"),
         starved=tuple(_starved_from_json(item) for item in meta.inners("starved")),
         why=_why_from_json(why) if why else None,
+        messages=tuple(_message_from_json(item, len(states)) for item in listed),
         run=meta.mapping("run"),
     )
 
@@ -179,6 +183,7 @@ def _meta_to_json(trace: Trace) -> dict[str, Any]:
         ],
         "why": _why_to_json(trace.why) if trace.why else None,
         "run": dict(trace.run),
+        **({"messages": [attrs.asdict(message) for message in trace.messages]} if trace.messages else {}),
     }
 
 
@@ -197,6 +202,7 @@ def _step_to_json(step: TraceStep) -> dict[str, Any]:
         ],
         "doc": step.doc,
         "source": list(step.source) if step.source else None,
+        **({"process": step.process} if step.process else {}),
     }
 
 
@@ -214,7 +220,18 @@ def _step_from_json(meta: Reader, index: int) -> TraceStep:
         changes=tuple(_change_from_json(item) for item in meta.inners("changes")),
         doc=meta.text("doc"),
         source=meta.optional_source("source"),
+        process=meta.text("process") if "process" in meta else "",
     )
+
+
+def _message_from_json(item: Reader, states: int) -> Message:
+    sent, ended, fate = item.count("sent"), item.optional_integer("ended"), item.get("fate")
+    if fate not in get_args(Fate):
+        raise TraceFileError(f"{item.place}: 'fate' should be one of {', '.join(get_args(Fate))}")
+    if not sent <= (sent if ended is None else ended) < states:
+        raise TraceFileError(f"{item.place}: 'sent' and 'ended' should be steps from 0 to {states - 1}, in this order")
+    texts = {key: item.text(key) for key in ("text", "sender", "to", "field")}
+    return Message(**texts, sent=sent, ended=ended, fate=fate, is_copy=item.flag("is_copy"))
 
 
 def _change_from_json(item: Reader) -> Change:

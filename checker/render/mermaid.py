@@ -1,4 +1,4 @@
-"""A trace as a Mermaid sequence diagram with one lane for each component, for pull requests and step summaries."""
+"""A trace as a Mermaid sequence diagram with a lane for each component or process, for pull requests."""
 
 from __future__ import annotations
 
@@ -19,6 +19,7 @@ from clusterproof.checker.render.phrases import (
     time_text,
     title,
 )
+from clusterproof.checker.render.sequence import Diagram, Row, arrow_text, diagram_of
 from clusterproof.checker.results.trace import Trace, TraceStep
 
 API_SERVER = "kube-apiserver"
@@ -45,9 +46,9 @@ class SequenceDiagram:
         """The identifier of a lane, which is declared if necessary."""
         return self._lanes.setdefault(name, f"L{len(self._lanes)}")
 
-    def message(self, source: str, target: str, lines: Iterable[str]) -> None:
-        """Draw an arrow from lane to lane."""
-        self._add(f"{self.lane(source)}->>{self.lane(target)}: {_text(lines)}")
+    def message(self, source: str, target: str, lines: Iterable[str], arrow: str = "->>") -> None:
+        """Draw an arrow from lane to lane. arrow: its shape, in Mermaid's notation."""
+        self._add(f"{self.lane(source)}{arrow}{self.lane(target)}: {_text(lines)}")
 
     def note(self, lane: str, lines: Iterable[str]) -> None:
         """Write a note over a lane."""
@@ -85,29 +86,61 @@ class SequenceDiagram:
 def sequence_diagram(trace: Trace, api_lane: str = API_SERVER) -> str:
     """Draw a trace as a Mermaid sequence diagram.
 
-    A step that changes an API object is a message to `api_lane`, any other one a note over its own lane. A trace with
-    more than 25 steps becomes a single note; `step_table` shows it.
+    The messages of a network are arrows between processes. Without any, a step that changes an API object is a message
+    to `api_lane`, any other one a note over its own lane. A trace with more than 25 steps becomes a single note;
+    `step_table` shows it.
     """
     diagram = SequenceDiagram()
     if len(trace.steps) > MAX_MESSAGES:
         diagram.note("system", [title(trace), f"{len(trace.steps)} steps are too many for a diagram, see the table"])
         return str(diagram)
-    for step in trace.steps:
-        diagram.lane(step.lane)
-    if any(map(is_api_object, (change for step in trace.steps for change in step.changes))):
+    network = diagram_of(trace) if trace.messages else None
+    for lane in network.lanes if network else [step.lane for step in trace.steps]:
+        diagram.lane(lane)
+    if not network and any(map(is_api_object, (change for step in trace.steps for change in step.changes))):
         diagram.lane(api_lane)
     diagram.note_over_all([title(trace), *trace.initial])
     repeated = loop_steps(trace)
     for number, step in enumerate(trace.steps, start=1):
         if number in repeated[:1]:
             diagram.begin_loop("forever")
-        _add_step(diagram, number, step, mark(trace) if number == len(trace.steps) else "", api_lane)
+        if network:
+            _add_row(diagram, network, network.rows[number])
+        else:
+            _add_step(diagram, number, step, mark(trace) if number == len(trace.steps) else "", api_lane)
     if repeated:
         diagram.close()
+    if network:
+        _add_arrows(diagram, network, None)
     last = [ending(trace), *map(starved_text, trace.starved), *why_lines(trace)]
     if any(last):
         diagram.note_over_all([line for line in last if line])
     return str(diagram)
+
+
+def _add_row(diagram: SequenceDiagram, network: Diagram, row: Row) -> None:
+    if row.fault:
+        diagram.begin_highlight()
+    _add_arrows(diagram, network, row.number)
+    sent = (each for each in network.messages if each.sent == row.number and not each.is_copy)
+    sends = _shortened([f"sends {each.text} to {each.to}" for each in sent])
+    lines = [row.text, *row.changes, *sends, *filter(None, [row.mark])]
+    if row.lane:
+        diagram.note(row.lane, lines)
+    else:
+        diagram.note_over_all(lines)
+    if row.fault:
+        diagram.close()
+
+
+def _add_arrows(diagram: SequenceDiagram, network: Diagram, ended: int | None) -> None:
+    """Mermaid's arrows are level. So each is drawn where it ends, and says where it began."""
+    for each in network.messages:
+        if each.ended == ended:
+            line = "--" if each.is_copy or each.fate == "in flight" else "-"
+            head = {"received": ">>", "lost": "x", "in flight": ")"}[each.fate]
+            since = f"sent in step {each.sent}" if each.sent else "there at the start"
+            diagram.message(each.sender, each.to, [arrow_text(each), since], line + head)
 
 
 def _add_step(diagram: SequenceDiagram, number: int, step: TraceStep, marked: str, api_lane: str) -> None:

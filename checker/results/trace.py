@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Mapping
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from attrs import Factory
 
@@ -42,7 +42,8 @@ class TraceStep:
     """One step: `lane.action(arguments) -> choices`, and its diff.
 
     at_seconds: time since the start, None if the run is untimed. source: (file, line) of the action's function.
-    action_key: (component, action); slots: the paths of the written slots, for tools.
+    action_key: (component, action); slots: the paths of the written slots, for tools. process: its lane in a
+    diagram of messages.
     """
 
     lane: str
@@ -55,12 +56,33 @@ class TraceStep:
     changes: tuple[Change, ...] = ()
     doc: str = ""
     source: tuple[str, int] | None = None
+    process: str = ""
 
     def __str__(self) -> str:
         text = f"{self.lane}.{self.action}({', '.join(self.arguments)})"
         if self.fault:
             text = f"FAULT {self.action}({', '.join(self.arguments)})"
         return f"{text} -> {self.choices}" if self.choices else text
+
+
+Fate = Literal["received", "lost", "in flight"]
+
+
+@frozen(kw_only=True)
+class Message:
+    """A message of a network, from the step that sent it (0: it was there at the start) to the one that ended it.
+
+    field: where the state holds it. is_copy: the network duplicated another one.
+    """
+
+    text: str
+    sender: str
+    to: str
+    field: str
+    sent: int
+    ended: int | None = None
+    fate: Fate = "in flight"
+    is_copy: bool = False
 
 
 @frozen(kw_only=True)
@@ -124,6 +146,7 @@ class Trace:
     stutters: bool = False
     starved: tuple[Starved, ...] = ()
     why: Why | None = None
+    messages: tuple[Message, ...] = ()
     run: Mapping[str, Any] = Factory(dict)
 
     @property

@@ -33,7 +33,7 @@ def run(options: argparse.Namespace) -> int:
     if path.is_file() and path.suffix == ".json":
         trace, siblings, note = read_trace(path), {}, ""
         try:
-            siblings = _siblings(path, options.python)
+            siblings = {} if trace.messages else _siblings(path, options.python)
         except (UsageError, ReplayError) as error:
             note = f"without the steps that were not taken: {one_line(error)}"
         graph, stem = trace_graph(trace, siblings), path.stem

@@ -12,6 +12,7 @@ from clusterproof.checker.evidence.replay import ReplayError
 from clusterproof.checker.evidence.whole_run import run_of
 from clusterproof.checker.render.html.document import Facts, Frame, Story
 from clusterproof.checker.render.phrases import RUN_KIND, WITNESS_KINDS, change_cells, ending, reasons, starved_text
+from clusterproof.checker.render.sequence import diagram_of, drawing
 from clusterproof.checker.results.trace import Trace, TraceStep
 from clusterproof.compiled import Compiled
 from clusterproof.system import System
@@ -38,6 +39,7 @@ def trace_story(trace: Trace, replay: str, whole: Compiled) -> Story:
         ending=ending(trace),
         replay=replay,
         shown=len(frames) - 1,
+        diagram=drawing(diagram_of(trace)) if trace.messages else None,
     )
 
 

@@ -7,6 +7,7 @@ from typing import Any, Literal
 
 from attrs import Factory
 
+from clusterproof.checker.render.sequence import Drawing
 from clusterproof.data_classes import frozen
 
 Grade = Literal["", "good", "waiting", "bad"]
@@ -40,7 +41,7 @@ class Story:
 
     about: the object, to tell several stories of one finding apart. frames: the first one is the start. facts: what was
     expected, what happened, what to change. ending: how the story goes on for ever. replay: the command that replays
-    it. note: a limitation of the pictures. shown: the most telling frame.
+    it. note: a limitation of the pictures. shown: the most telling frame. diagram: the messages, if there are any.
     """
 
     title: str
@@ -50,6 +51,7 @@ class Story:
     ending: str = ""
     replay: str = ""
     shown: int = -1
+    diagram: Drawing | None = None
 
 
 @frozen(kw_only=True)

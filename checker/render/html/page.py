@@ -117,6 +117,7 @@ class _Stories:
         """The number of a story, or LEFT_OUT if it does not fit."""
         if id(story) not in self._numbers:
             written = {**_fields(story), "frames": [*story_frames(story.frames)]}
+            written["diagram"] = story.diagram and attrs.asdict(story.diagram)
             length = len(script_json(written))
             has_room = length <= self._room
             self._numbers[id(story)] = len(self._written) if has_room else LEFT_OUT

@@ -67,7 +67,7 @@ function preview(story, number) {
   const states = statesOf(story.frames), at = Math.min(story.shown, states.length - 1);
   return element("figure", { onclick: () => openStory(number, null, at) },
     element("figcaption", null, stepTitle(story.frames[at])),
-    drawState(states[at], at ? states[at - 1] : null, worthShowing(states)));
+    story.diagram ? drawDiagram(story.diagram, at, () => {}) : drawState(states[at], at ? states[at - 1] : null, worthShowing(states)));
 }
 
 function missingParts([first, ...rest]) {

@@ -3,7 +3,18 @@
 
 /** An element. Every text becomes text, whatever it holds. Attributes that begin with "on" are event listeners. */
 function element(name, attributes, ...children) {
-  const made = document.createElement(name);
+  return filled(document.createElement(name), attributes, children);
+}
+
+// The browser knows the name of this namespace, so the page needs no address.
+const SVG = new DOMParser().parseFromString("<svg/>", "text/html").body.firstChild.namespaceURI;
+
+/** The same for a part of a picture. */
+function shape(name, attributes, ...children) {
+  return filled(document.createElementNS(SVG, name), attributes, children);
+}
+
+function filled(made, attributes, children) {
   for (const [key, value] of Object.entries(attributes || {})) {
     if (key.startsWith("on")) made.addEventListener(key.slice(2), value);
     else if (value !== false && value !== null && value !== undefined) made.setAttribute(key, value === true ? "" : value);
@@ -168,6 +179,23 @@ function worthShowing(states) {
   return new Set([...keys].filter((key) => states.some((state) => !same(state[key], states[0][key]) || (state[key] && state[key].pods))));
 }
 
+// ---------------------------------------------------------------- messages
+
+/** A sequence diagram, with the row of one step marked. onpick is told of the row that is clicked. */
+function drawDiagram({ width, height, tops, texts, lines }, now, onpick) {
+  const rows = tops.slice(1).map((bottom, number) => shape("rect",
+    { class: number === now && "current", y: tops[number], width, height: bottom - tops[number], onclick: () => onpick(number) }));
+  const head = ([[x0, y0], [x, y]], style) => shape("path",
+    { class: `head ${style}`, d: "M0 0l-9 -4v8z", transform: `translate(${x} ${y}) rotate(${Math.atan2(y - y0, x - x0) * 180 / Math.PI})` });
+  return element("div", { class: "diagram" },
+    shape("svg", { viewBox: `0 0 ${width} ${height}`, width: width * 1.15, role: "img", "aria-label": "Sequence diagram of the messages" },
+      rows,
+      lines.map(({ points, kind, style, dashed }) => [
+        shape("polyline", { class: `${kind} ${style}${dashed ? " dashed" : ""}`, points: points.join(" ") }),
+        kind === "arrow" && head(points.slice(-2), style)]),
+      texts.map(({ text, at: [x, y], anchor, style }) => shape("text", { class: style, x, y, "text-anchor": anchor }, text))));
+}
+
 // ---------------------------------------------------------------- stories
 
 /** What has changed in a frame, where the picture does not show it already. */
@@ -222,6 +250,7 @@ function storyView(story, first, onshow, menu) {
     if (worth) state.append(element("label", { class: "all" },
       element("input", { type: "checkbox", checked: whole, onchange: (event) => { whole = event.target.checked; show(now); } }),
       " Also show what never changes"));
+    if (story.diagram) state.prepend(drawDiagram(story.diagram, now, show));
     if (frame.changes.length && isPicture(states[now])) state.append(changeTable(frame.changes));
     onshow(now);
   }

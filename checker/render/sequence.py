@@ -1,0 +1,181 @@
+"""The sequence diagram of a trace: a lane for each process, a row for each step, an arrow for each message.
+
+Mermaid places these by itself. Graphviz and the browser get the positions from `drawing`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from textwrap import wrap
+from typing import Literal
+
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.phrases import change_cells, mark, step_text, time_text
+from clusterproof.checker.results.trace import Message, Trace
+from clusterproof.data_classes import frozen
+
+MAX_CHANGES = 4
+WRAP_LETTERS = 44
+LETTER, LINE = 6.4, 16
+"""The room for a letter and for a line of text, in points."""
+MIN_LANE = 130
+
+Style = Literal["plain", "quiet", "fault", "heading"]
+Point = tuple[float, float]
+
+
+@frozen(kw_only=True)
+class Row:
+    """A step. lane: its process; empty for the clock and for faults of the network. changes: all but the messages."""
+
+    number: int
+    lane: str
+    text: str
+    changes: tuple[str, ...] = ()
+    fault: bool = False
+    mark: str = ""
+
+
+@frozen(kw_only=True)
+class Diagram:
+    """The lanes from left to right, and the rows from the top; row 0 is the start."""
+
+    lanes: tuple[str, ...]
+    rows: tuple[Row, ...]
+    messages: tuple[Message, ...]
+
+
+def diagram_of(trace: Trace) -> Diagram:
+    """The diagram of a trace that has messages. Lanes come in the order in which they first act."""
+    networks = {message.field for message in trace.messages}
+    ended = {message.ended for message in trace.messages}
+    rows = [Row(number=0, lane="", text="start")]
+    for number, step in enumerate(trace.steps, start=1):
+        changes = [str(change_cells(each)) for each in step.changes if each.object_name not in networks]
+        if len(changes) > MAX_CHANGES:
+            changes[MAX_CHANGES - 1 :] = [f"and {len(changes) - MAX_CHANGES + 1} more changes"]
+        text = step_text(step)
+        if number in ended:  # the arrow shows which message was chosen
+            text = text.removesuffix(printable(f" -> {step.choices}")) if step.choices.startswith("message=") else text
+        rows.append(
+            Row(
+                number=number,
+                lane=step.process,
+                text=" ".join(filter(None, [str(number), time_text(step.at_seconds), text])),
+                changes=tuple(changes),
+                fault=step.fault,
+                mark=mark(trace) if number == len(trace.steps) else "",
+            )
+        )
+    ends = [end for message in trace.messages for end in (message.sender, message.to)]
+    lanes = dict.fromkeys([*(row.lane for row in rows if row.lane), *ends])
+    return Diagram(lanes=tuple(lanes), rows=tuple(rows), messages=trace.messages)
+
+
+def arrow_text(message: Message) -> str:
+    """A message, with what became of it unless it simply arrived."""
+    notes = ["duplicate"] * message.is_copy + [message.fate] * (message.fate != "received")
+    return printable(message.text) + (f" ({', '.join(notes)})" if notes else "")
+
+
+# ---------------------------------------------------------------- positions
+
+
+@frozen(kw_only=True)
+class Text:
+    """One line. at: the middle of its left edge, its centre, or the middle of its right edge, as `anchor` says."""
+
+    text: str
+    at: Point
+    anchor: Literal["start", "middle", "end"] = "start"
+    style: Style = "plain"
+
+
+@frozen(kw_only=True)
+class Line:
+    """A line through some points: a lane, the bar of a step on its lane, or a message with its head."""
+
+    points: tuple[Point, ...]
+    kind: Literal["lane", "step", "arrow", "stroke"]
+    style: Style = "plain"
+    dashed: bool = False
+
+
+@frozen(kw_only=True)
+class Drawing:
+    """Texts and lines; y grows downward. tops: where each row begins, and where the last one ends."""
+
+    width: float
+    height: float
+    tops: tuple[float, ...]
+    texts: tuple[Text, ...]
+    lines: tuple[Line, ...]
+
+
+def drawing(diagram: Diagram) -> Drawing:
+    """Place the steps in a column at the left, and the lanes beside it. Each message begins on a line of its own."""
+    captions = [list(_caption(row)) for row in diagram.rows]
+    labels = [_wrapped(arrow_text(message)) for message in diagram.messages]
+    names = [_wrapped(printable(lane)) for lane in diagram.lanes]
+    gap = max(MIN_LANE, LETTER * max(len(line) for lines in (*labels, *names) for line in lines) + 40)
+    left = LETTER * max(len(text) for caption in captions for text, _ in caption) + 20
+    first = left + max(20, LETTER * max(map(len, names[0])) / 2)
+    x = {lane: first + gap * place for place, lane in enumerate(diagram.lanes)}
+    tops = [LINE * (max(map(len, names)) + 1.0)]
+    texts: list[Text] = []
+    lines: list[Line] = []
+    starts: dict[int, float] = {}
+    for row, caption in zip(diagram.rows, captions, strict=True):
+        y = top = tops[-1] + LINE
+        texts += (Text(text=text, at=(4, top + LINE * n), style=style) for n, (text, style) in enumerate(caption))
+        for place in (place for place, message in enumerate(diagram.messages) if message.sent == row.number):
+            y = starts[place] = y + LINE * len(labels[place]) + 6
+        if row.lane:
+            bar = (x[row.lane], top - 6), (x[row.lane], y + 6)
+            lines.append(Line(points=bar, kind="step", style="fault" if row.fault or row.mark else "plain"))
+        tops.append(max(y, top + LINE * (len(caption) - 1)) + LINE)
+    for place, message in enumerate(diagram.messages):
+        end = starts[place] + 4 if message.ended is None else max(tops[message.ended] + LINE, starts[place] + 4)
+        lines += _arrow(message, (x[message.sender], starts[place]), (x[message.to], end))
+        texts += _label(message, labels[place], (x[message.sender], starts[place]), x[message.to])
+    for name, at in zip(names, x.values(), strict=True):
+        texts += (Text(text=t, at=(at, LINE * (n + 1)), anchor="middle", style="heading") for n, t in enumerate(name))
+    lanes = [Line(points=((at, tops[0]), (at, tops[-1])), kind="lane", style="quiet") for at in x.values()]
+    loops = any(message.sender == message.to == diagram.lanes[-1] for message in diagram.messages)
+    width = max(x.values()) + (gap if loops else max(20, LETTER * max(map(len, names[-1])) / 2 + 8))
+    return Drawing(width=width, height=tops[-1], tops=tuple(tops), texts=tuple(texts), lines=(*lanes, *lines))
+
+
+def _wrapped(text: str) -> list[str]:
+    return wrap(text, WRAP_LETTERS, break_on_hyphens=False, max_lines=6, placeholder=" ...") or [""]
+
+
+def _caption(row: Row) -> Iterator[tuple[str, Style]]:
+    yield from ((line, "fault" if row.fault else "plain") for line in _wrapped(row.text))
+    yield from ((f"   {line}", "quiet") for change in row.changes for line in _wrapped(change))
+    if row.mark:
+        yield f"   {row.mark}", "fault"
+
+
+def _style(message: Message) -> Style:
+    return "fault" if message.fate == "lost" else "quiet" if message.fate == "in flight" else "plain"
+
+
+def _arrow(message: Message, start: Point, end: Point) -> Iterator[Line]:
+    """A message that does not arrive stops short of its receiver; a lost one ends in a cross."""
+    (x0, y0), (x1, y1) = start, end
+    style, dashed = _style(message), message.is_copy or message.fate == "in flight"
+    side = 1 if x1 <= x0 else -1
+    x1 += side * (4 if message.fate == "received" else 22)
+    bends = ((x0 + 44, y0), (x0 + 44, y1)) if start[0] == end[0] else ()
+    kind: Literal["stroke", "arrow"] = "stroke" if message.fate == "lost" else "arrow"
+    yield Line(points=(start, *bends, (x1, y1)), kind=kind, style=style, dashed=dashed)
+    for slant in (-5, 5) if message.fate == "lost" else ():
+        yield Line(points=((x1 - 5, y1 - slant), (x1 + 5, y1 + slant)), kind="stroke", style=style)
+
+
+def _label(message: Message, label: Sequence[str], start: Point, towards: float) -> Iterator[Text]:
+    x, y = start
+    for above, text in enumerate(reversed(label)):
+        at = (x + (10 if towards >= x else -10), y - 9 - LINE * above)
+        yield Text(text=text, at=at, anchor="start" if towards >= x else "end", style=_style(message))
