@@ -102,4 +102,4 @@ class Cluster:
     deployment_finalizers: Map[DeploymentId, DeploymentFinalizers] = field(default=Map({}), display="Deployment")
     owned_replica_sets: Map[ReplicaSetId, OwnedReplicaSet] = field(default=Map({}), display="ReplicaSet")
     claims: Map[ClaimId, Claim] = field(default=Map({}), display="PersistentVolumeClaim")
-    refused: Map[WorkloadId, bool] = field(default=Map({}), display="refusal of")
+    refused: Map[WorkloadId, bool] = field(default=Map({}), display="refused")

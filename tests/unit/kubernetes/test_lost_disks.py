@@ -155,7 +155,7 @@ def test_every_part_of_the_state_is_stored_or_is_not() -> None:
     """Every field of the state is either lost with the store, or listed here as an exception."""
     nodes = {"nodes", "removable_nodes"}
     machines = {"machines", "static_pods", "disks", "containers", "proxies", "cpu_demands"}
-    processes = {"zones", "leases", "drains", "kubectl", "controller_processes", "work_items", "creates"}
+    processes = {"zones", "leases", "drains", "kubectl", "refused", "controller_processes", "work_items", "creates"}
     rest = {"scope", "etcd", "autoscaler_memories"} | nodes | machines | processes
     stored = {*lost_disks.STORED_IN_TABLES, *lost_disks.STORED_IN_MAPS}
 
