@@ -90,7 +90,12 @@ class WrittenObject:
         """
         changed = {"spec": patch["spec"]} if "spec" in patch else {}  # a patch that deletes the object has none
         field = Source(self.source.file, _changed_line(self.node, changed, self.source.line))
-        return next(filter(None, (setter_of(self.setters, path) for path in _paths(changed, ()))), field), field
+        return next(filter(None, map(self._setter, _paths(changed, ()))), field), field
+
+    def _setter(self, path: FieldPath) -> Source | None:
+        """What sets a field. A patch that sets a part of a list replaces all of it, but a key of values does not."""
+        inside = (place for field, place in self.setters.items() if field[: len(path)] == path and not place.key)
+        return setter_of(self.setters, path) or next(inside, None)
 
     def _entry(self, path: str) -> tuple[int, Node] | None:
         node = self.node
@@ -105,11 +110,11 @@ class WrittenObject:
 
 
 def _paths(change: object, path: FieldPath) -> Iterator[FieldPath]:
-    """The fields that a patch sets. A name only says which item of a list is meant."""
+    """The fields that a patch sets. A name says which item of a list is meant; without names, the list is set."""
     if isinstance(change, Mapping):
         for name in change:
             yield from _paths(change[name], (*path, name)) if name != "name" else ()
-    elif isinstance(change, list | tuple):
+    elif isinstance(change, list | tuple) and all(isinstance(item, Mapping) and "name" in item for item in change):
         for item in change:
             yield from _paths(item, path)
     else:

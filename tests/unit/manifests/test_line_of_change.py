@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import pytest
+from attrs import evolve
 
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
+from clusterproof.models.kubernetes.objects import Source
 
 WEB = """\
 apiVersion: apps/v1
@@ -46,3 +48,13 @@ def test_a_deleted_object_has_its_own_line() -> None:
     (written,) = load_document_texts([("web.yaml", WEB)]).written
 
     assert written.places_of_change({"kind": "Deployment", "$patch": "delete"})[0] == written.source
+
+
+def test_a_new_item_does_not_belong_to_the_key_of_another_item() -> None:
+    """A list is changed in the overlay that replaces it, and not at a key that one of its items uses."""
+    [written] = load_document_texts([("web.yaml", WEB)]).written
+    change = {"spec": {"template": {"spec": {"tolerations": [{"key": "a", "value": "b"}]}}}}
+    field = ("spec", "template", "spec", "tolerations", "value")
+
+    for setter, file in ((Source("patch.yaml", 1), "patch.yaml"), (Source("values.yaml", 1, "arch"), "web.yaml")):
+        assert evolve(written, setters={field: setter}).places_of_change(change)[0].file == file
