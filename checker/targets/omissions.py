@@ -86,6 +86,7 @@ def _why(omission: Omission) -> str:
         Reason.FAILED: "that cannot be rendered",
         Reason.VALUES: "without the values to render (--values FILE)",
         Reason.PLUGIN: "with plugins or post-renderers",
+        Reason.TOOL: "(other tools are not run)",
         Reason.GENERATOR: "whose generators need more than the repository",
         Reason.VARIABLE: "with variables that are not filled in",
         Reason.REFUSED: "that Kubernetes would refuse",

@@ -8,7 +8,7 @@ import stat
 import sys
 import time
 from codecs import BOM_UTF16_BE, BOM_UTF16_LE
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import cache
 from pathlib import Path
 
@@ -29,29 +29,38 @@ PIPE_LIMIT_SECONDS = 60.0
 STANDARD_INPUT = Path("-")
 
 _CHUNK_BYTES = 2**16
+_HIDDEN_MANIFESTS = {".chart", ".charts", ".deploy", ".helm", ".k8s", ".kubernetes", ".kustomize"}
+"""Where applications keep their manifests out of sight."""
 
 
 @frozen
 class FoundFiles:
-    """The files of a folder. installed: the folders that were not searched, because a program filled them."""
+    """The files of a folder, and the folders that were not searched.
+
+    installed: those that a program filled. unreadable: why others cannot be listed.
+    """
 
     files: tuple[Path, ...]
     installed: tuple[Path, ...]
+    unreadable: tuple[ManifestError, ...] = ()
 
 
-def files_in(folder: Path) -> FoundFiles:
+def files_in(folder: Path, also: Callable[[Path], object] = lambda _: False) -> FoundFiles:
     """The files below a folder with a suffix in SUFFIXES, in sorted order, each once; nothing hidden or installed.
 
-    Links are followed, but no folder is searched twice. Raises ManifestError if there is none.
+    also: chooses among the other files. Links are followed, but no folder is searched twice. Raises ManifestError if
+    there is no file.
     """
-    walk = _Walk(folder)
+    walk = _Walk(folder, also)
     found: dict[Path, Path] = {}  # by resolved path: one file reached twice is one file
     for file in walk.files(folder, 1):
         found.setdefault(resolved(file), file)
+    if not found and walk.unreadable:
+        raise walk.unreadable[0]
     if not found:
         besides = f" besides those in {', '.join(map(str, walk.installed))}" if walk.installed else ""
         raise _unusable(folder, f"holds no file ending in {' '.join(SUFFIXES)}{besides}; name another one")
-    return FoundFiles(tuple(found.values()), tuple(walk.installed))
+    return FoundFiles(tuple(found.values()), tuple(walk.installed), tuple(walk.unreadable))
 
 
 def _is_installed(directory: Path) -> bool:
@@ -84,8 +93,10 @@ class _Walk:
     """A search below one folder."""
 
     top: Path
+    also: Callable[[Path], object]
     visited: set[Path] = Factory(set)
     installed: list[Path] = Factory(list)
+    unreadable: list[ManifestError] = Factory(list)
     entries: int = 0
 
     def files(self, directory: Path, depth: int) -> Iterator[Path]:
@@ -96,20 +107,21 @@ class _Walk:
         if depth > DIRECTORY_DEPTH_LIMIT:
             raise _unusable(self.top, f"has directories deeper than {DIRECTORY_DEPTH_LIMIT}; name the ones you mean")
         for child in self._children(directory):
-            if child.name.startswith("."):
+            if child.name.startswith(".") and child.name not in _HIDDEN_MANIFESTS:
                 continue
             if is_directory(child) and _is_installed(child):
                 self.installed.append(child)
             elif is_directory(child):
                 yield from self.files(child, depth + 1)
-            elif (child.suffix in SUFFIXES or child.name == "Kustomization") and child.is_file():
+            elif (child.suffix in SUFFIXES or child.name == "Kustomization" or self.also(child)) and child.is_file():
                 yield child
 
     def _children(self, directory: Path) -> list[Path]:
         try:
             children = sorted(directory.iterdir())
-        except OSError as error:
-            raise _unusable(directory, f"cannot be read: {error.strerror}; check the path") from None
+        except OSError as error:  # such as the data of a container
+            self.unreadable.append(_unusable(directory, f"cannot be read: {error.strerror}; check the path"))
+            return []
         self.entries += len(children)
         if self.entries > ENTRY_LIMIT:
             raise _unusable(self.top, f"holds more than {ENTRY_LIMIT:,} files; name the directories you mean")

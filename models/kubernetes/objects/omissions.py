@@ -21,6 +21,8 @@ class Reason(Enum):
     """It is a chart that does not render with its defaults."""
     PLUGIN = "plugin"
     """A plugin or a post-renderer makes or changes it."""
+    TOOL = "other tool"
+    """A tool that is not run deploys it, such as helmfile or Terraform."""
     GENERATOR = "generator"
     """An ApplicationSet has a generator that needs more than the repository."""
     VARIABLE = "variable"
@@ -61,5 +63,6 @@ _ADVICE = {
     Reason.NOT_ALLOWED: "needs {}, and a check file starts no program; name the folder with -f on the command line",
     Reason.VALUES: "{}; give its values with --values FILE",
     Reason.PLUGIN: "needs {}, which is not run; render it yourself, and pipe the result into -f -",
+    Reason.TOOL: "needs {}, which is not run; pipe what it renders into -f -, or drill the cluster with --live",
     Reason.GENERATOR: "has {}, which is not evaluated; write the Applications with argocd appset generate",
 }

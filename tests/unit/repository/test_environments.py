@@ -13,6 +13,7 @@ from repositories import omitted, read, replicas, workload
         (["k8s/pre-prod", "k8s/production"], "k8s/production"),
         (["envs/staging", "envs/blue"], "envs/blue"),
         (["clusters/alpha", "clusters/beta"], "clusters/alpha"),
+        (["edge-clusters/alpha", "edge-clusters/beta"], "edge-clusters/alpha"),
         (["staging-eu", "prod-eu", "dev-us"], "prod-eu"),
         (["apps/web-dev", "apps/web-prod", "apps/web-qa"], "apps/web-prod"),
         (["apps/web-dev", "apps/web"], "apps/web"),

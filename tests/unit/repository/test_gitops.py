@@ -230,3 +230,70 @@ def test_other_application_sets_are_named(generator, path):
     )
 
     assert (replicas(found), omitted(found)) == ({"a": 1}, [("ApplicationSet", "all", "generator")])
+
+
+def artifact(*copies):
+    """Return an ArtifactGenerator with these copies, and a Kustomization of the folder `live` of its artifact."""
+    made = [{"name": "apps", "copy": [{"from": source, "to": to} for source, to in copies]}]
+    sources = [{"alias": "own", **OWN}]
+    generator = custom("source.extensions.fluxcd.io/v1beta1", "ArtifactGenerator", "a", sources=sources, artifacts=made)
+    return generator + flux("a", "./live", sourceRef={"kind": "ExternalArtifact", "name": "apps"})
+
+
+@pytest.mark.parametrize("copy", [("@own/apps/**", "@artifact/"), ("@own/apps/live/**", "@artifact/live/")])
+def test_an_artifact_is_followed_to_its_folder(copy):
+    """A Kustomization of a generated artifact reads the folder that is copied there."""
+    found = read({"flux.yaml": artifact(copy), "apps/live/a.yaml": workload("a"), "apps/old/b.yaml": workload("b")})
+
+    assert (replicas(found), omitted(found)) == ({"a": 1}, [])
+
+
+def test_an_artifact_of_several_folders_is_not_guessed():
+    """If two copies make one folder, the Kustomization is named."""
+    files = {"flux.yaml": artifact(("@own/a/**", "@artifact/live/"), ("@own/b/**", "@artifact/live/"))}
+
+    assert omitted(read({**files, "a/a.yaml": workload("a")})) == [("Kustomization", "a", "plugin")]
+
+
+def test_a_patch_for_a_kustomization_deploys_nothing():
+    """A Kustomization without source and path does not stand for the root of the repository."""
+    files = {"flux/a.yaml": flux("a", "./apps/a"), "patches/b.yaml": custom(FLUX, "Kustomization", "b", prune=False)}
+
+    assert replicas(read({**files, "apps/a/a.yaml": workload("a"), "apps/b/b.yaml": workload("b")})) == {"a": 1}
+
+
+@needs_helm
+def test_applications_of_one_stage_are_read():
+    """Values for production that no Application uses do not rule out the only Applications."""
+    values = {"charts/shop/values-prod.yaml": "web: {replicas: 3}", "charts/shop/demo/a.yaml": "web: {replicas: 2}"}
+    files = {
+        **chart("charts/shop"),
+        **values,
+        "argo.yaml": argo("a", "charts/shop", helm={"valueFiles": ["demo/a.yaml"]}),
+    }
+
+    assert replicas(read(files)) == {"a/a-shop": 2}
+
+
+@needs_helm
+def test_a_chart_that_fails_is_not_read_with_other_values():
+    """The defaults of a chart do not stand in for an Application that cannot be rendered."""
+    found = read({**chart("charts/shop"), "argo.yaml": argo("a", "charts/shop", helm={"valueFiles": ["gone.yaml"]})})
+
+    assert (replicas(found), omitted(found)) == ({}, [("Application", "a", "rendering failed")])
+
+
+def test_argo_prefers_a_kustomization_to_a_chart():
+    """A folder with both is a kustomization, unless the Application has settings for Helm."""
+    files = {**chart("web"), "web/kustomization.yaml": "resources: [a.yaml]", "web/a.yaml": workload("plain")}
+
+    assert replicas(read({**files, "argo.yaml": argo("a", "web")}, programs=False)) == {"a/plain": 1}
+
+
+@pytest.mark.parametrize("path", ["a\0b", "x" * 5000, "a**b/["])
+def test_an_impossible_path_costs_only_its_object(path):
+    """Whatever an Application or a generator names, the rest is read."""
+    generators = [{"git": {"repoURL": URL, "directories": [{"path": path}]}}]
+    text = argo("a", path) + custom(ARGO, "ApplicationSet", "b", generators=generators, template={})
+
+    assert replicas(read({"argo.yaml": text, "web/a.yaml": workload("web")})) == {"web": 1}

@@ -68,7 +68,9 @@ class Argo:
         folder, workspace = self.folder(source), self.kustomizations.workspace
         if not folder.is_dir():
             raise NotRenderedError(Reason.FAILED, f"{source.text('path')} is no folder")
-        if (folder / CHART_FILE).is_file() and not source.keys("kustomize"):
+        is_kustomized = source.keys("kustomize") or (kustomization_in(folder) and not source.keys("helm"))
+        if (folder / CHART_FILE).is_file() and (source.text("chart") or not is_kustomized):
+            into.folders.add(folder)
             return render_release(workspace, self._release(application, source, folder), into)
         resources = ["."] if kustomization_in(folder) else [*self._files(folder, source.part("directory"))]
         top = overlay(self.kustomizations, folder, resources, source.part("kustomize"), _OVERLAY)

@@ -12,7 +12,6 @@ from attrs import Factory
 
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.repository.charts import CHART_FILE
 from clusterproof.models.kubernetes.manifests.repository.environments import Member, stage_of
 from clusterproof.models.kubernetes.manifests.repository.kustomizations import (
@@ -21,8 +20,8 @@ from clusterproof.models.kubernetes.manifests.repository.kustomizations import (
     Kustomizations,
     kustomization_in,
 )
-from clusterproof.models.kubernetes.manifests.repository.plain_files import CHECK_FILE, TEMPLATE, WORKLOAD
-from clusterproof.models.kubernetes.manifests.repository.units import CHART, FILES, KUSTOMIZATION, Unit
+from clusterproof.models.kubernetes.manifests.repository.plain_files import CHECK_FILE, TEMPLATE, WORKLOAD, text_of
+from clusterproof.models.kubernetes.manifests.repository.units import CHART, FILES, KUSTOMIZATION, UNREADABLE, Unit
 
 MIN_ASSEMBLED = 3
 """An example that includes so many kustomizations from outside the examples is how the repository is installed."""
@@ -30,7 +29,7 @@ MIN_ASSEMBLED = 3
 _EXAMPLES = {"example", "examples", "sample", "samples"}
 _FIXTURES = _EXAMPLES | {"e2e", "fixtures", "test", "test-data", "testdata", "testing", "tests", "__tests__"}
 _FIXTURES |= {"archive", "archived", "deprecated", "experimental", "third_party", "vendor"}
-_FIXTURES_AT_THE_TOP = {"ci", "contrib", "demo", "demos", "doc", "docs", "hack", "scripts", "tutorials"}
+_FIXTURES_AT_THE_TOP = {"benchmarks", "ci", "contrib", "demo", "demos", "doc", "docs", "hack", "scripts", "tutorials"}
 """Further down, these may be names of applications."""
 _IN_A_CHART = {"charts", "ci", "crds", "files", "templates", "values"}
 _FLUX, _ARGO = "kustomize.toolkit.fluxcd.io/v", "argoproj.io/v1alpha1"
@@ -58,8 +57,7 @@ class Candidates:
     _deploys: dict[Path, bool] = Factory(dict)
 
     def search(self, files: Sequence[Path]) -> None:
-        """Find the candidates among the files of the folder."""
-        files = [each.parent.resolve() / each.name for each in files]
+        """Find the candidates among the files of the folder, whose paths are absolute."""
         charts = {each.parent: [*_templates(each.parent)] for each in files if each.name == CHART_FILE}
         charts = {folder: templates for folder, templates in charts.items() if self._is_chart(folder, templates)}
         free = [each for each in files if not _is_in_chart(each, charts.keys())]
@@ -82,7 +80,7 @@ class Candidates:
 
     def runs_pods(self, candidate: Candidate) -> bool:
         """Whether a candidate may have workloads. Only then does its name say something about environments."""
-        return candidate.unit.kind != FILES or any(WORKLOAD.search(_text(each)) for each in candidate.files)
+        return candidate.unit.kind != FILES or any(WORKLOAD.search(text_of(each)) for each in candidate.files)
 
     def clusters(self) -> dict[Path, Member]:
         """The kustomizations below `clusters` with which Flux begins: clusters/prod/eu/flux-system is prod/eu."""
@@ -104,7 +102,7 @@ class Candidates:
 
     def _has_deployer(self, file: Path) -> bool:
         if file not in self._deploys:
-            text = _text(file)
+            text = text_of(file)
             self._deploys[file] = _FLUX in text or (_ARGO in text and bool(_APPLICATION.search(text)))
         return self._deploys[file]
 
@@ -130,22 +128,19 @@ class Candidates:
 
     def _is_chart(self, folder: Path, templates: list[Path]) -> bool:
         """A chart without any braces and dependencies consists of plain manifests."""
-        has_parts = "dependencies:" in _text(folder / CHART_FILE) or (folder / "requirements.yaml").exists()
-        return has_parts or any(TEMPLATE.search(_text(each)) for each in templates)
+        has_parts = "dependencies:" in text_of(folder / CHART_FILE) or (folder / "requirements.yaml").exists()
+        return has_parts or any(TEMPLATE.search(text_of(each)) for each in templates)
 
     def _add_charts(self, charts: dict[Path, list[Path]]) -> None:
         """Libraries and the dependencies of other charts are no units."""
-        parts: set[Path] = set()
+        parts = {folder for folder in charts if _is_in_chart(folder / CHART_FILE, charts.keys() - {folder})}
         for folder in charts:
-            with suppress(ManifestError, OSError, ValueError):
+            with suppress(*UNREADABLE):
                 chart = self.kustomizations.workspace.document(folder / CHART_FILE)
+                if chart.text("type") == "library":
+                    parts.add(folder)
                 named = (each.text("repository") for each in chart.items("dependencies") if not self.is_fixture(folder))
                 parts |= {(folder / each[len("file://") :]).resolve() for each in named if each.startswith("file://")}
-                parts |= (
-                    {folder}
-                    if chart.text("type") == "library" or _is_in_chart(folder / "-", charts.keys() - {folder})
-                    else set()
-                )
         self.found += (Candidate(self._unit(CHART, each), each, charts[each]) for each in charts if each not in parts)
 
     def _add_files(self, files: list[Path], kustomized: set[Path]) -> None:
@@ -153,9 +148,9 @@ class Candidates:
         folders: dict[Path, list[Path]] = {}
         for file in (each for each in files if each.name not in NAMES and not each.name.endswith(CHECK_FILE)):
             if kustomized.isdisjoint(file.parents):
-                is_apart = stage_of(file.stem) and WORKLOAD.search(_text(file))
+                is_apart = stage_of(file.stem) and WORKLOAD.search(text_of(file))
                 folders.setdefault(file if is_apart else file.parent, []).append(file)
-            elif not self.is_fixture(file) and WORKLOAD.search(text := _text(file)) and "selector" in text:  # no patch
+            elif not self.is_fixture(file) and _has_whole_workload(text_of(file)):
                 self.unused.append(self._unit(FILES, file))
         self.found += (Candidate(self._unit(FILES, path), path, inside) for path, inside in folders.items())
 
@@ -172,6 +167,11 @@ def values_of(chart: Path) -> dict[Member, Path]:
     return found
 
 
+def _has_whole_workload(text: str) -> bool:
+    """A patch has no selector."""
+    return bool(WORKLOAD.search(text)) and "selector" in text
+
+
 def _templates(chart: Path) -> Iterator[Path]:
     return (each for each in sorted((chart / "templates").rglob("*")) if each.is_file())
 
@@ -179,10 +179,3 @@ def _templates(chart: Path) -> Iterator[Path]:
 def _is_in_chart(file: Path, charts: AbstractSet[Path]) -> bool:
     """Whether a file is beside a Chart.yaml, or in one of the folders of a chart."""
     return file.parent in charts or any(each.name in _IN_A_CHART and each.parent in charts for each in file.parents)
-
-
-def _text(file: Path) -> str:
-    try:
-        return read_text(file)
-    except ManifestError:
-        return ""

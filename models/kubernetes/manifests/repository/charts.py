@@ -6,6 +6,7 @@ Source: https://helm.sh/docs/topics/charts/
 from __future__ import annotations
 
 import json
+import os
 import re
 import shutil
 from pathlib import Path
@@ -88,10 +89,11 @@ def assembled(workspace: Workspace, folder: Path) -> Assembly:
 
 def _copy(workspace: Workspace, folder: Path, copy: Path) -> None:
     def left_out(parent: str, names: list[str]) -> list[str]:
-        """Also links that leave the repository: a template could print what they lead to."""
-        paths = (Path(parent, name) for name in names)
-        outside = (p.name for p in paths if p.is_symlink() and not p.resolve().is_relative_to(workspace.root))
-        return [".git", "node_modules", *outside]
+        """Also links that leave the repository, since a template could print what they lead to, and loops."""
+        links = {name: Path(os.path.realpath(Path(parent, name))) for name in names if Path(parent, name).is_symlink()}
+        above = {each.resolve() for each in (Path(parent), *Path(parent).parents)} if links else set[Path]()
+        unsafe = (name for name, to in links.items() if to in above or not to.is_relative_to(workspace.root))
+        return [".git", "node_modules", *unsafe]
 
     try:
         shutil.copytree(folder, copy, ignore=left_out, copy_function=shutil.copyfile, ignore_dangling_symlinks=True)

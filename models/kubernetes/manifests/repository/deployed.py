@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import closing
 from functools import partial
 from pathlib import Path
@@ -19,6 +19,7 @@ from clusterproof.models.kubernetes.manifests.repository.gitops import Deploymen
 from clusterproof.models.kubernetes.manifests.repository.kustomizations import Kustomizations, kustomization_in
 from clusterproof.models.kubernetes.manifests.repository.kustomize import render_kustomization
 from clusterproof.models.kubernetes.manifests.repository.lone_charts import render_chart
+from clusterproof.models.kubernetes.manifests.repository.other_tools import Tool, tool_of, unit_of
 from clusterproof.models.kubernetes.manifests.repository.plain_files import PlainFiles
 from clusterproof.models.kubernetes.manifests.repository.units import (
     CHART,
@@ -27,7 +28,9 @@ from clusterproof.models.kubernetes.manifests.repository.units import (
     Rendered,
     Skipped,
     Unit,
+    listed,
 )
+from clusterproof.models.kubernetes.manifests.repository.variants import WORKLOADS
 from clusterproof.models.kubernetes.manifests.repository.workspace import Settings, Workspace
 from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.objects import Source
@@ -61,11 +64,16 @@ def read_folder(folder: Path, settings: Settings) -> Deployed:
     """What a folder deploys. Raises ManifestError if it cannot be searched."""
     with closing(Workspace(folder, settings)) as workspace:
         search = _Search.of(workspace)
-        found = files_in(folder)
-        search.candidates.search(found.files)
+        found = files_in(folder, also=tool_of)
+        files = [each.parent.resolve() / each.name for each in found.files]
+        tools = {each: tool for each in files if (tool := tool_of(each))}
+        search.candidates.search([each for each in files if each not in tools])
         search.run()
-        nothing = found.installed and not any(each.resources for each in search.deployment.parents)
-        return search.result([f"{', '.join(map(str, found.installed))}: not searched."] if nothing else [])
+        search.name_tools(tools)
+        search.warnings += [f"{each.file}: not searched, because it cannot be read." for each in found.unreadable]
+        if found.installed and not any(each.resources for each in search.deployment.parents):
+            search.warnings.append(f"{', '.join(map(str, found.installed))}: not searched.")
+        return search.result()
 
 
 def read_kustomization(folder: Path, settings: Settings) -> Deployed:
@@ -96,6 +104,7 @@ class _Search:
     deployment: Deployment
     claimed: set[Path] = Factory(set)
     seen: set[Candidate] = Factory(set)
+    warnings: list[str] = Factory(list)
 
     @classmethod
     def of(cls, workspace: Workspace) -> _Search:
@@ -106,10 +115,13 @@ class _Search:
     def alone(self, unit: Rendered) -> Deployed:
         self.deployment.add(unit)
         self.deployment.follow()
-        return self.result([])
+        return self.result()
 
     def run(self) -> None:
-        """Read the units that deploy others first, because the rest may be their parts."""
+        """Read the units that deploy others first, because the rest may be their parts.
+
+        Of variants, the one that is read first counts. That is no chart, unless the user asks for it or gives values.
+        """
         environments, chosen = self.deployment.environments, self._chosen()
         deploying = [each for each in chosen if each in self.candidates.assembling or self.candidates.deploys(each)]
         first = [each for each in deploying if environments.name_of(each.path) or environments.chosen_in(each.path)]
@@ -118,8 +130,28 @@ class _Search:
         for units in (assembling, first, deploying):
             self._read(units, several=len(chosen) > 1)
             self._claim()
-        self._read([each for each in rest if each.unit.kind != CHART], several=len(chosen) > 1)
-        self._read([each for each in rest if each.unit.kind == CHART], several=len(chosen) > 1)
+        charts = [each for each in rest if each.unit.kind == CHART]
+        asked = [each for each in charts if self._is_wanted(each) or self.workspace.settings.values]
+        for units in (asked, [each for each in rest if each not in charts], charts):
+            self._read(units, several=len(chosen) > 1)
+
+    def name_tools(self, tools: Mapping[Path, Tool]) -> None:
+        """Add what other tools deploy as missing. Examples and generators are missing only if there is nothing else."""
+        deployment, candidates = self.deployment, self.candidates
+        has_workloads = any(each.kind in WORKLOADS for unit in deployment.parents for each in unit.resources)
+        is_empty = not (has_workloads or any(unit.omitted for unit in deployment.parents))
+        templates = {each.path / "templates" for each in candidates.found if each.unit.kind == CHART}
+        files = [each for each in tools if templates.isdisjoint(each.parents)]
+        files = [each for each in files if not deployment.environments.excludes(each.parent)]
+        files = [each for each in files if not candidates.is_fixture(each.parent)] or (files if is_empty else [])
+        generators: list[str] = []
+        for file in {(each.parent, tools[each]): each for each in files}.values():
+            if tools[file].is_generator and not is_empty:
+                generators.append(self.workspace.shown(file))
+            else:
+                deployment.add(unit_of(self.workspace, file, tools[file]))
+        if generators:
+            self.warnings.append(f"skipped {listed(generators)}: not run, so only output in these files is read.")
 
     def _chosen(self) -> list[Candidate]:
         """The candidates of one environment, the likeliest to be deployed first. Fixtures only if there is no other."""
@@ -162,36 +194,40 @@ class _Search:
         )
 
     def _read(self, candidates: Iterable[Candidate], *, several: bool) -> None:
+        """Read the candidates that are no parts of earlier units, and all that they deploy."""
         deployment = self.deployment
-        reached = {path for each, above in deployment.parents.items() for path in each.folders if above is not None}
-        reached |= {path for each in deployment.parents if self._assembles(each) for path in each.folders}
-        reached |= {path for each in deployment.parents for path in each.folders if (path / CHART_FILE).is_file()}
-        for each in candidates:
-            if each in self.seen:
-                continue
+        charts = {path for each in deployment.parents for path in each.folders if (path / CHART_FILE).is_file()}
+        reached = self._deployed_folders() | charts
+        for each in (each for each in candidates if each not in self.seen):
             self.seen.add(each)
             if each.path in reached or (each.unit.kind == FILES and each.files[0].parent in reached):
                 continue
-            if self._is_wanted(each):
-                pass
-            elif not self.claimed.isdisjoint((each.path, *each.path.parents)):
-                deployment.skipped |= {each.unit: Skipped.UNUSED} if self.candidates.runs_pods(each) else {}
-                continue
-            elif deployment.environments.excludes(each.path):
-                deployment.skipped[each.unit] = Skipped.VARIANT
-                continue
-            self.workspace.settings.progress(each.unit.name)
-            deployment.add(rendered(each.unit, self._source(each), partial(self._render, each, several=several)))
+            why = self._why_not(each)
+            if why is None:
+                self.workspace.settings.progress(each.unit.name)
+                deployment.add(rendered(each.unit, self._source(each), partial(self._render, each, several=several)))
+            elif why is Skipped.VARIANT or self.candidates.runs_pods(each):
+                deployment.skipped[each.unit] = why
         deployment.follow()
 
-    def _assembles(self, unit: Rendered) -> bool:
-        return any(each.unit == unit.unit for each in self.candidates.assembling)
+    def _why_not(self, candidate: Candidate) -> Skipped | None:
+        """Why the units that were read so far rule a candidate out, if they do."""
+        if self._is_wanted(candidate):
+            return None
+        if not self.claimed.isdisjoint((candidate.path, *candidate.path.parents)):
+            return Skipped.UNUSED
+        return Skipped.VARIANT if self.deployment.environments.excludes(candidate.path) else None
+
+    def _deployed_folders(self) -> set[Path]:
+        """The folders that Flux, Argo CD or an installation have read."""
+        assembling = {each.unit for each in self.candidates.assembling}
+        units = (each for each, above in self.deployment.parents.items() if above or each.unit in assembling)
+        return {path for each in units for path in each.folders}
 
     def _claim(self) -> None:
         top = self.workspace.folder
-        for each, above in self.deployment.parents.items():
-            if above is not None or self._assembles(each):
-                self.claimed |= {top / path.relative_to(top).parts[0] for path in each.folders if top in path.parents}
+        inside = (path for path in self._deployed_folders() if top in path.parents)
+        self.claimed |= {top / path.relative_to(top).parts[0] for path in inside}
 
     def _source(self, candidate: Candidate) -> Source | None:
         if candidate.kustomization is not None:
@@ -208,7 +244,7 @@ class _Search:
         else:
             self.plain.render(candidate.files, into)
 
-    def result(self, warnings: Sequence[str]) -> Deployed:
+    def result(self) -> Deployed:
         units = [each for each in self.deployment.parents if each.resources or each.omitted or each.errors]
         environments = self.deployment.environments
         paths = [each.unit.path for each in units if each.unit.path is not None]
@@ -219,7 +255,7 @@ class _Search:
             for unit, why in self.deployment.skipped.items()
             if unit.path not in reached or unit.kind not in (FILES, KUSTOMIZATION, CHART)
         }
-        lines = (*warnings, *(line for each in units for line in each.warnings), *self.plain.warnings())
+        lines = (*self.warnings, *(line for each in units for line in each.warnings), *self.plain.warnings())
         return Deployed(
             units=units,
             skipped=skipped,

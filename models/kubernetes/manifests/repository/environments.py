@@ -85,6 +85,8 @@ class Environments:
         named = self._named(wanted, [*possible, *self.names]) or self._named(wanted, [each.name for each in members])
         self.chosen, self.is_as_wanted = named or next(iter(possible), ""), bool(named)
         rivals = {name for names in places.values() if self.chosen in names for name in names}
+        spellings = {each for each in self.names if each in _STAGES and _STAGES[each] == _STAGES.get(self.chosen)}
+        self.names = [each for each in self.names if each in rivals or each not in spellings]
         optional = {each.place for each in members if each.optional}
         for place, names in places.items():
             left = [each for each in names if each not in rivals and not (stage_of(each) and stage_of(self.chosen))]
@@ -141,19 +143,29 @@ class Environments:
     def _alternative(self, path: Path) -> Member | None:
         if self.folder not in path.parents or path.name in _SHARED:
             return None
-        if path.parent.name in (*_OF_ENVIRONMENTS, "overlays") and path.is_dir():
+        above = path.parent.name
+        if (above in (*_OF_ENVIRONMENTS, "overlays") or above.endswith("-clusters")) and path.is_dir():
             return Member(path.parent, path.name)
         if not stage_of(path.stem):
             return None
-        others = [each for each in path.parent.iterdir() if each.is_dir() == path.is_dir() and each.name[0] != "."]
-        stem, _, last = re.sub(r"[._]", "-", path.stem if path.is_file() else path.name).rpartition("-")
-        if stem and last in _STAGES:  # web-dev beside web-prod, or beside web
-            twins = [re.sub(r"[._]", "-", each.stem) for each in others if each != path]
-            if stem in twins or any(each.startswith(f"{stem}-") and each[len(stem) + 1 :] in _STAGES for each in twins):
-                return Member(path.parent / f"{stem}-*", last, optional=stem in twins)
-        names = [each.stem for each in others if each.name not in _SHARED]
-        staged = [each for each in names if stage_of(each)]
-        is_bare = path.stem.lower() in _STAGES and any(each.lower() in _STAGES for each in staged if each != path.stem)
-        if is_bare or (path.is_dir() and len(staged) > len(names) / 2 and len({*map(stage_of, staged)}) > 1):
-            return Member(path.parent, path.stem if is_bare else stage_of(path.name))
-        return None
+        neighbours = [each for each in path.parent.iterdir() if each.is_dir() == path.is_dir() and each.name[0] != "."]
+        return _by_suffix(path, neighbours) or _among_stages(path, neighbours)
+
+
+def _by_suffix(path: Path, neighbours: list[Path]) -> Member | None:
+    """web-dev beside web-prod, or beside web."""
+    stem, _, last = re.sub(r"[._]", "-", path.stem if path.is_file() else path.name).rpartition("-")
+    names = {re.sub(r"[._]", "-", each.stem) for each in neighbours if each != path}
+    has_twin = stem in names or any(f"{stem}-{stage}" in names for stage in _STAGES)
+    return Member(path.parent / f"{stem}-*", last, stem in names) if stem and last in _STAGES and has_twin else None
+
+
+def _among_stages(path: Path, neighbours: list[Path]) -> Member | None:
+    """dev beside prod, or eu-dev among folders of which most speak of stages."""
+    names = [each.stem for each in neighbours if each.name not in _SHARED]
+    staged = [each for each in names if stage_of(each)]
+    if path.stem.lower() in _STAGES and any(each.lower() in _STAGES for each in staged if each != path.stem):
+        return Member(path.parent, path.stem)
+    if path.is_dir() and len(staged) > len(names) / 2 and len({*map(stage_of, staged)}) > 1:
+        return Member(path.parent, stage_of(path.name))
+    return None

@@ -9,10 +9,10 @@ from __future__ import annotations
 import base64
 import binascii
 from collections.abc import Callable, Iterator
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.manifests.repository.charts import RemoteChart
+from clusterproof.models.kubernetes.manifests.repository.charts import RemoteChart, pulled
 from clusterproof.models.kubernetes.manifests.repository.git_sources import checkout, folder_in
 from clusterproof.models.kubernetes.manifests.repository.helm import Release, render_release
 from clusterproof.models.kubernetes.manifests.repository.kustomizations import Kustomizations, kustomization_in
@@ -26,10 +26,17 @@ from clusterproof.models.kubernetes.objects.omissions import Reason
 KUSTOMIZATION = ("kustomize.toolkit.fluxcd.io", "Kustomization")
 HELM_RELEASE = ("helm.toolkit.fluxcd.io", "HelmRelease")
 
+_ARTIFACT = "ExternalArtifact"
 _OVERLAY = {name: name for name in ("images", "namePrefix", "nameSuffix", "patches")} | {"namespace": "targetNamespace"}
 
 Lookup = Callable[[str, str, str], Resource | None]
 """Finds a deployed object by kind, namespace and name."""
+
+
+def artifacts_of(generator: Resource) -> list[tuple[str, str, str]]:
+    """The ExternalArtifacts that an ArtifactGenerator makes, each by kind, namespace and name."""
+    artifacts = generator.items("spec", "artifacts") if generator.kind == "ArtifactGenerator" else []
+    return [(_ARTIFACT, generator.namespace, each.text("name")) for each in artifacts]
 
 
 @frozen
@@ -63,8 +70,7 @@ class Flux:
         """Add the objects of a HelmRelease. Raises NotRenderedError and ManifestError."""
         spec, workspace = deployer.part("spec"), self.kustomizations.workspace
         chart, root = self._chart(deployer)
-        files = (each.text() for each in spec.items("chart", "spec", "valuesFiles"))
-        values = [workspace.document(folder_in(workspace, root, file)) for file in files] if root else []
+        values = [*self._values_files(spec.part("chart", "spec"), root or chart)]
         options: list[str] = []
         for reference, data in self._data(deployer, spec.items("valuesFrom"), into):
             key = reference.text("valuesKey") or "values.yaml"
@@ -87,10 +93,20 @@ class Flux:
             missing = NotRenderedError(Reason.PLUGIN, "a post-renderer")
             into.omitted.append(missing.omission(into.unit, deployer.place(("spec", "postRenderers"))))
 
+    def _values_files(self, spec: Resource, source: Path | RemoteChart) -> Iterator[Resource]:
+        """The files of values in the source of a chart: a git repository, or the chart itself."""
+        workspace = self.kustomizations.workspace
+        for name in (each.text() for each in spec.items("valuesFiles")):
+            root = pulled(workspace, source) if isinstance(source, RemoteChart) else source
+            if (root / name.lstrip("/")).exists() or spec.value("ignoreMissingValuesFiles") is not True:
+                yield workspace.document(folder_in(workspace, root, name))
+
     def _chart(self, deployer: Resource) -> tuple[Path | RemoteChart, Path | None]:
         """The chart of a release, and the root of its git repository if it is in one."""
         spec, reference = deployer.part("spec", "chart", "spec"), deployer.part("spec", "chartRef")
         referred = self._referred(deployer, reference)
+        if reference.kind == _ARTIFACT:
+            return self._in_source(deployer, reference, ""), None
         if reference.kind == "HelmChart" and referred is not None:
             spec = referred.part("spec")
         elif reference.kind and referred is not None:
@@ -114,6 +130,9 @@ class Flux:
         )
 
     def _in_source(self, deployer: Resource, reference: Resource, path: str) -> Path:
+        generator = self._referred(deployer, reference) if reference.kind == _ARTIFACT else None
+        if generator is not None and generator.kind != _ARTIFACT:
+            deployer, (reference, path) = generator, _copied_from(generator, reference.text("name"), path)
         return folder_in(self.kustomizations.workspace, self._root(deployer, reference, path), path)
 
     def _root(self, deployer: Resource, reference: Resource, path: str) -> Path:
@@ -151,6 +170,24 @@ class Flux:
             elif into is not None and (found is not None or reference.value("optional") is not True):
                 name, why = f"{reference.kind}/{reference.text('name')}", "encrypted" if found else "not in these files"
                 into.warnings.append(f"{reference.source}: {deployer.name} is drilled without {name}, which is {why}.")
+
+
+def _copied_from(generator: Resource, artifact: str, path: str) -> tuple[Resource, str]:
+    """The source and the path from which an ArtifactGenerator copies a folder. Raises NotRenderedError.
+
+    Source: https://fluxcd.io/flux/components/source/artifactgenerators/
+    """
+    wanted = PurePosixPath("@artifact", path.lstrip("/"))
+    artifacts = (each for each in generator.items("spec", "artifacts") if each.text("name") == artifact)
+    copies = [(PurePosixPath(copy.text("to")), copy) for each in artifacts for copy in each.items("copy")]
+    copies = [(to, copy) for to, copy in copies if wanted.is_relative_to(to) or to.is_relative_to(wanted)]
+    if len(copies) == 1:
+        ((to, copy),) = copies
+        alias, _, pattern = copy.text("from").removeprefix("@").partition("/")
+        source = next((each for each in generator.items("spec", "sources") if each.text("alias") == alias), None)
+        if source and wanted.is_relative_to(to) and PurePosixPath(pattern).name == "**" and not copy.items("exclude"):
+            return source, str(PurePosixPath(pattern).parent / wanted.relative_to(to))
+    raise NotRenderedError(Reason.PLUGIN, f"ArtifactGenerator/{generator.name}")
 
 
 def _keys(holder: Resource, section: str) -> Iterator[tuple[str, Resource]]:

@@ -11,13 +11,21 @@ from pathlib import Path
 from attrs import Factory, field
 
 from clusterproof.data_classes import define
-from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.repository.application_sets import APPLICATION_SET, applications_of
 from clusterproof.models.kubernetes.manifests.repository.argo import APPLICATION, Argo, sources_of
+from clusterproof.models.kubernetes.manifests.repository.charts import CHART_FILE
 from clusterproof.models.kubernetes.manifests.repository.environments import Environments
-from clusterproof.models.kubernetes.manifests.repository.flux import HELM_RELEASE, KUSTOMIZATION, Flux
+from clusterproof.models.kubernetes.manifests.repository.flux import HELM_RELEASE, KUSTOMIZATION, Flux, artifacts_of
 from clusterproof.models.kubernetes.manifests.repository.kustomizations import Kustomizations
-from clusterproof.models.kubernetes.manifests.repository.units import FILES, NotRenderedError, Rendered, Skipped, Unit
+from clusterproof.models.kubernetes.manifests.repository.units import (
+    FILES,
+    UNREADABLE,
+    NotRenderedError,
+    Rendered,
+    Skipped,
+    Unit,
+)
+from clusterproof.models.kubernetes.manifests.repository.variants import WORKLOADS, repeated_by
 from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.manifests.written import canonical, plain
 from clusterproof.models.kubernetes.objects import Source
@@ -28,7 +36,7 @@ DEPLOYERS = (KUSTOMIZATION, APPLICATION_SET, APPLICATION, HELM_RELEASE)
 MAX_UNITS = 5_000
 """A chart can make an Application of itself with another name, for ever."""
 
-_IDENTIFYING = {"DaemonSet", "Deployment", "Rollout", "Service", "StatefulSet", "HelmRelease", "Application"}
+_IDENTIFYING = {*WORKLOADS, "Service", "HelmRelease", "Application"}
 """Units that describe an object of these kinds differently are variants of each other."""
 
 Key = tuple[str, str, str]
@@ -45,10 +53,10 @@ def rendered(unit: Unit, source: Source | None, render: Callable[[Rendered], Non
     found = Rendered(unit)
     try:
         render(found)
-    except NotRenderedError as error:
-        return Rendered(unit, omitted=[error.omission(unit, source)])
-    except (ManifestError, OSError) as error:
-        return Rendered(unit, omitted=[NotRenderedError(Reason.FAILED, str(error)).omission(unit, source)])
+    except (NotRenderedError, *UNREADABLE) as error:
+        failure = error if isinstance(error, NotRenderedError) else NotRenderedError(Reason.FAILED, str(error))
+        charts = {each for each in found.folders if (each / CHART_FILE).is_file()}  # not to be read with other values
+        return Rendered(unit, omitted=[failure.omission(unit, source)], folders=charts)
     return found
 
 
@@ -69,14 +77,15 @@ class Deployment:
 
     def add(self, new: Rendered, parent: Rendered | None = None) -> None:
         """Accept a unit, unless it is a variant of an earlier one."""
-        other = self._variant_of(new)
+        other = self._variant_of(new) or (None if parent else repeated_by(new, self.parents))
         if other is not None:
             self._skip_variant(new, other)
             return
         self.parents[new] = parent
         for resource in new.resources:
             self._objects.setdefault(_key(resource), (resource, new))
-            if is_deployer(resource):
+            self._objects |= dict.fromkeys(artifacts_of(resource), (resource, new))
+            if is_deployer(resource) and not _is_patch(resource):
                 self._pending.append((resource, new))
 
     def follow(self) -> None:
@@ -91,7 +100,8 @@ class Deployment:
                 continue
             self.kustomizations.workspace.settings.progress(f"{unit.kind} {unit.name}")
             new = rendered(unit, deployer.source, partial(self._render, deployer))
-            for replaced in [each for each, above in self.parents.items() if above is None and each.is_in(new)]:
+            tops = [each for each, above in self.parents.items() if above is None]
+            for replaced in (each for each in tops if new.resources and each.is_in(new)):
                 self._remove(replaced)
             self._followed[_key(deployer)] = new
             self.add(new, parent if parent in self.parents else new)
@@ -123,7 +133,7 @@ class Deployment:
     def _folder(self, deployer: Resource) -> Path | None:
         """The user's folder that a Kustomization or Application renders."""
         workspace = self.kustomizations.workspace
-        with suppress(NotRenderedError), workspace.offline():
+        with suppress(NotRenderedError, *UNREADABLE), workspace.offline():
             if deployer.kind == KUSTOMIZATION[1]:
                 return Flux(self.kustomizations, self._lookup).folder(deployer)
             for source in sources_of(deployer) if deployer.kind == APPLICATION[1] else ():
@@ -136,9 +146,22 @@ class Deployment:
         top = self._top(parent).unit.path
         if top is not None and (self.environments.name_of(top) or self.environments.chosen_in(top)):
             return False
-        files = (each.text() for source in sources_of(deployer) for each in source.items("helm", "valueFiles"))
-        in_another = unit.path is not None and self.environments.excludes(unit.path)
-        return in_another or any(map(self.environments.excludes_values, files))
+        if unit.path is not None and self.environments.excludes(unit.path):
+            return True
+        return self._has_other_values(deployer) and (self.environments.is_as_wanted or self._has_chosen_values())
+
+    def _has_other_values(self, application: Resource) -> bool:
+        files = (each.text() for source in sources_of(application) for each in source.items("helm", "valueFiles"))
+        return any(map(self.environments.excludes_values, files))
+
+    def _has_chosen_values(self) -> bool:
+        """Whether any Application of a chart is in the chosen environment. If none is, only the others exist."""
+        for each, _ in self._objects.values():
+            if each.kind == APPLICATION[1] and not self._has_other_values(each):
+                folder = self._folder(each)
+                if any(one.keys("helm") for one in sources_of(each)) or (folder and (folder / CHART_FILE).is_file()):
+                    return True
+        return False
 
     def _top(self, unit: Rendered) -> Rendered:
         """The unit at the top of those that deploy this one."""
@@ -180,6 +203,11 @@ class Deployment:
                 if each.unit.path and self.environments.excludes(each.unit.path):
                     self._remove(each)
                     self.skipped[each.unit] = Skipped.VARIANT
+
+
+def _is_patch(deployer: Resource) -> bool:
+    """A Kustomization without a source is only a patch for another one."""
+    return deployer.kind == KUSTOMIZATION[1] and {"sourceRef", "path"}.isdisjoint(deployer.keys("spec"))
 
 
 def _key(resource: Resource) -> Key:

@@ -54,6 +54,7 @@ class Release:
 def render_release(workspace: Workspace, release: Release, into: Rendered) -> None:
     """Add the objects of a release. Raises NotRenderedError and ManifestError."""
     folder = pulled(workspace, release.chart) if isinstance(release.chart, RemoteChart) else release.chart
+    into.folders.add(folder)
     command = workspace.command(("helm", "template"))
     if not (folder / CHART_FILE).is_file():
         raise NotRenderedError(Reason.FAILED, f"there is no {CHART_FILE} in {workspace.shown(folder)}")

@@ -26,10 +26,10 @@ PLUGINS = ("generators", "transformers", "validators")
 
 _PATHS = {*INCLUDES, *PLUGINS, "configurations", "crds", "env", "envs", "files", "path", "paths"} | {
     "patches",
-    "patchesStrategicMerge",
-    "targetFilePath",
+    "patchesstrategicmerge",
+    "targetfilepath",
 }
-"""The keys whose values kustomize loads, in a kustomization or in the configuration of a built-in plugin."""
+"""The keys whose values kustomize loads, in a kustomization or for a built-in plugin; in lower case."""
 _DATA = {
     "commonAnnotations",
     "commonLabels",
@@ -127,6 +127,9 @@ class Kustomizations:
 
     def _add(self, kustomization: Kustomization, key: str, text: str) -> None:
         path = Path(os.path.normpath(kustomization.folder / text))
+        if Path(os.path.normpath(text)).parts.count("..") >= len(kustomization.folder.parts):  # it would leave a copy
+            message = f"{text} leads above the root of the file system; write a path in the repository"
+            kustomization.broken = ManifestError(kustomization.written.file, 1, key, message)
         with suppress(OSError, ValueError, RuntimeError):  # too long or no name at all, or a loop of links
             if path.is_file():
                 kustomization.files[text] = path.resolve()
@@ -164,7 +167,8 @@ class Kustomizations:
 
 
 def _named(document: Resource) -> Iterator[tuple[str, str]]:
-    """The texts that kustomize would load, each with the first key of its path."""
+    """The texts that kustomize would load, each with the first key of its path. It ignores the case of keys."""
     for path, scalar, _ in leaves(document.node):
-        if path and path[-1] in _PATHS and _DATA.isdisjoint(path) and scalar.value and "\n" not in scalar.text:
-            yield path[0], scalar.text.split("=", 1)[-1] if path[-1] == "files" else scalar.text
+        key = "".join(path[-1:]).casefold()
+        if key in _PATHS and _DATA.isdisjoint(path) and scalar.value and "\n" not in scalar.text:
+            yield path[0], scalar.text.split("=", 1)[-1] if key == "files" else scalar.text

@@ -49,6 +49,9 @@ def render_kustomization(workspace: Workspace, top: Kustomization, into: Rendere
     for each in tree:
         if each.broken is not None:
             raise each.broken
+        for file in each.files.values():
+            if not file.is_relative_to(each.folder):
+                workspace.inside(file)
     into.folders |= {each.folder for each in tree} | {file.parent for each in tree for file in each.manifests}
     if not always and _only(tree, _LISTING):
         return _read_as_it_is(workspace, tree, into)
@@ -112,8 +115,6 @@ class _Build:
         folder = self._in_copy(kustomization.folder)
         folder.mkdir(parents=True, exist_ok=True)
         for text, file in kustomization.files.items():
-            if not file.is_relative_to(kustomization.folder):
-                self.workspace.inside(file)
             copy = self._in_copy(kustomization.folder / text)
             copy.parent.mkdir(parents=True, exist_ok=True)
             shutil.copyfile(file, copy)

@@ -88,6 +88,14 @@ class PlainFiles:
         return []
 
 
+def text_of(file: Path) -> str:
+    """The text of a file, empty if it cannot be read."""
+    try:
+        return read_text(file)
+    except ManifestError:
+        return ""
+
+
 def _text_with_kind(file: Path) -> str | None:
     """The text of a file, None if it names no kind. Only manifests have to be short, and UTF-8."""
     try:

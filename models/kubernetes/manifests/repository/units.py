@@ -16,6 +16,8 @@ from clusterproof.models.kubernetes.objects.omissions import Omission, Reason
 
 FILES, KUSTOMIZATION, CHART = "files", "kustomization", "chart"
 MAX_NAMES = 3
+UNREADABLE = (ManifestError, OSError, ValueError, RuntimeError)
+"""What users' files and paths can cause. ValueError: a NUL in a name. RuntimeError: a loop of links, or too deep."""
 
 
 def listed(names: Sequence[str], shown: int = MAX_NAMES) -> str:

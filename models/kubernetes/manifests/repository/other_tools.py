@@ -1,0 +1,68 @@
+"""Recognises the files of tools that deploy workloads and are not run, so that the answer can name them."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.manifests.repository.plain_files import text_of
+from clusterproof.models.kubernetes.manifests.repository.units import NotRenderedError, Rendered, Unit
+from clusterproof.models.kubernetes.manifests.repository.workspace import Workspace
+from clusterproof.models.kubernetes.objects import Source
+from clusterproof.models.kubernetes.objects.omissions import Reason
+
+_KINDS = r"(Deployment|StatefulSet|DaemonSet)\b"
+
+
+@frozen
+class Tool:
+    """A tool, with patterns for the names of its files and for a workload in them.
+
+    unit: what the answer calls a folder of them. is_generator: whether its output is usually in the repository, too.
+    """
+
+    name: str
+    unit: str
+    files: str
+    workload: str
+    is_generator: bool = False
+
+
+_TOOLS = (
+    Tool("helmfile", "helmfile", r"(.*/)?helmfile(\.d/)?[^/]*\.(ya?ml|gotmpl)", r"^(releases|helmfiles|bases):"),
+    Tool(
+        "Terraform",
+        "Terraform module",
+        r".*\.(tf|tofu)",
+        r'^resource +"(helm_release|kube(ctl|rnetes)_(manifest|deployment|stateful_set|daemon_?set))',
+    ),
+    Tool("Fleet", "Fleet bundle", r".*/fleet\.ya?ml", r"^helm:"),
+    Tool("Pulumi", "Pulumi program", r".*/(index\.ts|__main__\.py|main\.go)", r"pulumi[-_/]kubernetes"),
+    Tool("Tanka", "Tanka environment", r".*/spec\.json", r"tanka\.dev/"),
+    Tool("cdk8s", "cdk8s program", r".*/cdk8s\.yaml", r"^app:", is_generator=True),
+    Tool("Jsonnet", "Jsonnet program", r".*\.(jsonnet|libsonnet)", rf"{_KINDS}|\bdeployment\.new", is_generator=True),
+    Tool("CUE", "CUE package", r".*\.cue", _KINDS, is_generator=True),
+    Tool(
+        "a template engine",
+        "template folder",
+        r".*\.(ya?ml[.-](j2|jinja2?|erb|tm?pl|tftpl|template|envsubst|in)|j2)",
+        rf"^kind: *{_KINDS}",
+    ),
+)
+
+
+def tool_of(file: Path) -> Tool | None:
+    """The tool that deploys workloads with a file, if there is one."""
+    for tool in _TOOLS:
+        is_named = re.fullmatch(tool.files, f"{file.parent.name}/{file.name}") and file.is_file()
+        if is_named and re.search(tool.workload, text_of(file), re.MULTILINE):
+            return tool
+    return None
+
+
+def unit_of(workspace: Workspace, file: Path, tool: Tool) -> Rendered:
+    """The folder of a file as a unit that says which tool it needs."""
+    unit = Unit(tool.unit, workspace.shown(file.parent), file.parent)
+    omission = NotRenderedError(Reason.TOOL, tool.name).omission(unit, Source(workspace.shown(file), 1))
+    return Rendered(unit, omitted=[omission])

@@ -1,0 +1,37 @@
+"""Recognises another way to install the same workloads, such as a chart beside the plain manifests made from it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+
+from clusterproof.models.kubernetes.manifests.repository.units import CHART, Rendered
+
+WORKLOADS = {"DaemonSet", "Deployment", "Rollout", "StatefulSet"}
+
+
+def repeated_by(new: Rendered, parents: Mapping[Rendered, Rendered | None]) -> Rendered | None:
+    """A unit whose workloads a new one, which nothing deploys, installs once more in another namespace.
+
+    Units of one kind may be the copies of two teams, so only those of other kinds count. A single workload in common,
+    such as `redis`, is evidence only for a chart, whose namespace is made up, or against what Flux or Argo CD deploys.
+    """
+    own = _workloads(new)
+    others = [each for each in parents if own and each.unit.kind != new.unit.kind and own & _workloads(each)]
+    shared = own & {workload for each in others for workload in _workloads(each)}
+    if new.unit.kind == CHART:
+        has_main = any(name == each.namespace for name, _ in shared for each in new.resources)  # named like the chart
+        is_repeated = has_main or len(shared) > len(own) / 2
+    else:
+        is_repeated = len(shared) > len(own) / 2 and (len(shared) > 1 or any(parents[each] for each in others))
+    return others[0] if is_repeated else None
+
+
+def _workloads(unit: Rendered) -> set[tuple[str, str]]:
+    """Its workloads, each by its name without that of a release, and by its first image without registry and tag."""
+    found: set[tuple[str, str]] = set()
+    for each in unit.resources:
+        for container in each.items("spec", "template", "spec", "containers")[:1] if each.kind in WORKLOADS else ():
+            name = each.name.removeprefix(f"{each.namespace}-") if unit.unit.kind == CHART else each.name
+            found.add((name, re.split("[:@]", container.text("image").rpartition("/")[2])[0]))
+    return found
