@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import enum
+import re
 import sys
-from collections.abc import Iterable, Sized
+from collections.abc import Iterable
 from typing import Any, TypeVar, overload
 
 from clusterproof.errors import SpecError
 from clusterproof.optional_arguments import is_optional
-from clusterproof.ordered_sets import has_no_order, ordered
+from clusterproof.ordered_sets import OrderedSet, has_no_order, ordered
 from clusterproof.recorder import FUNCTIONS_AND_ITERATORS, Disabled, current_recorder
+from clusterproof.serial_numbers import SerialNumber
 
 T = TypeVar("T")
 
@@ -29,7 +31,7 @@ def require(condition: Any, /) -> Any:
         return True
     if condition is None or condition is False:
         raise Disabled
-    if isinstance(condition, (int, float, Sized)) and not condition:
+    if isinstance(condition, SerialNumber) or not condition:
         recorder = current_recorder()
         if recorder is not None and is_optional(sys._getframe(1), recorder.state_class):  # noqa: SLF001  (documented)
             return condition
@@ -77,9 +79,19 @@ def choose(options: Iterable[T], /, *, label: str = "") -> T:
         recorder.emptied = recorder.part is not None and recorder.parted
         raise Disabled
     picked = listed[recorder.pick(len(listed))]
-    text = picked.name if isinstance(picked, enum.Enum) else str(ordered(picked))
+    text = _text_of(picked)
     recorder.labels.append(f"{label}={text}" if label else text)
     return picked
+
+
+def _text_of(option: object) -> str:
+    """An option in a trace. It is the same in every run: without addresses, and with sorted sets."""
+    if isinstance(option, enum.Enum):
+        return option.name
+    if type(option) is set and option:
+        return f"{{{', '.join(map(repr, ordered(OrderedSet(option))))}}}"
+    text = str(ordered(option))
+    return text if isinstance(option, str) else re.sub(r" at 0x[0-9A-Fa-f]+(?=>)", "", text)
 
 
 def cover(mark: str, /) -> None:

@@ -19,8 +19,9 @@ from clusterproof.claims import Property, StepInfo
 from clusterproof.components import Action, Component, unbounded
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
-from clusterproof.evaluation import Evaluation, Evaluator, Judgement, Outcome
+from clusterproof.evaluation import Evaluation, Evaluator, Judgement
 from clusterproof.instances import Instance, PropertyInstance, Step, Steps, text_of
+from clusterproof.outcomes import Outcome
 from clusterproof.promises import Fairness, Group, groups_of
 from clusterproof.recall import Recall
 from clusterproof.renumbering import Renumbering

@@ -22,11 +22,18 @@ from clusterproof.errors import SpecError
 from clusterproof.local_names import name_of
 from clusterproof.member_sets import MemberSet
 from clusterproof.recorder import Reader
+from clusterproof.records import parts_of
+from clusterproof.set_algebra import Combined
 from clusterproof.shapes import ABSENT, Shape, erase, parts_for, refuse_other_shape
 from clusterproof.source_lines import at, current_line
 from clusterproof.state_class import View, node_of
 
 _set_class = vars(object)["__class__"].__set__  # views have a property of this name
+
+_STORED = (
+    "after it was stored in another field. Python would change both.\n"
+    "  store copy.deepcopy(...), or assign a new object"
+)
 
 
 @define(eq=False)
@@ -94,8 +101,7 @@ class Drafts:
     reader: that of the state. build: makes a node and its view. moved: for each replaced part its first view, and the
     line. fixed: the nodes that may not change any more, and why. hashed: the values of those that were hashed. sources:
     the values that drafts were made from. stored: the first node of each of them, by its identity. changeable: sets and
-    dicts among them, with their content and the line. refused: an error, which the function may have caught. used,
-    spare: the drafts of this run, and of earlier ones.
+    dicts among them, with their content and the line. used, spare: the drafts of this run, and of earlier ones.
     """
 
     reader: Reader
@@ -106,7 +112,6 @@ class Drafts:
     _sources: dict[Node, Any] = Factory(dict)
     _stored: dict[object, tuple[Node, Any]] = Factory(dict)
     _changeable: list[tuple[Node, Any, Any, str]] = Factory(list)
-    _refused: SpecError | None = None
     _used: list[tuple[Node, _DraftReader]] = Factory(list)
     _spare: dict[Shape, list[tuple[Node, _DraftReader]]] = Factory(dict)
 
@@ -115,10 +120,16 @@ class Drafts:
         """Raise SpecError unless a node may change: in Python, the change would also show in a value."""
         self.reader.recorder.begin_change()
         if node in self._fixed:
-            self._refuse(f"{node.shape.path} is changed {self._fixed[node]}")
-        if node in self._sources and (name := name_of(self._sources.pop(node))):
+            _refuse(f"{node.shape.path} is changed {self._fixed[node]}")
+        if (source := self._sources.pop(node, None)) is None:
+            return
+        if self.reader.recorder.notes_lines and id(source) in self._stored:  # and not a default
+            written = (self.reader.recorder.writes, *(reader.values for _, reader in self._used))
+            if any(_holds(value, source) for values in written for value in values.values()):
+                _refuse(f"{node.shape.path} is changed {_STORED}")
+        if name := name_of(source):
             message = f"{node.shape.path} is changed while `{name}` holds the value that was assigned to it. "
-            self._refuse(message + "Python would change both.\n  assign copy.deepcopy(...), or use only the field")
+            _refuse(message + "Python would change both.\n  assign copy.deepcopy(...), or use only the field")
 
     def assign(self, node: Node, key: Any, value: Any) -> None:
         """Assign to a field or an entry of a node; ABSENT deletes an entry of a Table."""
@@ -150,7 +161,7 @@ class Drafts:
         if self._spare.get(shape):
             node, reader = self._spare[shape].pop()
         else:
-            reader = _DraftReader(self.reader.recorder, before_read=self._refuse_changed_sources)
+            reader = _DraftReader(self.reader.recorder, before_read=self.refuse_changed_sources)
             node = self.build(shape, reader, self)
         self._used.append((node, reader))
         self._fill(node, value, id(value))
@@ -168,7 +179,7 @@ class Drafts:
                     node.reader.write(kid.slot, True)
                 is_default = isinstance(identity, tuple) or _is_default(node.shape, key, part)
                 self._fill(node_of(node.kids[key]), part, (identity, key) if is_default else id(part))
-        if not isinstance(value, frozenset):
+        if type(value) is Combined or not isinstance(value, frozenset):
             self._note_source(node, value, identity)
 
     def _note_source(self, node: Node, value: Any, identity: object) -> None:
@@ -192,8 +203,7 @@ class Drafts:
         """The value of a record that goes into a tuple or an optional field."""
         copied: dict[Node, Any] = {}
         value = node.value(copied)
-        why = "after it was stored in another field. Python would change both.\n"
-        self._fixed |= dict.fromkeys(copied, why + "  store copy.deepcopy(...), or assign a new object")
+        self._fixed |= dict.fromkeys(copied, _STORED)
         return value
 
     def shallow_copy(self, node: Node) -> Any:
@@ -207,12 +217,6 @@ class Drafts:
         return value
 
     # ---------------------------------------------------------------- the end of a run
-    def refuse_mistakes(self) -> None:
-        """Raise SpecError if the run has lost Python's meaning, however it has ended."""
-        if self._refused is not None:
-            raise self._refused
-        self._refuse_changed_sources()
-
     def replaced(self) -> Iterator[int]:
         """The slots of the places that have another view by now."""
         places = (node.shape.kids[key] for node, key in self._moved if node.reader is self.reader)
@@ -241,7 +245,7 @@ class Drafts:
             stays = table.reader is self.reader and table.shape not in replaced
             if not stays and not any(node is table and shape is table.shape for node, shape, _ in placed):
                 message = f"{table.shape.path}.add() after this Table was moved or replaced: its free ids are unknown."
-                self._refuse(message + "\n  add the object first, or assign it to an id")
+                _refuse(message + "\n  add the object first, or assign it to an id")
             yield
         finally:
             recorder.writes = writes
@@ -279,7 +283,7 @@ class Drafts:
 
     def reset(self) -> None:
         """Put every view back, for the next run."""
-        if not (self._moved or self._used or self._fixed or self._hashed or self._refused):
+        if not (self._moved or self._used or self._fixed or self._hashed):
             return
         for (node, key), (first, _) in self._moved.items():
             node.kids[key] = first
@@ -290,17 +294,17 @@ class Drafts:
             self._spare.setdefault(node.shape, []).append((node, reader))
         for each in (self._moved, self._fixed, self._hashed, self._sources, self._stored, self._changeable, self._used):
             each.clear()
-        self._refused = None
 
-    def _refuse_changed_sources(self) -> None:
+    def refuse_changed_sources(self) -> None:
+        """Raise SpecError if a set or a dict has changed since it was assigned to a field."""
         for node, value, content, line in self._changeable:
             if _differs(value, content):
                 message = f"a {type(value).__name__} is changed after it was assigned to {node.shape.path}. Python "
-                self._refuse(message + "would change both.\n  assign a copy, or change only the field", line)
+                _refuse(message + "would change both.\n  assign a copy, or change only the field", line)
 
-    def _refuse(self, message: str, line: str = "") -> NoReturn:
-        self._refused = SpecError(message + at(line or current_line()))
-        raise self._refused
+
+def _refuse(message: str, line: str = "") -> NoReturn:
+    raise SpecError(message + at(line or current_line()))
 
 
 def _retire(node: Node, value: Any) -> None:
@@ -312,6 +316,12 @@ def _retire(node: Node, value: Any) -> None:
     _set_class(old, node.shape.cls)
     for name in node.shape.kids:
         object.__setattr__(old, name, getattr(value, name))
+
+
+def _holds(value: Any, wanted: object) -> bool:
+    """Whether a value is an object, or holds it outside of a set, which has a copy."""
+    parts = None if isinstance(value, frozenset) else parts_of(value)
+    return value is wanted or any(_holds(part, wanted) for part in parts or ())
 
 
 def _is_default(shape: Shape, key: Any, part: Any) -> bool:

@@ -2,11 +2,37 @@
 
 from __future__ import annotations
 
+from contextvars import ContextVar
+from typing import TypeVar
+
 from clusterproof.advice import advice_for
+
+E = TypeVar("E", bound=Exception)
+
+MISTAKES: ContextVar[list[Exception] | None] = ContextVar("clusterproof mistakes", default=None)
+"""The errors of the running function that Python would not have raised."""
+
+
+def noted(error: E) -> E:
+    """The error, which now counts even if the running function catches it."""
+    if (mistakes := MISTAKES.get()) is not None:
+        mistakes.append(error)
+    return error
 
 
 class SpecError(Exception):
     """The specification is wrong; the message says what was written and what to write instead."""
+
+    def __init__(self, *arguments: object) -> None:
+        super().__init__(*arguments)
+        if not isinstance(self, KeyError):
+            noted(self)
+
+
+class MissingIdError(SpecError, KeyError):
+    """A Map or a Table has no such entry. A function may catch it, as that of a dict."""
+
+    __str__ = Exception.__str__  # KeyError would quote the message
 
 
 class ImpureError(SpecError):

@@ -23,42 +23,16 @@ from clusterproof.drafts import Drafts
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.folds import Folds
 from clusterproof.guards import NO_GUARD, Guard
+from clusterproof.outcomes import Outcome, outcome_of, refuse_open_latches, refuse_writes_to_deleted, told_apart
 from clusterproof.parts import Indivisible
 from clusterproof.recorder import Disabled, PoolExhausted, Reader, Recorder, recording
 from clusterproof.schema import Schema
-from clusterproof.serial_numbers import SerialNumber
 from clusterproof.source_lines import at, line_of
 from clusterproof.split_sets import SplitReader
 from clusterproof.surroundings import is_built_in
-from clusterproof.values import Timer, is_fresh
 from clusterproof.views import make_node
 
 NO_SLOTS: frozenset[int] = frozenset()
-
-
-@frozen
-class Outcome:
-    """One outcome of an action: the label of its choices, and its writes as (slot, character).
-
-    issues: the slots that get the next serial number. marks: the situations that `cover` recorded. result: what the
-    action returned; the label ends with it.
-    """
-
-    label: str
-    writes: tuple[tuple[int, str], ...]
-    issues: tuple[int, ...] = ()
-    marks: tuple[str, ...] = ()
-    result: Any = None
-
-    def within(self, slots: frozenset[int] | None) -> Outcome:
-        """The same without what is written elsewhere; None stands for all slots.
-
-        A part has no marks, because it may see a state that the whole action never leaves behind.
-        """
-        if slots is None:
-            return self
-        writes = tuple(each for each in self.writes if each[0] in slots)
-        return evolve(self, writes=writes, issues=tuple(slot for slot in self.issues if slot in slots), marks=())
 
 
 @frozen
@@ -232,7 +206,7 @@ class Evaluator:
             enabled = False
             if self.stops is not None:
                 self.stops.append(stop)
-        self._checked(self._drafts.refuse_mistakes)
+        self._checked(self._drafts.refuse_changed_sources)
         self.schema.foreign.refuse_changes(self._before.row or "", recorder.who, action.function)
         went_on = enabled and recorder.emptied  # the function swallowed it, for example with a bare `except:`
         if recorder.part is not None and (recorder.indivisible or went_on):
@@ -248,10 +222,10 @@ class Evaluator:
         if returned is not None or action.has_result:
             returned = result_of(action, returned, recorder)
         self._checked(self._drafts.commit)
-        self._refuse_writes_to_deleted()
-        self._refuse_open_latches()
+        refuse_writes_to_deleted(self.schema, self._before)
+        refuse_open_latches(self.schema, recorder)
         self.declared_writes.refuse_others(recorder.writes, action, arguments, recorder.who)
-        outcome = self._outcome(returned)
+        outcome = outcome_of(self.schema, recorder, returned)
         if not recorder.comparisons.allows(row, outcome.writes):
             return
         outcomes.append(outcome)
@@ -260,11 +234,19 @@ class Evaluator:
 
     def _call(self, function: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
         try:
-            return self._called(function)(self._view, *arguments)
+            try:
+                return self._called(function)(self._view, *arguments)
+            finally:
+                self._raise_caught()
         except SpecError as error:
             raise self._named(error) from error
         except Exception as error:
             raise UserCodeError(self.recorder.who, error, at(line_of(error))) from error
+
+    def _raise_caught(self) -> None:
+        """Raise an error of the language again: a function that has caught it has not done what Python would do."""
+        if self.recorder.mistakes:
+            raise self.recorder.mistakes[0]
 
     def _checked(self, check: Callable[[], None]) -> None:
         try:
@@ -285,56 +267,12 @@ class Evaluator:
         where = "" if "\n  at " in text else at(line_of(error))
         return type(error)((text if text.startswith(who) else f"{who}: {text}") + where)
 
-    def _refuse_writes_to_deleted(self) -> None:
-        """A missing object has only one encoding, so that equal states are equal rows. Writing to one is refused."""
-        writes, slots = self.recorder.writes, self.schema.slots
-        for slot, value in writes.items():
-            entry = self.schema.entries[slot]
-            if entry < 0 or value is None or (value is False and slots[slot].role == "presence"):
-                continue
-            if not (writes[entry] if entry in writes else self._before.read(entry, slots[entry].path)):
-                message = f"{self.recorder.who} assigns {slots[slot].path}, of an object that does not exist.\n"
-                raise SpecError(message + f"  create {slots[entry].path} first, and keep no view between steps")
-
-    def _refuse_open_latches(self) -> None:
-        """A Latch may only become True, unless its object is created or deleted."""
-        writes = self.recorder.writes
-        for slot in self.schema.latches.intersection(writes):
-            if writes[slot] is not True and self.schema.entries[slot] not in writes:
-                message = f"{self.recorder.who} sets {self.schema.slots[slot].path}, a Latch, to {writes[slot]!r}.\n"
-                raise SpecError(message + "  only set it to True, or declare the field as bool")
-
-    def _outcome(self, result: Any) -> Outcome:
-        recorder, schema = self.recorder, self.schema
-        writes: list[tuple[int, str]] = []
-        issues: list[int] = []
-        for slot in sorted(recorder.writes):
-            value = recorder.writes[slot]
-            if schema.slots[slot].role == "timer" and not self.timed and isinstance(value, Timer) and value.armed:
-                value = Timer(0)
-            if isinstance(value, SerialNumber):
-                self._refuse_no_serial(slot, "a serial number")
-                value = int.__int__(value)  # int() is refused
-            if is_fresh(value):
-                self._refuse_no_serial(slot, "fresh")
-                issues.append(slot)
-                continue
-            writes.append((slot, schema.encode(slot, value)))
-        marks = tuple(recorder.marks)
-        return Outcome(", ".join(recorder.labels), tuple(writes), tuple(issues), marks, result)
-
-    def _refuse_no_serial(self, slot: int, what: str) -> None:
-        described = self.schema.slots[slot]
-        if described.role not in ("serial", "held serial"):
-            message = f"{self.recorder.who} assigns {what} to {described.path}, which is not a serial number.\n"
-            raise SpecError(message + "  annotate the field Serial (or HeldSerial, for a number that is remembered)")
-
     def _evaluation(self, outcomes: list[Outcome], exhausted: list[str]) -> Evaluation:
         recorder = self.recorder
         guard = recorder.comparisons.finish(recorder.reads, recorder.folds)
         folds = recorder.made_folds()
         reads = tuple(recorder.reads) if folds is None else folds.all_reads()
-        return Evaluation(reads, tuple(outcomes), recorder.soft_reads, tuple(exhausted), folds, guard)
+        return Evaluation(reads, told_apart(outcomes), recorder.soft_reads, tuple(exhausted), folds, guard)
 
     # ---------------------------------------------------------------- properties
     def judge(
@@ -362,9 +300,9 @@ class Evaluator:
             views = (self._view, self._after_view, step) if judged.wants_step else (self._view, self._after_view)
         try:
             with recording(recorder):
-                if judged.kind in RESPONSES:
-                    return self._response(judged, views, arguments)
-                return self._claims(judged, views, arguments)
+                judgement = (self._response if judged.kind in RESPONSES else self._claims)(judged, views, arguments)
+                self._raise_caught()
+                return judgement
         except SpecError as error:
             raise self._named(error) from error
         except Disabled:

@@ -53,7 +53,10 @@ class OrderedSet(frozenset[T_co]):
         return type(self)(frozenset(self) ^ other)
 
     if not TYPE_CHECKING:  # in the order that frozenset uses
-        __rand__, __ror__, __rxor__ = __and__, __or__, __xor__
+        __rand__, __rxor__ = __and__, __xor__
+
+        def __ror__(self, other: AbstractSet[Any]) -> OrderedSet[Any]:
+            return type(self)(frozenset(other) | frozenset(self))  # of equal members, the left one stays
 
         def __rsub__(self, other: AbstractSet[Any]) -> OrderedSet[Any]:
             return OrderedSet(frozenset(other) - frozenset(self))

@@ -15,13 +15,13 @@ from typing import Any, NoReturn, TypeVar
 from attrs import Factory
 
 from clusterproof.data_classes import define
-from clusterproof.errors import SpecError
+from clusterproof.errors import MISTAKES, SpecError
 from clusterproof.folds import Fold, Folds, folds_of
 from clusterproof.guards import Comparisons
 from clusterproof.known_parts import KnownParts
 from clusterproof.ordered_sets import ordered
 from clusterproof.parts import Part, members_behind
-from clusterproof.records import SIMPLE, parts_of, without_views
+from clusterproof.records import SIMPLE, everything_in, is_ordinary, parts_of, without_views
 from clusterproof.state_class import View
 
 T = TypeVar("T")
@@ -90,12 +90,14 @@ class Reader:
         """Whether a condition holds for a member, or depends on the state."""
         recorder = self.recorder
         counting, recorder.counting, recorder.guessing = recorder.counting, "a condition", True
+        mistakes = len(recorder.mistakes)
         try:
             return bool(condition(member)) or not recorder.guessing
         except (Exception, Disabled, UnknownError):  # noqa: BLE001  (if it is a member, this happens again)
             return True
         finally:
             recorder.counting, recorder.guessing = counting, False
+            del recorder.mistakes[mistakes:]
 
     def write(self, slot: int, value: Any) -> None:
         """Assign a value to a slot."""
@@ -128,7 +130,8 @@ class Recorder:
 
     explaining: the objects to blame for a false claim are wanted. changes: how often this run has changed something.
     lines: where each slot was assigned last, if `notes_lines`. comparisons: see `guards`. replaced: the slots of the
-    records and collections that this run has assigned, which are not yet among the writes.
+    records and collections that this run has assigned, which are not yet among the writes. mistakes: see
+    `errors.MISTAKES`.
     """
 
     who: str = "?"
@@ -162,6 +165,7 @@ class Recorder:
     replaced: Callable[[], Iterable[int]] = tuple
     notes_lines: bool = False
     lines: dict[int, str] = Factory(dict)
+    mistakes: list[Exception] = Factory(list)
     _in_folds: set[int] = Factory(set)
 
     def begin(self, who: str, *, may_write: bool) -> None:
@@ -188,6 +192,7 @@ class Recorder:
         self.marks = []
         self.labels = []
         self.widths = []
+        self.mistakes.clear()
         self.exhausted = ""
         self.folds_begun = self.changes = 0
         self.parted = self.emptied = False
@@ -312,6 +317,11 @@ class Recorder:
             return False
         if isinstance(value, _PASSING):
             self._refuse_value(value)
+        cls: Any = type(value)
+        if is_ordinary(cls) and any(isinstance(part, View) for part in everything_in(value)):
+            name = cls.__name__
+            message = f"{self.who} stores a part of the state in a {name}, which is no state class.\n"
+            raise SpecError(message + f"  write @state above class {name}, or give it copy.deepcopy(...)")
         parts = parts_of(value)
         return isinstance(value, View) if parts is None else sum(map(self._holds_views, parts)) > 0
 
@@ -341,9 +351,11 @@ class recording:  # noqa: N801  (as contextlib's own; a generator would take lon
 
     def __enter__(self) -> None:
         self._token = _current.set(self._recorder)
+        self._mistakes = MISTAKES.set(self._recorder.mistakes)
 
     def __exit__(self, *_: object) -> None:
         _current.reset(self._token)
+        MISTAKES.reset(self._mistakes)
 
 
 def current_recorder() -> Recorder | None:

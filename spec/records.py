@@ -8,13 +8,18 @@ from __future__ import annotations
 import enum
 import functools
 import operator
+import sys
 import typing
 from collections.abc import Iterable, Iterator
 from itertools import combinations
+from types import MemberDescriptorType
 from typing import Any
+
+import attrs
 
 from clusterproof.errors import SpecError
 from clusterproof.state_class import View, is_state_class, node_of
+from clusterproof.surroundings import CONTAINERS, is_built_in
 
 _DIFFERENT = (str, bytes, int, type(None))
 """Values of these types never equal each other; True is an int."""
@@ -72,14 +77,79 @@ def without_views(value: Any, *, in_set: bool = False) -> Any:
     return value if all(map(operator.is_, inner, parts)) else rebuilt(value, inner)
 
 
-def identity_of(value: Any) -> Any:
-    """Distinguishes values that are equal in Python: True is not 1, not even inside a tuple."""
-    if value.__class__ in SIMPLE:
-        return value.__class__, value
+def identity_of(value: Any, around: tuple[int, ...] = ()) -> Any:
+    """Distinguishes values that are equal in Python: True is not 1, not even inside a tuple, and -0.0 is not 0.0.
+
+    around: the ordinary objects that the value is inside of. They may hold lists, and each other.
+    """
+    cls = value.__class__
+    if cls in SIMPLE:
+        return cls, repr(value) if cls is float else value
     if isinstance(value, frozenset):
-        return (frozenset, frozenset(map(identity_of, value)))
-    parts = parts_of(value)
-    return (value.__class__, value if parts is None else tuple(map(identity_of, parts)))
+        return frozenset, frozenset([identity_of(member, around) for member in value])
+    if (parts := parts_of(value)) is not None:
+        return cls, tuple([identity_of(part, around) for part in parts])
+    if _shows_all_in_equality(cls):
+        return cls, value
+    if id(value) in around:
+        return around.index(id(value))
+    itself = None if around and not _has_hash(value) else value
+    if is_ordinary(cls) or isinstance(value, CONTAINERS):
+        return cls, itself, tuple([identity_of(part, (*around, id(value))) for part in contents_of(value)])
+    return cls, itself, repr(value)
+
+
+# ---------------------------------------------------------------- objects of other classes
+
+
+@functools.cache
+def is_ordinary(cls: Any) -> bool:
+    """Whether this is a class of the user whose objects hold attributes, and no state class, view or tuple."""
+    is_of_library = is_built_in(cls) or cls.__module__.partition(".")[0] in sys.stdlib_module_names
+    return not (is_of_library or is_state_class(cls) or issubclass(cls, (View, enum.Enum, type, tuple, frozenset)))
+
+
+@functools.cache
+def _shows_all_in_equality(cls: Any) -> bool:
+    """Whether equal objects of a class are the same. Others may ignore a field, or the zeros in Decimal("1.00")."""
+    return cls.__eq__ is object.__eq__ or is_built_in(cls) or issubclass(cls, enum.Enum)
+
+
+def _has_hash(value: Any) -> bool:
+    try:
+        hash(value)
+    except TypeError:
+        return False
+    return True
+
+
+def _attributes_of(value: Any) -> list[Any]:
+    """What an ordinary object holds, without what it only caches."""
+    if attrs.has(cls := type(value)):
+        return [getattr(value, each.name, None) for each in attrs.fields(cls)]
+    members = {name: member for base in cls.__mro__ for name, member in vars(base).items()}
+    slots = [name for name, member in members.items() if isinstance(member, MemberDescriptorType)]
+    own = [n for n in getattr(value, "__dict__", ()) if not isinstance(members.get(n), functools.cached_property)]
+    return [getattr(value, name, None) for name in (*slots, *own)]
+
+
+def contents_of(value: Any) -> Iterable[Any]:
+    """What a value holds, also if it can change."""
+    if isinstance(value, CONTAINERS):
+        return [*value, *value.values()] if isinstance(value, dict) else [*value]
+    cls: Any = type(value)
+    return _attributes_of(value) if is_ordinary(cls) else parts_of(value) or ()
+
+
+def everything_in(value: Any) -> Iterator[Any]:
+    """A value and all that it holds, each once. It does not look into the state."""
+    pending, seen = [value], dict[int, Any]()
+    while pending:
+        one = pending.pop()
+        if id(one) not in seen:
+            seen[id(one)] = one
+            yield one
+            pending += contents_of(one)
 
 
 # ---------------------------------------------------------------- types

@@ -22,12 +22,13 @@ from clusterproof.declared_types import DeclaredTypes
 from clusterproof.errors import SpecError
 from clusterproof.foreign_objects import ForeignObjects
 from clusterproof.ordered_sets import OrderedSet, ordered, place
-from clusterproof.records import hints_of_fields, identity_of, parts_of, refuse_lookalikes, types_in
+from clusterproof.records import everything_in, hints_of_fields, identity_of, refuse_lookalikes, types_in
 from clusterproof.serial_numbers import SerialNumber, SerialText
 from clusterproof.shapes import Kind, Shape, assign, short_text
 from clusterproof.slot_roles import Role, id_type_of, role_of
 from clusterproof.state_class import display_name, is_state_class
-from clusterproof.values import Latch
+from clusterproof.surroundings import is_built_in
+from clusterproof.values import Latch, is_fresh
 
 _PIECE = 64
 
@@ -95,8 +96,15 @@ class Schema:
             self.decode[slot].append(ordered(value))
             self.foreign.watch(slot, code, self.slots[slot].path, value)
             if self.seen[slot] is not self.decode[slot]:
-                self.seen[slot].append(None if value is None else SerialNumber(value))
+                self.seen[slot].append(None if value is None else self._serial(self.slots[slot], value))
         return code
+
+    def _serial(self, slot: Slot, rank: int) -> SerialNumber:
+        """A serial number as functions see it. Even ranks are those that nobody holds; see `renumbering`."""
+        number = SerialNumber(rank)
+        if slot.role == "serial" and rank % 2 == 0 and not is_built_in(self.root.cls):
+            number.unheld_in = slot.path
+        return number
 
     def check_types(self, writes: Iterable[tuple[int, str]], lines: Mapping[int, str], otherwise: str) -> None:
         """Note the values outside the type of their field. lines, otherwise: where they were assigned."""
@@ -290,8 +298,8 @@ def _no_state(initial: object) -> str:
 
 
 def _holds_serial(value: Any) -> bool:
-    """Whether a tuple, a frozenset or a record holds a serial number, as functions read them."""
-    return any(isinstance(part, SerialNumber) or _holds_serial(part) for part in parts_of(value) or ())
+    """Whether a value holds a serial number, as functions read them, or `fresh`."""
+    return any(isinstance(part, SerialNumber) or is_fresh(part) for part in everything_in(value) if part is not value)
 
 
 def _default(attribute: attrs.Attribute[Any]) -> Any:

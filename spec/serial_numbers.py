@@ -14,9 +14,11 @@ class SerialNumber(int):
 
     The checker keeps only its order relative to the held numbers. So within an evaluation, calculating with it or
     comparing it with a plain number raises SpecError.
+
+    unheld_in: its field, if nobody holds the number. A number of another field may then look equal without being so.
     """
 
-    __slots__ = ()
+    unheld_in = ""
     __hash__ = int.__hash__
 
     def __repr__(self) -> str:
@@ -69,6 +71,10 @@ def _comparison(name: str) -> Callable[[SerialNumber, Any], Any]:
     def compared(self: SerialNumber, other: Any) -> Any:
         if type(other) in (int, float, bool):
             _refuse(f"is compared with {other!r}", "compare it with a Serial, a HeldSerial or fresh")
+        ours, theirs = self.unheld_in, getattr(other, "unheld_in", "")
+        if ours and theirs and ours != theirs and int.__eq__(self, other) and current_recorder() is not None:
+            message = f"{ours} is compared with {theirs}, but the order of two Serials is not kept.\n"
+            raise SpecError(message + "  annotate both fields HeldSerial")
         return compare(self, other) if isinstance(other, SerialNumber) or type(other) is int else NotImplemented
 
     return compared
@@ -98,5 +104,7 @@ for _name in ("lt", "le", "gt", "ge"):
     setattr(SerialText, f"__{_name}__", _order_of_texts(f"__{_name}__"))
 for _name in ("eq", "ne", "lt", "le", "gt", "ge"):
     setattr(SerialNumber, f"__{_name}__", _comparison(f"__{_name}__"))
-for _name in ("add", "radd", "sub", "rsub", "mul", "rmul", "mod", "floordiv", "truediv", "neg", "int", "float"):
+_OPERATORS = ("add", "sub", "mul", "mod", "divmod", "floordiv", "truediv", "pow")
+_BITS = ("and", "or", "xor", "lshift", "rshift")
+for _name in (*(side + each for each in (*_OPERATORS, *_BITS) for side in ("", "r")), "neg", "abs", "int", "float"):
     setattr(SerialNumber, f"__{_name}__", _calculation(f"__{_name}__"))

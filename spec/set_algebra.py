@@ -29,7 +29,7 @@ def refuse_in_place(changed: object, _other: object) -> Any:
     return NotImplemented
 
 
-class _Combined(OrderedSet[K]):
+class Combined(OrderedSet[K]):
     """A frozenset where Python's sets would have made a set."""
 
     __slots__ = ()
@@ -74,23 +74,23 @@ class SetAlgebra(Generic[K]):
     # ---------------------------------------------------------------- combining
     def __and__(self, other: AbstractSet[Any]) -> OrderedSet[K]:
         those = _as_set(other)
-        return _Combined(k for k in self.universe if k in those and k in self)
+        return Combined(k for k in self.universe if k in those and k in self)
 
     def __or__(self, other: AbstractSet[Any]) -> OrderedSet[Any]:
         those = _as_set(other)
-        return _Combined((*(k for k in self.universe if k in those or k in self), *_beyond(self, those)))
+        return Combined((*(k for k in self.universe if k in those or k in self), *_beyond(self, those)))
 
     def __sub__(self, other: AbstractSet[Any]) -> OrderedSet[K]:
         those = _as_set(other)
-        return _Combined(k for k in self.universe if k not in those and k in self)
+        return Combined(k for k in self.universe if k not in those and k in self)
 
     def __xor__(self, other: AbstractSet[Any]) -> OrderedSet[Any]:
         those = _as_set(other)
-        return _Combined((*(k for k in self.universe if (k in those) != (k in self)), *_beyond(self, those)))
+        return Combined((*(k for k in self.universe if (k in those) != (k in self)), *_beyond(self, those)))
 
     def _subtracted_from(self, other: AbstractSet[Any]) -> OrderedSet[Any]:
         those = _as_set(other)
-        return _Combined(k for k in _ids_of(those) if k in those and k not in self)
+        return Combined(k for k in _ids_of(those) if k in those and k not in self)
 
     def _reflected(self, left: Any, combine: Callable[[Any], Any]) -> Any:
         """The result of `left - self` and the like.

@@ -40,7 +40,9 @@ def in_other_orders(function: FunctionType) -> tuple[FunctionType, ...]:
 def _has_sets(function: FunctionType) -> bool:
     """Whether a function, or one of its module that it calls, may create or use sets."""
     return any(
-        isinstance(node, (ast.Set, ast.SetComp)) or (isinstance(node, ast.Name) and _may_be_set(one, node.id))
+        isinstance(node, (ast.Set, ast.SetComp))
+        or (isinstance(node, ast.Name) and _may_be_set(one, node.id))
+        or (isinstance(node, ast.Attribute) and node.attr == "keys")  # as in s.jobs.keys() - s.done
         for one in beside(function)
         for node in ast.walk(definition(one) or ast.Module([], []))
     )

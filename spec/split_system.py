@@ -16,9 +16,10 @@ from clusterproof.claims import StepInfo
 from clusterproof.compiled import Compiled, patch
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError, UserCodeError
-from clusterproof.evaluation import Evaluation, Evaluator, Judgement, Outcome
+from clusterproof.evaluation import Evaluation, Evaluator, Judgement
 from clusterproof.instances import Instance, PropertyInstance
 from clusterproof.member_sets import NotSplitError
+from clusterproof.outcomes import Outcome
 
 T = TypeVar("T")
 

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import functools
-from typing import Any, TypeVar, dataclass_transform
+from typing import Any, NoReturn, TypeVar, dataclass_transform
 
 import attrs
 
 from clusterproof.data_classes import frozen
-from clusterproof.errors import SpecError
+from clusterproof.errors import SpecError, noted
 
 T = TypeVar("T")
 
@@ -48,7 +48,12 @@ def state(cls: type[T]) -> type[T]:
     for attribute in attributes:
         _refuse_field(f"{cls.__name__}.{attribute.name}", attribute)
     setattr(made, _MARK, made)
+    made.__setattr__ = _refuse_assignment  # type: ignore[method-assign]
     return made
+
+
+def _refuse_assignment(_self: object, _name: str, _value: object) -> NoReturn:
+    raise noted(attrs.exceptions.FrozenInstanceError())
 
 
 def _refuse_member(where: str, name: str, member: object, *, own: bool) -> None:

@@ -13,9 +13,9 @@ from clusterproof.compiled import Compiled
 from clusterproof.components import Action, unbounded
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
-from clusterproof.evaluation import Outcome
 from clusterproof.instances import Instance, PropertyInstance
 from clusterproof.lasting_states import State, Tables
+from clusterproof.outcomes import Outcome
 from clusterproof.refusals import Refusal, refusal_of
 from clusterproof.system import BrokenClaim, System
 

@@ -55,7 +55,7 @@ _OUTSIDE = (
     *(os.environ, os.getenv, os.getcwd, os.listdir, os.stat, os.path.exists, os.cpu_count, builtins.open, sys.argv),
     *(time.strftime, time.ctime, time.gmtime, time.asctime),
 )
-_CONTAINERS = (list, dict, set, bytearray, deque)
+CONTAINERS = (list, dict, set, bytearray, deque)
 _CHANGES = ("add", "append", "clear", "discard", "extend", "insert", "pop", "popitem", "remove", "setdefault", "update")
 
 
@@ -155,6 +155,8 @@ def _known(function: FunctionType, tree: ast.AST) -> dict[str, Any]:
     known |= {name: cell.cell_contents for name, cell in closure if cell != type(cell)()}
     for name in _own_names(tree):
         known.pop(name, None)
+    parameters = inspect.signature(function).parameters.values()  # all calls share a default such as `seen=[]`
+    known |= {each.name: each.default for each in parameters if isinstance(each.default, CONTAINERS)}
     for node in ast.walk(tree):
         if isinstance(node, ast.Import):
             known |= {each.asname or each.name: sys.modules.get(each.name) for each in node.names}
@@ -197,6 +199,6 @@ def _changed(tree: ast.AST, known: dict[str, Any]) -> Iterator[str]:
             continue
         owner, assigned = known.get(node.value.id), isinstance(node.ctx, (ast.Store, ast.Del))
         if (owner is not None and assigned) or (
-            isinstance(owner, _CONTAINERS) and getattr(node, "attr", "") in _CHANGES
+            isinstance(owner, CONTAINERS) and getattr(node, "attr", "") in _CHANGES
         ):
             yield node.value.id

@@ -110,7 +110,7 @@ class _Fresh(int):
     def __repr__(self) -> str:
         return "fresh"
 
-    __str__ = __repr__
+    __str__ = __reduce__ = __repr__  # a copy is the object with this name
 
 
 fresh: Final[int] = _Fresh(-1)

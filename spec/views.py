@@ -14,7 +14,7 @@ import attrs
 from clusterproof.containers import Map, SetOf, Table
 from clusterproof.counting import Arguments, is_there
 from clusterproof.drafts import Drafts, Node
-from clusterproof.errors import SpecError
+from clusterproof.errors import MissingIdError, SpecError
 from clusterproof.ordered_sets import OrderedSet, has_no_order
 from clusterproof.parts import Members
 from clusterproof.recorder import SOFT, Reader, refuse_comparison
@@ -49,9 +49,13 @@ def _compare(shape: Shape, reader: Reader, other: object, are_equal: Callable[[]
     return reader.recorder.compare(are_equal) if is_same_place else are_equal()
 
 
+def _itself(value: Any) -> Any:
+    return value
+
+
 def _object_view(node: Node) -> Any:
     shape, reader, cls = node.shape, node.reader, node.shape.cls
-    names = tuple(shape.kids)
+    compared = {each.name: each.eq_key or _itself for each in attrs.fields(cls) if each.eq}
     is_record = bool(shape.path) and all(kid.kind in ("scalar", "object") for kid in shape.walk())
 
     def equal(self: Any, other: object) -> bool:
@@ -60,13 +64,13 @@ def _object_view(node: Node) -> Any:
         if other.__class__ is not cls:
             refuse_comparison(self, other, f"compare one of its fields, or compare it with another {cls.__name__}")
             return False
-        pairs = ((getattr(self, name), getattr(other, name)) for name in names)
+        pairs = ((key(getattr(self, name)), key(getattr(other, name))) for name, key in compared.items())
         # As in Python's tuples, a value equals itself, even nan. Otherwise it would matter what was compared.
         return _compare(shape, reader, other, lambda: all(one is two or one == two for one, two in pairs))
 
     def refuse_unknown(_self: Any, name: str, value: Any) -> None:
-        if name not in shape.kids:
-            known = ", ".join(names)
+        if name not in shape.kids and not isinstance(getattr(cls, name, None), property):
+            known = ", ".join(shape.kids)
             raise SpecError(f"{cls.__name__} has no field {name!r} to assign {value!r} to (it has {known})")
         object.__setattr__(_self, name, value)
 
@@ -154,17 +158,20 @@ class _MapView(_Place, Map[Any, Any]):
     def _kid(self, key: Any) -> Shape:
         kid = self._place.kids.get(key)
         if kid is None:
-            known = listed(self._place.kids) or "none"
-            hint = "\n  guard it first: `x = require(...)` turns None into 'not enabled'" if key is None else ""
-            raise SpecError(f"{self._place.path}[{key}]: no such id (there are {known}){hint}")
+            raise MissingIdError(self._unknown(key))
         return kid
+
+    def _unknown(self, key: Any) -> str:
+        hint = "\n  guard it first: `x = require(...)` turns None into 'not enabled'" if key is None else ""
+        return f"{self._place.path}[{key}]: no such id (there are {listed(self._place.kids) or 'none'}){hint}"
 
     def __getitem__(self, key: Any) -> Any:
         kid = self._kid(key)
         return self._reader.read(kid.slot, kid.path) if kid.kind == "scalar" else self._views[key]
 
     def __setitem__(self, key: Any, value: Any) -> None:
-        self._kid(key)
+        if key not in self._place.kids:
+            raise SpecError(self._unknown(key))  # a dict would grow
         self._node.drafts.assign(self._node, key, value)
 
     def __iter__(self) -> Iterator[Any]:
@@ -203,7 +210,7 @@ class _TableView(_MapView, Table[Any, Any]):
         if not self._exists(kid):
             path = self._place.path
             message = f"{kid.path} does not exist in this state.\n"
-            raise SpecError(message + f"  write `require({path}.get({key!r}))`, or test `{key!r} in {path}` first")
+            raise MissingIdError(message + f"  write `require({path}.get({key!r}))`, or test `{key!r} in {path}` first")
         return self._views[key]
 
     def __iter__(self) -> Iterator[Any]:
@@ -327,7 +334,7 @@ class _SetView(_Place, SetOf[Any]):
         self._update({key: True})
 
     def discard(self, key: Any) -> None:
-        self._update({key: False})
+        self._update({key: False} if key in self._place.kids else {})
 
     def _update(self, there: dict[Any, bool]) -> Self:
         self._node.drafts.before_change(self._node)

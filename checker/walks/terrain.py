@@ -18,8 +18,8 @@ from clusterproof.checker.walks.schedule import Schedule
 from clusterproof.checker.walks.sightings import Sightings
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
-from clusterproof.evaluation import Outcome
 from clusterproof.instances import Instance, PropertyInstance, Step
+from clusterproof.outcomes import Outcome
 
 MOST_KNOWN = 1_000_000
 """How many answers of groups are remembered; each needs some hundred bytes."""

@@ -12,8 +12,10 @@ from language_systems import system_of
 from clusterproof import Claims, always, choose, claim, conditions, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.engines.learned import splitting
+from clusterproof.checker.evidence.replay import step_text
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.testing import replay
 from clusterproof.compiled import Compiled
 from clusterproof.split_system import SplitSystem
 
@@ -101,3 +103,41 @@ def test_a_difference_ends_the_splitting(monkeypatch):
 def test_no_set_is_split_without_reductions():
     """`--reductions off` calls the original functions."""
     assert not is_split(checked(keys_of_a_defaultdict, engine="learned", reductions=False))
+
+
+@state
+class Call:
+    """A message whose text does not tell its number."""
+
+    number: int
+
+    def __str__(self) -> str:
+        return "a call"
+
+
+@state
+class Desk:
+    """Calls, which come in order, and the one that was taken."""
+
+    calls: frozenset[Call] = frozenset()
+    found: int = 0
+
+
+def test_members_with_one_text_have_labels_that_replay():
+    """A part of a choice knows only its own members, but a trace needs the label among all of them."""
+
+    def ring(s: Desk) -> None:
+        s.calls |= {Call(number=choose(range(4)))}
+
+    def take(s: Desk) -> None:
+        s.found = choose(m for m in s.calls if m.number).number
+
+    @always
+    def is_polite(s: Desk) -> Claims:
+        yield claim(s.found != 3 or len(s.calls) < 4, "the last call waits")
+
+    system = system_of(ring, take, start=Desk(), properties=[is_polite])
+    (answer,) = check_system(system, engine="learned").properties
+    steps = [step_text(*step) for step in answer.traces[0].run["steps"]]
+
+    assert replay(system, steps)[-1].found == 3

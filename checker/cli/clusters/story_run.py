@@ -16,8 +16,8 @@ from clusterproof.checker.searching.memo import Memo
 from clusterproof.checker.targets.errors import UsageError, dashed
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define, frozen
-from clusterproof.evaluation import Outcome
 from clusterproof.instances import Instance, Step
+from clusterproof.outcomes import Outcome
 
 if TYPE_CHECKING:
     from clusterproof.models.kubernetes.initial.calm_run import CalmRun

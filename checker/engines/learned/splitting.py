@@ -15,7 +15,7 @@ from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.searching.answers import Answer, EngineRun
 from clusterproof.checker.searching.options import Options
 from clusterproof.checker.searching.rows import ListedRows
-from clusterproof.checker.searching.search import Path
+from clusterproof.checker.searching.search import Path, Stepped
 from clusterproof.checker.symmetry.declared import sampled_rows
 from clusterproof.compiled import Compiled
 from clusterproof.errors import SpecError, UserCodeError
@@ -55,7 +55,7 @@ def run_split(compiled: Compiled, properties: Sequence[PropertyInstance], option
         except NotSplitError:
             return None
         else:
-            return _joined(run, system.schema)
+            return _joined(run, system.schema, compiled)
     return None
 
 
@@ -81,11 +81,18 @@ def _is_large(values: Sequence[Any]) -> bool:
     return len(values) > MANY_SETS and all(isinstance(value, frozenset) for value in values)
 
 
-def _joined(run: EngineRun, schema: Schema) -> EngineRun:
+def _joined(run: EngineRun, schema: Schema, whole: Compiled) -> EngineRun:
     """The result, with the states as they are without split sets."""
 
     def path(of: Path) -> Path:
-        return attrs.evolve(of, rows=tuple(map(schema.joined_row, of.rows)))
+        rows = tuple(map(schema.joined_row, of.rows))
+        return attrs.evolve(of, rows=rows, steps=tuple(map(step, of.steps, rows, rows[1:])))
+
+    def step(taken: Stepped, before: str, after: str) -> Stepped:
+        """A part of an action does not know that another part has an outcome with the same label."""
+        instance, label = taken
+        labels = [each.label for each in whole.steps(before).steps if each.instance is instance and each.row == after]
+        return taken if label in labels or not labels else (instance, labels[0])
 
     def answer(one: Answer) -> Answer:
         shown = tuple(attrs.evolve(each, path=path(each.path)) for each in one.counterexamples)

@@ -161,9 +161,9 @@ def test_fresh_compares_as_the_number_it_will_be():
         require(s.revision > 10**9 and s.revision >= 0 and s.revision == fresh)
         require(10**9 < s.revision)  # noqa: SIM300  (the other way round)
         require(not s.revision < 0 and not s.revision <= 0 and s.revision <= fresh and s.revision != -1)
-        s.seen[Client("y")] = 5
+        s.seen[Client("y")] = None
 
-    assert footprint(act, Store()).writes == {"seen[y]": 5}
+    assert footprint(act, Store()).writes == {"seen[y]": None}
     assert repr(fresh) == str(fresh) == "fresh"
     assert len({fresh, fresh, -1}) == 2
 

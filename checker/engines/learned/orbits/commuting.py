@@ -10,8 +10,9 @@ from clusterproof.checker.engines.learned.orbits.folded import Compared, compare
 from clusterproof.checker.symmetry.renaming import Renamer, Renaming
 from clusterproof.compiled import Compiled
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
-from clusterproof.evaluation import Evaluation, Judgement, Outcome
+from clusterproof.evaluation import Evaluation, Judgement
 from clusterproof.instances import Instance, PropertyInstance
+from clusterproof.outcomes import Outcome
 
 
 def commutes(renamer: Renamer, row: str, instance: Instance, known: Evaluation) -> bool:

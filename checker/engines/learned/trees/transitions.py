@@ -14,9 +14,10 @@ from attrs import evolve, field
 from clusterproof.checker.searching.memo import Memo
 from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define, frozen
-from clusterproof.evaluation import Evaluation, Outcome
+from clusterproof.evaluation import Evaluation
 from clusterproof.folds import Folds
 from clusterproof.instances import Instance, Step
+from clusterproof.outcomes import Outcome
 from clusterproof.parts import Part
 from clusterproof.schema import differing_slots
 

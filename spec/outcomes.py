@@ -1,0 +1,119 @@
+"""Turns what one run of an action has written into an outcome, and refuses what a row cannot hold."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from attrs import evolve
+
+from clusterproof.data_classes import frozen
+from clusterproof.errors import SpecError
+from clusterproof.recorder import Reader, Recorder
+from clusterproof.schema import Schema, Slot
+from clusterproof.serial_numbers import SerialNumber
+from clusterproof.source_lines import at
+from clusterproof.values import HeldSerial, Timer, is_fresh
+
+_SERIALS = ("serial", "held serial")
+
+
+@frozen
+class Outcome:
+    """One outcome of an action: the label of its choices, and its writes as (slot, character).
+
+    issues: the slots that get the next serial number. marks: the situations that `cover` recorded. result: what the
+    action returned; the label ends with it.
+    """
+
+    label: str
+    writes: tuple[tuple[int, str], ...]
+    issues: tuple[int, ...] = ()
+    marks: tuple[str, ...] = ()
+    result: Any = None
+
+    def within(self, slots: frozenset[int] | None) -> Outcome:
+        """The same without what is written elsewhere; None stands for all slots.
+
+        A part has no marks, because it may see a state that the whole action never leaves behind.
+        """
+        if slots is None:
+            return self
+        writes = tuple(each for each in self.writes if each[0] in slots)
+        return evolve(self, writes=writes, issues=tuple(slot for slot in self.issues if slot in slots), marks=())
+
+
+def outcome_of(schema: Schema, recorder: Recorder, result: Any) -> Outcome:
+    """The outcome of the run that has just ended. Raises SpecError for a value that its slot cannot hold."""
+    writes: list[tuple[int, str]] = []
+    issues: list[int] = []
+    for number in sorted(recorder.writes):
+        slot, value = schema.slots[number], recorder.writes[number]
+        if slot.role == "timer" and not recorder.timed and isinstance(value, Timer) and value.armed:
+            value = Timer(0)
+        try:
+            if slot.role == "timer" and not (value is None or isinstance(value, Timer)):
+                _refuse_no_timer(slot, value, recorder.who)
+            elif slot.role in _SERIALS:
+                _refuse_plain_number(slot, value, recorder)
+            elif isinstance(value, SerialNumber) or is_fresh(value):
+                _refuse_no_serial(slot, value, recorder.who)
+            if type(value) is SerialNumber:
+                value = int.__int__(value)  # int() is refused
+            if is_fresh(value):
+                issues.append(number)
+            else:
+                writes.append((number, schema.encode(number, value)))
+        except SpecError as error:
+            raise SpecError(f"{error}{at(recorder.lines.get(number, '') if recorder.notes_lines else '')}") from None
+    return Outcome(", ".join(recorder.labels), tuple(writes), tuple(issues), tuple(recorder.marks), result)
+
+
+def told_apart(outcomes: list[Outcome]) -> tuple[Outcome, ...]:
+    """The outcomes, with "#2" in the label of one that looks like an earlier one, because a trace has only labels."""
+    if len(outcomes) < 2:
+        return tuple(outcomes)
+    effects: dict[str, dict[object, int]] = {}
+    found = []
+    for outcome in outcomes:
+        alike = effects.setdefault(outcome.label, {})
+        number = alike.setdefault((outcome.writes, outcome.issues), len(alike) + 1)
+        found.append(outcome if number == 1 else evolve(outcome, label=f"{outcome.label} #{number}"))
+    return tuple(found)
+
+
+def refuse_writes_to_deleted(schema: Schema, reader: Reader) -> None:
+    """A missing object has only one encoding, so that equal states are equal rows. Writing to one is refused."""
+    writes, slots = reader.recorder.writes, schema.slots
+    for slot, value in writes.items():
+        entry = schema.entries[slot]
+        if entry < 0 or value is None or (value is False and slots[slot].role == "presence"):
+            continue
+        if not (writes[entry] if entry in writes else reader.read(entry, slots[entry].path)):
+            message = f"{reader.recorder.who} assigns {slots[slot].path}, of an object that does not exist.\n"
+            raise SpecError(message + f"  create {slots[entry].path} first, and keep no view between steps")
+
+
+def refuse_open_latches(schema: Schema, recorder: Recorder) -> None:
+    """A Latch may only become True, unless its object is created or deleted."""
+    writes = recorder.writes
+    for slot in schema.latches.intersection(writes):
+        if writes[slot] is not True and schema.entries[slot] not in writes:
+            message = f"{recorder.who} sets {schema.slots[slot].path}, a Latch, to {writes[slot]!r}.\n"
+            raise SpecError(message + "  only set it to True, or declare the field as bool")
+
+
+def _refuse_plain_number(slot: Slot, value: object, recorder: Recorder) -> None:
+    """The serial numbers of a row are ranks, among which a plain number has no place. 0 is that of a new object."""
+    if type(value) is int and recorder.notes_lines and (value or slot.hint == HeldSerial):
+        message = f"{recorder.who} assigns {value} to {slot.path}, but only the order of serial numbers is known.\n"
+        raise SpecError(message + "  assign fresh, another serial number, or None for a HeldSerial")
+
+
+def _refuse_no_timer(slot: Slot, value: object, who: str) -> None:
+    raise SpecError(f"{who} assigns {value!r} to {slot.path}, a Timer.\n  write e.g. Timer(5), or Timer() to stop it")
+
+
+def _refuse_no_serial(slot: Slot, value: object, who: str) -> None:
+    what = "fresh" if is_fresh(value) else "a serial number"
+    message = f"{who} assigns {what} to {slot.path}, which is not a serial number.\n"
+    raise SpecError(message + "  annotate the field Serial (or HeldSerial, for a number that is remembered)")
