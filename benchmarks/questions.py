@@ -1,4 +1,4 @@
-"""Measure everyday questions about one Deployment, with and without merged orders: see README.md next to this file."""
+"""Measure everyday questions about one Deployment, with and without `--orders all`: see README.md in this folder."""
 
 from __future__ import annotations
 

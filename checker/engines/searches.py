@@ -24,7 +24,7 @@ from clusterproof.data_classes import define
 from clusterproof.instances import PropertyInstance
 
 CONTRADICTION = (
-    "two searches contradict each other: one found these steps, and the other says that there are none. "
+    "two searches contradict each other: one found a trace, which --out saves, and the other says that there is none. "
     "This is a bug in clusterproof; please report it, and check with --reductions off"
 )
 

@@ -14,11 +14,9 @@ from itertools import takewhile
 from typing import Any
 
 from clusterproof.checker.symmetry.renaming import Renamer, Renaming
-from clusterproof.claims import Property
 from clusterproof.compiled import Compiled
 from clusterproof.errors import SpecError
-from clusterproof.evaluation import Judgement
-from clusterproof.instances import Instance, PropertyInstance, Step, text_of
+from clusterproof.instances import Instance, text_of
 
 MAX_EVALUATIONS = 20_000
 """A system with many instances is tried on fewer states, so that these are evaluated at most so often."""
@@ -97,42 +95,6 @@ def _steps_by_instance(compiled: Compiled, row: str) -> dict[Instance, set[str]]
     for step in compiled.steps(row).steps:
         found.setdefault(step.instance, set()).add(step.row)
     return found
-
-
-def property_is_symmetric(renamer: Renamer, judged: Property[Any], row: str) -> bool:
-    """Whether a property says the same about a row and about the renamed row with the renamed objects.
-
-    A property may treat ids differently, but then it must not be judged on states merged by symmetry.
-    """
-    compiled, there = renamer.compiled, renamer.row(row)
-    return all(
-        _say_the_same(compiled.judge(about, row), compiled.judge(_renamed(about, renamer), there))
-        for about in compiled.property_instances(judged)
-    )
-
-
-def step_property_is_symmetric(renamer: Renamer, judged: Property[Any], row: str, step: Step) -> bool:
-    """Whether a step property says the same about a step and about the renamed step with the renamed objects."""
-    compiled = renamer.compiled
-    by = [each.info if judged.wants_step else None for each in (step.instance, renamer.instance(step.instance))]
-    before, after = renamer.row(row), renamer.row(step.raw)
-    return all(
-        _say_the_same(
-            compiled.judge(about, row, step.raw, by[0]),
-            compiled.judge(_renamed(about, renamer), before, after, by[1]),
-        )
-        for about in compiled.property_instances(judged)
-    )
-
-
-def _renamed(about: PropertyInstance, renamer: Renamer) -> PropertyInstance:
-    hints = about.judged.parameters.values()
-    arguments = tuple(renamer.value(a, h) for a, h in zip(about.arguments, hints, strict=True))
-    return PropertyInstance(judged=about.judged, arguments=arguments)
-
-
-def _say_the_same(first: Judgement, second: Judgement) -> bool:
-    return (first.holds, first.response) == (second.holds, second.response)
 
 
 def told_apart(who: str, renaming: Renaming) -> str:

@@ -180,14 +180,6 @@ class Renamer:
         self._rows[row] = known = "".join(renamed)
         return known
 
-    def fixes_row(self, row: str) -> bool:
-        """Whether the renamed row is the same. The first difference decides, so most rows take little time."""
-        for run in self._runs:
-            part = row[run.start : run.end]
-            if not row.startswith(run.known.get(part) or self._part(run, part), run.target):
-                return False
-        return True
-
     def _part(self, run: _Run, part: str) -> str:
         """The renamed characters of slots that stay together."""
         known = run.known[part] = "".join(map(self.character, range(run.start, run.end), part))

@@ -158,7 +158,7 @@ def test_a_refutation_ends_the_proof(options, reason, without_single_orders):
     refuted, left = result.properties
 
     assert (refuted.verdict, left.verdict, left.reason) == (Verdict.REFUTED, Verdict.UNDETERMINED, reason)
-    assert (result.explorations[-1].merged, result.explorations[-1].cut) == (True, reason)
+    assert [(one.merged, one.cut) for one in result.explorations] == [(True, reason), (False, reason)]
 
 
 @pytest.mark.parametrize("error", [KeyboardInterrupt, MemoryError])

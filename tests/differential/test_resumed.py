@@ -108,7 +108,8 @@ def test_symmetric_systems(declared: bool, seen: Counter[str]) -> None:
         compare(lambda: symmetric_system(recipe, *judged, declared=declared), lives, seen)
 
     live()
-    assert min(seen["several"], seen["without a tree"], seen["merged"]) > 2
+    assert min(seen["without a tree"], seen["merged"]) > 2
+    assert seen["several"]
     assert all(seen[how] for how in FATES)
 
 

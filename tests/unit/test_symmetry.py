@@ -9,7 +9,7 @@ import pytest
 
 from clusterproof import Claims, Component, Map, SpecError, System, Table, always, claim, require, state
 from clusterproof.checker.check import check_system
-from clusterproof.checker.symmetry.declared import check_symmetry, property_is_symmetric, sampled_rows
+from clusterproof.checker.symmetry.declared import check_symmetry, sampled_rows
 from clusterproof.checker.symmetry.renaming import Renamer
 from clusterproof.compiled import Compiled
 from clusterproof.models import mini_cluster, two_phase_commit
@@ -42,12 +42,6 @@ def enter_in_order(s: Party, g: Guest) -> None:
     """Only the first guest by name of those outside may enter, so guests are treated differently."""
     require(not s.inside[g] and g == min(other for other, there in s.inside.items() if not there))
     s.inside[g] = True
-
-
-@always
-def ann_is_first(s: Party) -> Claims:
-    """Names one guest."""
-    yield claim(not s.order or s.order[0] == "ann", "ann comes first")
 
 
 @always
@@ -86,16 +80,6 @@ def test_only_ids_of_the_state_can_be_symmetric():
 
     with pytest.raises(SpecError, match="the state has no collection"):
         check_symmetry(Compiled(system))
-
-
-def test_properties_may_tell_ids_apart():
-    """A property that names an id is accepted, and recognised as not symmetric."""
-    compiled = Compiled(party(fair_door))
-    renamer = Renamer(compiled, {Guest: {"ann": "bob", "bob": "ann", "cy": "cy"}})
-    rows = list(sampled_rows(compiled, 30, random.Random(1)))
-
-    assert all(property_is_symmetric(renamer, nobody_twice, row) for row in rows)
-    assert not all(property_is_symmetric(renamer, ann_is_first, row) for row in rows)
 
 
 def test_renaming_there_and_back_is_no_change():

@@ -89,7 +89,7 @@ def starting(*, awake: bool = True) -> Any:
         ),
         pytest.param(
             Voyage(rules=(HAND_OVER,), starts=(starting(),), properties=(there_is_time, sleeps_in_the_end)),
-            id="properties that merged orders leave open are searched",
+            id="properties that one search leaves open are searched",
         ),
     ],
 )
