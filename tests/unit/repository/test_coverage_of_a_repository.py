@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from repositories import chart, needs_helm, omitted, read, replicas, workload, write
+from repositories import chart, needs_helm, needs_kustomize, omitted, read, replicas, workload, write
 
 
 def installed(folder, namespace, *names):
@@ -17,8 +17,8 @@ def installed(folder, namespace, *names):
 @pytest.mark.parametrize(
     ("file", "text", "kind"),
     [
-        ("helmfile.yaml", "releases:\n- {name: a, chart: b/c}\n", "helmfile"),
-        ("helmfile.d/10-apps.yaml.gotmpl", "releases:\n{{ range .Values.apps }}\n", "helmfile"),
+        ("helmfile.yaml", "releases:\n- {name: a, chart: b/c}\n", "helmfile project"),
+        ("helmfile.d/10-apps.yaml.gotmpl", "releases:\n{{ range .Values.apps }}\n", "helmfile project"),
         ("main.tf", 'resource "helm_release" "a" {}\n', "Terraform module"),
         ("main.tf", 'resource "kubernetes_deployment_v1" "a" {}\n', "Terraform module"),
         ("fleet.yaml", "helm:\n  chart: a\n", "Fleet bundle"),
@@ -124,3 +124,13 @@ def test_links_that_loop_are_not_copied():
         Path("charts/shop", name).symlink_to(target)
 
     assert replicas(read({})) == {"shop-shop": 1}
+
+
+@needs_kustomize
+def test_a_missing_file_of_passwords_costs_no_workload():
+    """A Secret from a file that is not in git is assumed, and a warning says so."""
+    written = "resources: [a.yaml]\nnamespace: shop\nsecretGenerator: [{name: passwords, envs: [.env]}]"
+    found = read({"web/kustomization.yaml": written, "web/a.yaml": workload("web")})
+
+    assert (replicas(found), omitted(found)) == ({"shop/web": 1}, [])
+    assert "passwords is assumed to exist, although .env does not" in found.warnings[0]

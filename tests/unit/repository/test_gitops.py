@@ -297,3 +297,32 @@ def test_an_impossible_path_costs_only_its_object(path):
     text = argo("a", path) + custom(ARGO, "ApplicationSet", "b", generators=generators, template={})
 
     assert replicas(read({"argo.yaml": text, "web/a.yaml": workload("web")})) == {"web": 1}
+
+
+def go_template(namespace, **more):
+    """Return an ApplicationSet for the folders a and b, of which the first has a team."""
+    generators = [{"list": {"elements": [{"app": "a", "team": {"name": "X"}}, {"app": "b"}]}}]
+    spec = {"source": {"repoURL": URL, "path": "apps/{{ .app }}"}, "destination": {"namespace": namespace}}
+    template = {"metadata": {"name": "{{ .app }}"}, "spec": spec}
+    generating = custom(
+        ARGO, "ApplicationSet", "all", goTemplate=True, generators=generators, template=template, **more
+    )
+    return {"all.yaml": generating, **{f"apps/{each}/app.yaml": workload(each) for each in "abc"}}
+
+
+@needs_helm
+def test_functions_of_go_templates():
+    """Functions, conditions and a templatePatch are evaluated."""
+    patch = "{{ if .team }}\nspec:\n  source: {path: apps/c}\n{{ end }}"
+
+    assert sorted(replicas(read(go_template('{{ dig "team" "name" .app . | lower }}')))) == ["b/b", "x/a"]
+    assert sorted(replicas(read(go_template("shop", templatePatch=patch)))) == ["shop/b", "shop/c"]
+
+
+@needs_helm
+@pytest.mark.parametrize("namespace", ["{{ .unknown }}", "{{ slugify .app }}"])
+def test_a_set_that_is_not_evaluated_may_deploy_any_folder(namespace):
+    """An unknown value or function is not guessed, and no folder beside a deployed one is called unused."""
+    found = read({**go_template(namespace), "c.yaml": argo("c", "apps/c")})
+
+    assert (sorted(replicas(found)), omitted(found)) == (["a", "b", "c/c"], [("ApplicationSet", "all", "generator")])

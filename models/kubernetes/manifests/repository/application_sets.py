@@ -5,17 +5,21 @@ Source: https://argo-cd.readthedocs.io/en/stable/operator-manual/applicationset/
 
 from __future__ import annotations
 
+import json
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from fnmatch import fnmatchcase
+from functools import partial
 from itertools import islice
 from pathlib import Path, PurePosixPath
+from typing import Any, cast
 
 from attrs import evolve
 
 from clusterproof.models.kubernetes.manifests.repository.argo import Argo
+from clusterproof.models.kubernetes.manifests.repository.go_templates import evaluated, first_action
 from clusterproof.models.kubernetes.manifests.repository.units import NotRenderedError
-from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_scalars, with_text
+from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_lines_of, with_scalars, with_text
 from clusterproof.models.kubernetes.manifests.yaml_tree import Node, ScalarNode
 from clusterproof.models.kubernetes.objects.omissions import Reason
 
@@ -25,25 +29,62 @@ MAX_APPLICATIONS = 2_000
 _PLACEHOLDER = re.compile(r"{{-?\s*(?:index\s+\.path\.segments\s+(\d+)|\.?([\w.\[\]/-]+))\s*-?}}")
 _THIS_CLUSTER = {"name": "in-cluster", "nameNormalized": "in-cluster", "server": "https://kubernetes.default.svc"}
 
-Parameters = Mapping[str, str]
+Parameters = Mapping[str, Any]
+"""Nested, as with `goTemplate`."""
 
 
-def applications_of(argo: Argo, generating: Resource) -> Iterator[Resource]:
+def applications_of(argo: Argo, generating: Resource) -> list[Resource]:
     """The Applications of an ApplicationSet. Raises NotRenderedError and ManifestError."""
-    if generating.text("spec", "templatePatch"):
-        raise NotRenderedError(Reason.GENERATOR, "templatePatch")
-    template = generating.part("spec", "template")
+    template, patch = generating.part("spec", "template"), generating.text("spec", "templatePatch")
     node = with_text(with_text(template.node, ("kind",), "Application"), ("apiVersion",), "argoproj.io/v1alpha1")
-    for generator in generating.items("spec", "generators"):
-        found = [*islice(_parameters(argo, generator), MAX_APPLICATIONS + 1)]
-        if len(found) > MAX_APPLICATIONS:
-            raise NotRenderedError(Reason.GENERATOR, f"more than {MAX_APPLICATIONS:,} Applications")
-        for parameters in found:
-            application = _filled(evolve(template, node=node), parameters)
-            for path, scalar, _ in leaves(application.part("spec").node):
-                if "{{" in scalar.text and (path[0].startswith("source") or path == ("destination", "namespace")):
-                    raise NotRenderedError(Reason.GENERATOR, scalar.text[scalar.text.index("{{") :].partition("\n")[0])
-            yield application
+    template = evolve(template, node=node)
+    generated = (each for generator in generating.items("spec", "generators") for each in _parameters(argo, generator))
+    found = [*islice(generated, MAX_APPLICATIONS + 1)]
+    if len(found) > MAX_APPLICATIONS:
+        raise NotRenderedError(Reason.GENERATOR, f"more than {MAX_APPLICATIONS:,} Applications")
+    applications = [_filled(template, each) for each in found]
+    unfilled = [text for each in applications for text in _templates_in(each.part("spec"))]
+    has_braces = patch or unfilled or any("{{" in each.name for each in applications)
+    if found and has_braces and generating.value("spec", "goTemplate") is True:
+        texts = [*dict.fromkeys((template.name, *_templates_in(template.part("spec")), patch))]
+        try:
+            results = evaluated(argo.kustomizations.workspace, texts, found)
+        except NotRenderedError:
+            if patch or unfilled:  # most Applications deploy the same under any name
+                raise
+        else:
+            return [_patched(_with_texts(template, partial(_result, each)), each[patch]) for each in results]
+    if unfilled:
+        raise NotRenderedError(Reason.GENERATOR, first_action(unfilled[0]))
+    return applications
+
+
+def _templates_in(spec: Resource) -> Iterator[str]:
+    """The texts with braces in the fields that decide what an Application deploys."""
+    for path, scalar, _ in leaves(spec.node):
+        if "{{" in scalar.text and (path[:1] in (("source",), ("sources",)) or path == ("destination", "namespace")):
+            yield scalar.text
+
+
+def _result(results: Mapping[str, str], text: str) -> str:
+    return results.get(text, text)
+
+
+def _patched(application: Resource, patch: str) -> Resource:
+    """An Application with the result of a `templatePatch`."""
+    value = application.value()
+    for each in Resource.of_value(patch, application.source).embedded():
+        value = _merged(value, each.value() or {})
+    node = Resource.of_value(value, application.source).node
+    return evolve(application, node=with_lines_of(node, application.node, node.line))
+
+
+def _merged(below: Any, above: Any) -> Any:
+    """Mappings are merged, and all else is replaced."""
+    if not (isinstance(below, dict) and isinstance(above, dict)):
+        return above
+    first, second = cast("Parameters", below), cast("Parameters", above)
+    return {**first, **{key: _merged(first.get(key), each) for key, each in second.items()}}
 
 
 def _parameters(argo: Argo, generator: Resource) -> Iterator[Parameters]:
@@ -51,16 +92,20 @@ def _parameters(argo: Argo, generator: Resource) -> Iterator[Parameters]:
     kind = next(iter(generator.keys()), "")
     if len(generator.keys()) > 1 or generator.keys(kind, "template"):
         raise NotRenderedError(Reason.GENERATOR, f"{kind} with a selector or template of its own")
-    values = {f"values.{key}": text for key, text in _flat(generator.part(kind, "values")).items()}
+
+    def with_values(parameters: Parameters) -> Parameters:
+        values = _mapping(_filled(generator.part(kind, "values"), parameters))
+        return {**parameters, "values": _merged(parameters.get("values"), values)} if values else parameters
+
     if kind == "list" and not generator.text("list", "elementsYaml"):
-        yield from map(_flat, generator.items("list", "elements"))
+        yield from map(_mapping, generator.items("list", "elements"))
     elif kind == "git":
-        yield from ({**each, **values} for each in _from_git(argo, generator.part("git")))
+        yield from map(with_values, _from_git(argo, generator.part("git")))
     elif kind == "clusters":
-        yield {**_THIS_CLUSTER, **values}
+        yield with_values(_THIS_CLUSTER)
     elif kind == "matrix" and len(both := generator.items("matrix", "generators")) == 2:
         for first in _parameters(argo, both[0]):
-            yield from ({**second, **first} for second in _parameters(argo, _filled(both[1], first)))
+            yield from (_merged(second, first) for second in _parameters(argo, _filled(both[1], first)))
     else:
         raise NotRenderedError(Reason.GENERATOR, kind)
 
@@ -82,30 +127,47 @@ def _from_git(argo: Argo, git: Resource) -> Iterator[Parameters]:
                     continue
                 content = workspace.document(workspace.inside(path))
                 about = _of_path(name.parent, prefix, filename=name.name)
-                yield from ({**about, **_flat(each)} for each in content.items() or [content])
+                yield from ({**_mapping(each), **about} for each in content.items() or [content])
 
 
 def _of_path(folder: PurePosixPath, prefix: str, **more: str) -> Parameters:
-    """The parameters of a folder, under their names with and without `goTemplate`."""
-    named = {"path": str(folder), "basename": folder.name, **more}
+    """The parameters of a folder."""
+    named = {"basename": folder.name, **more}
     named |= {f"{key}Normalized": re.sub(r"[^a-z0-9.-]", "-", text.lower()) for key, text in named.items()}
-    found = {"path": str(folder), **{f"path.{key}": text for key, text in named.items()}}
-    found |= {f"path[{number}]": part for number, part in enumerate(folder.parts)}
-    return {f"{prefix}.{key}".removeprefix("."): text for key, text in found.items()}
+    found = {"path": {"path": str(folder), "segments": [*folder.parts], **named}}
+    return {prefix: found} if prefix else found
 
 
-def _flat(element: Resource) -> dict[str, str]:
-    return {".".join(path): scalar.text for path, scalar, _ in leaves(element.node) if path}
+def _mapping(element: Resource) -> Parameters:
+    return element.value() if element.keys() else {}
+
+
+def _flat(parameters: Parameters, prefix: str = "") -> Iterator[tuple[str, str]]:
+    """The parameters by their dotted names, and those of a folder also by their names without `goTemplate`."""
+    for key, value in parameters.items():
+        if isinstance(value, dict):
+            yield from _flat(cast("Parameters", value), f"{prefix}{key}.")
+        elif key == "segments" and isinstance(value, list):
+            parts = [*map(str, cast("list[object]", value))]
+            yield prefix[:-1], "/".join(parts) or "."
+            yield from ((f"{prefix[:-1]}[{number}]", part) for number, part in enumerate(parts))
+        else:
+            yield f"{prefix}{key}", value if isinstance(value, str) else json.dumps(value)
 
 
 def _filled(template: Resource, parameters: Parameters) -> Resource:
-    """A template with the parameters that it names; functions and unknown names stay."""
+    """A template with the parameters that it names. A text with a function or an unknown name keeps its braces."""
+    texts = dict(_flat(parameters))
 
     def value(found: re.Match[str]) -> str:
-        return parameters.get(found[2] or f"path[{found[1]}]", found[0])
+        return texts.get(found[2] or f"path[{found[1]}]", found[0])
 
-    def filled(scalar: ScalarNode) -> Node:
-        text = _PLACEHOLDER.sub(value, scalar.text)
+    return _with_texts(template, partial(_PLACEHOLDER.sub, value))
+
+
+def _with_texts(template: Resource, change: Callable[[str], str]) -> Resource:
+    def changed(scalar: ScalarNode) -> Node:
+        text = change(scalar.text)
         return scalar if text == scalar.text else ScalarNode(text, text, scalar.line)
 
-    return evolve(template, node=with_scalars(template.node, filled))
+    return evolve(template, node=with_scalars(template.node, changed))

@@ -28,8 +28,20 @@ MIN_ASSEMBLED = 3
 
 _EXAMPLES = {"example", "examples", "sample", "samples"}
 _FIXTURES = _EXAMPLES | {"e2e", "fixtures", "test", "test-data", "testdata", "testing", "tests", "__tests__"}
-_FIXTURES |= {"archive", "archived", "deprecated", "experimental", "third_party", "vendor"}
-_FIXTURES_AT_THE_TOP = {"benchmarks", "ci", "contrib", "demo", "demos", "doc", "docs", "hack", "scripts", "tutorials"}
+_FIXTURES |= {"archive", "archived", "cue.mod", "deprecated", "experimental", "third_party", "vendor"}
+_FIXTURES_AT_THE_TOP = {
+    "benchmarks",
+    "ci",
+    "contrib",
+    "demo",
+    "demos",
+    "doc",
+    "docs",
+    "extras",
+    "hack",
+    "scripts",
+    "tutorials",
+}
 """Further down, these may be names of applications."""
 _IN_A_CHART = {"charts", "ci", "crds", "files", "templates", "values"}
 _FLUX, _ARGO = "kustomize.toolkit.fluxcd.io/v", "argoproj.io/v1alpha1"

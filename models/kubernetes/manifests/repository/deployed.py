@@ -12,6 +12,7 @@ from attrs import Factory
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line
 from clusterproof.models.kubernetes.manifests.files import files_in
+from clusterproof.models.kubernetes.manifests.repository.application_sets import APPLICATION_SET
 from clusterproof.models.kubernetes.manifests.repository.candidates import Candidate, Candidates, values_of
 from clusterproof.models.kubernetes.manifests.repository.charts import CHART_FILE
 from clusterproof.models.kubernetes.manifests.repository.environments import Environments, rank
@@ -34,6 +35,7 @@ from clusterproof.models.kubernetes.manifests.repository.variants import WORKLOA
 from clusterproof.models.kubernetes.manifests.repository.workspace import Settings, Workspace
 from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.objects import Source
+from clusterproof.models.kubernetes.objects.omissions import Reason
 
 
 @frozen(kw_only=True, eq=False)
@@ -225,6 +227,11 @@ class _Search:
         return {path for each in units for path in each.folders}
 
     def _claim(self) -> None:
+        """An ApplicationSet that is not evaluated may deploy any folder."""
+        sets = (each for each in self.deployment.parents if each.unit.kind == APPLICATION_SET[1])
+        if any(omission.reason is not Reason.REMOTE for each in sets for omission in each.omitted):
+            self.claimed = set()
+            return
         top = self.workspace.folder
         inside = (path for path in self._deployed_folders() if top in path.parents)
         self.claimed |= {top / path.relative_to(top).parts[0] for path in inside}

@@ -29,14 +29,9 @@ from clusterproof.models.kubernetes.objects.omissions import Omission, Reason
 
 KUSTOMIZE = (("kustomize", "build"), ("kubectl", "kustomize"))
 
+_GENERATORS = ("configMapGenerator", "secretGenerator")
 _LISTING = {"apiVersion", "kind", "metadata", "resources", "bases"}
-_WITHOUT_EFFECT = _LISTING | {
-    "commonAnnotations",
-    "configMapGenerator",
-    "generatorOptions",
-    "images",
-    "secretGenerator",
-}
+_WITHOUT_EFFECT = {*_LISTING, *_GENERATORS, "commonAnnotations", "generatorOptions", "images"}
 """Fields that change next to nothing of what is read here: a ConfigMap or Secret that is not there is assumed."""
 
 
@@ -123,6 +118,10 @@ class _Build:
         for key in (*INCLUDES, *PLUGINS):
             items = kustomization.written.items(key)
             fields[key] = [text for item in items if (text := self._kept(kustomization, key, item))]
+        for key in (key for key in _GENERATORS if kustomization.written.items(key)):
+            fields[key] = [
+                each.value() for each in kustomization.written.items(key) if self._is_generated(kustomization, each)
+            ]
         self._refuse_other_remotes(kustomization)
         fields["resources"] += self._charts(kustomization)
         if not self.workspace.settings.fetch and any(map(_takes_from_elsewhere, kustomization.tree())):
@@ -131,6 +130,22 @@ class _Build:
         if is_top:
             fields["buildMetadata"] = ["originAnnotations"]
         (folder / NAMES[0]).write_text(json.dumps(fields, ensure_ascii=False), encoding="utf-8")
+
+    def _is_generated(self, kustomization: Kustomization, generator: Resource) -> bool:
+        """Whether to generate a ConfigMap or Secret: if its files are there, or if it changes another one.
+
+        Files with passwords, such as .env, are seldom in git.
+        """
+        if generator.text("behavior") in ("merge", "replace"):
+            return True
+        named = (each.text().split("=", 1)[-1] for key in ("envs", "files") for each in generator.items(key))
+        missing = [each for each in named if each not in (*kustomization.files, *kustomization.remote)]
+        if missing:
+            name = generator.text("name")
+            self.into.warnings.append(
+                f"{generator.source}: {name} is assumed to exist, although {missing[0]} does not."
+            )
+        return not missing
 
     def _optional_patches(self, kustomization: Kustomization) -> Iterator[object]:
         """The patches, each with a target: then kustomize does not mind if the object is in a base that is missing."""

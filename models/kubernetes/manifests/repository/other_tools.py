@@ -30,7 +30,9 @@ class Tool:
 
 
 _TOOLS = (
-    Tool("helmfile", "helmfile", r"(.*/)?helmfile(\.d/)?[^/]*\.(ya?ml|gotmpl)", r"^(releases|helmfiles|bases):"),
+    Tool(
+        "helmfile", "helmfile project", r"(.*/)?helmfile(\.d/)?[^/]*\.(ya?ml|gotmpl)", r"^(releases|helmfiles|bases):"
+    ),
     Tool(
         "Terraform",
         "Terraform module",

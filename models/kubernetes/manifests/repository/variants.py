@@ -8,6 +8,8 @@ from collections.abc import Mapping
 from clusterproof.models.kubernetes.manifests.repository.units import CHART, Rendered
 
 WORKLOADS = {"DaemonSet", "Deployment", "Rollout", "StatefulSet"}
+MIN_NAMES = 3
+"""So many equal names of workloads are no accident. Fewer count only if the images are the same, too."""
 
 
 def repeated_by(new: Rendered, parents: Mapping[Rendered, Rendered | None]) -> Rendered | None:
@@ -17,21 +19,23 @@ def repeated_by(new: Rendered, parents: Mapping[Rendered, Rendered | None]) -> R
     such as `redis`, is evidence only for a chart, whose namespace is made up, or against what Flux or Argo CD deploys.
     """
     own = _workloads(new)
-    others = [each for each in parents if own and each.unit.kind != new.unit.kind and own & _workloads(each)]
-    shared = own & {workload for each in others for workload in _workloads(each)}
+    others = [each for each in parents if own and each.unit.kind != new.unit.kind and own.keys() & _workloads(each)]
+    named = {(name, image) for each in others for name, image in _workloads(each).items() if name in own}
+    names = {name for name, _ in named}
+    shared = names if len(names) >= MIN_NAMES else {name for name, image in named if own[name] == image}
     if new.unit.kind == CHART:
-        has_main = any(name == each.namespace for name, _ in shared for each in new.resources)  # named like the chart
+        has_main = any(each.namespace in shared for each in new.resources)  # named like the chart
         is_repeated = has_main or len(shared) > len(own) / 2
     else:
         is_repeated = len(shared) > len(own) / 2 and (len(shared) > 1 or any(parents[each] for each in others))
     return others[0] if is_repeated else None
 
 
-def _workloads(unit: Rendered) -> set[tuple[str, str]]:
-    """Its workloads, each by its name without that of a release, and by its first image without registry and tag."""
-    found: set[tuple[str, str]] = set()
+def _workloads(unit: Rendered) -> dict[str, str]:
+    """The first image of each workload without registry and tag, by its name without that of a release."""
+    found: dict[str, str] = {}
     for each in unit.resources:
         for container in each.items("spec", "template", "spec", "containers")[:1] if each.kind in WORKLOADS else ():
             name = each.name.removeprefix(f"{each.namespace}-") if unit.unit.kind == CHART else each.name
-            found.add((name, re.split("[:@]", container.text("image").rpartition("/")[2])[0]))
+            found[name] = re.split("[:@]", container.text("image").rpartition("/")[2])[0]
     return found
