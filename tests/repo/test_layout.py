@@ -51,6 +51,7 @@ LAYERS = {
         audit
         check
         explore targets testing
+        logs
         cli state_machine
         pytest_plugin
     """,

@@ -1,0 +1,1 @@
+"""Decides whether some execution of a specification explains a log."""

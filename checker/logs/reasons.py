@@ -1,0 +1,84 @@
+"""Why a line cannot happen in the states that came nearest to it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from clusterproof.checker.evidence.differences import HIDDEN, state_values
+from clusterproof.checker.logs.events import Event
+from clusterproof.checker.logs.moves import Moves, differing_fields, has_result
+from clusterproof.checker.logs.nodes import Node
+from clusterproof.data_classes import frozen
+from clusterproof.stepping import Call, State
+
+MAX_STATES = 3
+MAX_REASONS = 4
+# The lower, the nearer an execution came to the line.
+FIELD, RESULT, POSSIBILITY, TIME = range(4)
+
+
+@frozen(kw_only=True)
+class Nearest:
+    """A state before the line, as {path: value}, and what speaks against the line there."""
+
+    node: Node
+    state: dict[str, Any]
+    reasons: tuple[str, ...]
+
+
+def nearest_states(moves: Moves, nodes: Sequence[Node]) -> tuple[Nearest, ...]:
+    """The few nodes in which their next line comes nearest to being possible."""
+    judged = [(sorted(_reasons(moves, node), key=lambda each: each[0]), node) for node in nodes]
+    judged = [(reasons, node) for reasons, node in judged if reasons] or judged[:1]
+    found: dict[State[Any], Nearest] = {}
+    for reasons, node in sorted(judged, key=lambda each: each[0][0][0] if each[0] else 0):
+        if len(found) < MAX_STATES and node.state not in found:
+            texts = [*dict.fromkeys(text for _, text in reasons)]
+            more = [f"and {len(texts) - MAX_REASONS} more"] * (len(texts) > MAX_REASONS)
+            found[node.state] = Nearest(node=node, state=_fields(node.state), reasons=(*texts[:MAX_REASONS], *more))
+    return tuple(found.values())
+
+
+def _fields(state: State[Any]) -> dict[str, Any]:
+    compiled = state.tables.compiled
+    hidden = {slot.path for slot in compiled.schema.slots if slot.role in HIDDEN}
+    return {path: value for path, value in state_values(compiled, state.row).items() if path not in hidden}
+
+
+def _reasons(moves: Moves, node: Node) -> Iterator[tuple[int, str]]:
+    entry = node.position.calls[0]
+    if moves.clock.allows(node, entry):
+        if entry.event.action is None:
+            yield from _differences(node.state, entry.event, "without a step")
+        for call in moves.names.of_event(entry.event):
+            yield from _against(moves, node.state, call, entry.event)
+    elif moves.clock.has_begun(node, entry):
+        yield TIME, "its time is before that of a line that comes first"
+    else:
+        for call in moves.machine.awaited(node.state):
+            advice = "if it may wait, give it urgent=False; if it is not logged, name it as hidden"
+            yield TIME, f"{call} must happen before the clock goes on from {node.now}; {advice}"
+
+
+def _against(moves: Moves, state: State[Any], call: Call, event: Event) -> Iterator[tuple[int, str]]:
+    steps = moves.machine.take(state, call)
+    if event.ok is False:
+        if steps:
+            yield POSSIBILITY, f"{call} was refused, but the specification allows it"
+        else:
+            yield from _differences(state, event, f"after the refused {call}")
+        return
+    if not steps:
+        yield from ((POSSIBILITY, f"{call} is not possible: {each}") for each in moves.machine.why_not(state, call))
+    fitting = [step for step in steps if has_result(step, event)]
+    if steps and not fitting:
+        allowed = " or ".join(dict.fromkeys(repr(step.result) for step in steps))
+        yield RESULT, f"{call} returns {allowed}, the log says {event.result!r}"
+    for step in fitting:
+        yield from _differences(step.after, event, f"after {step}")
+
+
+def _differences(state: State[Any], event: Event, when: str) -> Iterator[tuple[int, str]]:
+    for path, value, logged in differing_fields(state, event):
+        yield FIELD, f"{path} is {value!r} {when}, the log says {logged!r}"

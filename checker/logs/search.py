@@ -1,0 +1,163 @@
+"""Searches for an execution that explains a log.
+
+Nodes are kept by the number of lines that they explain. Depth first finds one explanation soon, but has to forget
+alternatives that lie far behind. Breadth first forgets nothing that it needs, and so can show that there is none.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Collection, Hashable, Iterable
+
+from attrs import field
+
+from clusterproof.checker.logs.moves import Moves
+from clusterproof.checker.logs.nodes import Node
+from clusterproof.checker.logs.orders import Moment
+from clusterproof.data_classes import define, frozen
+from clusterproof.stepping import BrokenClaim
+
+WINDOW = 1_000
+"""So many lines back, a search keeps alternatives and the steps that it took."""
+MAX_NEAREST = 200
+
+
+@frozen(kw_only=True)
+class Limits:
+    """When a search gives up.
+
+    states: how many it may hold; it may visit as many, and as many again for every 1,000 lines. steps: the most hidden
+    steps between two lines.
+    """
+
+    states: float = 100_000
+    steps: float = 1_000
+
+
+@define(eq=False)
+class _Level:
+    """The nodes that explain equally many lines. fresh: not expanded yet. tried: only with the calls of the log."""
+
+    seen: set[Hashable] = field(factory=set)
+    fresh: deque[Node] = field(factory=deque)
+    tried: deque[Node] = field(factory=deque)
+
+
+@define(eq=False, kw_only=True)
+class Search:
+    """One search. kept: the names of the properties that no step may break.
+
+    found: the end of an explanation. nearest: the nodes that came furthest. cut: which limits left something out.
+    broken: for each property that stopped an execution, the claim that was broken after the most lines, and these.
+    """
+
+    moves: Moves
+    limits: Limits
+    kept: Collection[str]
+    depth_first: bool
+    found: Node | None = field(init=False, default=None)
+    nearest: list[Node] = field(init=False, factory=list)
+    reach: tuple[Moment, int, bool, int] = field(init=False, default=((-float("inf"), 0), 0, False, 0))
+    cut: set[str] = field(init=False, factory=set)
+    broken: dict[str, tuple[int, BrokenClaim]] = field(init=False, factory=dict)
+    visited: int = field(init=False, default=0)
+    _levels: deque[_Level] = field(init=False, factory=deque)
+    _lowest: int = field(init=False, default=0)
+    _current: int = field(init=False, default=0)
+    _furthest: int = field(init=False, default=0)
+    _held: int = field(init=False, default=0)
+
+    def run(self, starts: Iterable[Node]) -> None:
+        """Search until an explanation is found, no node is left, or the limit of states is reached."""
+        self._add(starts)
+        while self.found is None and (level := self._next_level()) is not None:
+            if self._held > self.limits.states or self.visited > self.limits.states * (1 + self._furthest / 1_000):
+                self.cut.add("states")
+                break
+            if level.fresh:
+                node = level.fresh.popleft()
+                self._note_reach(node)
+                if self.moves.may_be_unlogged(node):
+                    level.tried.append(node)
+                self._add(self.moves.logged(node))
+            else:
+                self._add(self.moves.unlogged(level.tried.popleft()))
+        if self.moves.full_pool:
+            self.cut.add("pool")
+        self._levels.clear()
+
+    def _add(self, nodes: Iterable[Node]) -> None:
+        for node in nodes:
+            if node.lines - self._lowest == len(self._levels):
+                self._levels.append(_Level())
+            level, key = self._levels[node.lines - self._lowest], node.key
+            if key in level.seen or self._breaks(node):
+                continue
+            if node.depth > self.limits.steps:
+                self.cut.add("steps")
+                continue
+            self.visited += 1
+            if not node.position.calls:
+                self.found = node
+                return
+            level.seen.add(key)
+            level.fresh.append(node)
+            self._held += 1
+            self._current = max(self._current, node.lines)
+
+    def _breaks(self, node: Node) -> bool:
+        machine = self.moves.machine
+        if not self.kept or (node.step is None and node.parent is not None):
+            return False
+        claims = machine.broken(node.state) if node.step is None else machine.broken_by(node.step)
+        claims = [each for each in claims if each.property_name in self.kept]
+        for claim in claims:
+            known = self.broken.get(claim.property_name)
+            if known is None or known[0] < node.lines:
+                self.broken[claim.property_name] = node.lines, claim
+        return bool(claims)
+
+    def _next_level(self) -> _Level | None:
+        levels = self._levels
+        if self._current > self._furthest:
+            self._furthest = self._current
+            self._forget_old()
+        while levels and not (levels[0].fresh or levels[0].tried):
+            self._drop_lowest()
+        if not levels or not self.depth_first:
+            return levels[0] if levels else None
+        while not ((level := levels[self._current - self._lowest]).fresh or level.tried):
+            self._current -= 1
+        return level
+
+    def _drop_lowest(self) -> None:
+        self._held -= len(self._levels.popleft().seen)
+        self._lowest += 1
+
+    def _forget_old(self) -> None:
+        """Keep the memory bounded: drop old alternatives, and the beginning of the way to each node."""
+        while self.depth_first and self._lowest < self._furthest:
+            if self._lowest >= self._furthest - WINDOW and self._held <= self.limits.states / 2:
+                break
+            if self._levels[0].fresh or self._levels[0].tried:
+                self.cut.add("states")
+            self._drop_lowest()
+        if self._furthest % WINDOW == 0:
+            passed: set[Node] = set()
+            for node in [node for level in self._levels for node in (*level.fresh, *level.tried)]:
+                while node not in passed and node.parent is not None:
+                    passed.add(node)
+                    if node.lines < self._furthest - WINDOW:
+                        node.parent = None
+                    else:
+                        node = node.parent  # noqa: PLW2901  (it walks back)
+
+    def _note_reach(self, node: Node) -> None:
+        entry = node.position.calls[0]
+        reach = entry.ends, entry.event.line, self.moves.clock.has_begun(node, entry), node.lines
+        if reach > self.reach:
+            self.reach, self.nearest = reach, []
+        if reach == self.reach:
+            if len(self.nearest) == MAX_NEAREST:
+                self.nearest.pop()  # the last one stays: it has waited longest
+            self.nearest.append(node)
