@@ -111,6 +111,7 @@ class _Cluster:
         Its own system has all objects, for the audit. Nobody searches for its initial states.
         """
         from clusterproof.models.kubernetes.initial.groups import without_services
+        from clusterproof.models.kubernetes.moments import groups_may_lack_moments
         from clusterproof.properties.room import is_about_services
 
         about_services = any(map(is_about_services, self.properties))
@@ -121,10 +122,12 @@ class _Cluster:
             asked = attrs.evolve(self.request, group=tuple(sorted(group.objects)))
             prepare = partial(_group_subject, self.title, asked, self.inputs)
             room = partial(prepare, without_services(group)) if group.shares and not group.only_services else None
-            size = len(group.objects) + group.pods
-            apart.append(Group(request=asked, prepare=partial(prepare, group), prepare_room=room, size=size))
+            made = Group(request=asked, prepare=partial(prepare, group), prepare_room=room)
+            apart.append(attrs.evolve(made, size=len(group.objects) + group.pods, only_services=group.only_services))
         system = self.subject(Preparation(bounds=Bounds(states=0))).system
-        return attrs.evolve(self._described(system, start_text(self.scope.start, 0), len(apart)), apart=tuple(apart))
+        subject = self._described(system, start_text(self.scope.start, 0), len(apart))
+        together = self.subject if groups_may_lack_moments(self.scope, system.initial_states[0].scope) else None
+        return attrs.evolve(subject, apart=tuple(apart), together=together)
 
     def restricted(self, objects: Collection[str]) -> _Cluster:
         """The cluster with some of its objects. Raises UsageError for an unknown one."""

@@ -28,8 +28,9 @@ class Subject:
     known, or Ctrl-C ended the search for them, so nothing is searched. about_files: what users should know about their
     files. warnings: what the model ignores. asked: the request. applied: the Manifests of a cluster, one after the
     other. most_seconds: the time limit of the whole check; the system has the rest of it. apart: the independent groups
-    of objects, if there are several; the system then serves only the audit. rooms: the property that verifies the
-    independence of a group. part: what other machines leave to this one, if the check is divided.
+    of objects, if there are several; the system then serves only the audit. together: makes the subject with all
+    groups, if these may notice each other's timers. rooms: the property that verifies the independence of a group.
+    part: what other machines leave to this one, if the check is divided.
     """
 
     title: str
@@ -47,6 +48,7 @@ class Subject:
     applied: tuple[Any, ...] = ()
     most_seconds: float | None = None
     apart: tuple[Group, ...] = ()
+    together: Callable[[Preparation], Subject] | None = None
     rooms: str = ""
     part: Part | None = None
 
@@ -82,13 +84,14 @@ class Group:
 
     request: asks for these objects only, in the words of the user. prepare: makes their subject; it can be sent to
     another process. prepare_room: makes a smaller one, which is enough to verify `rooms`; None where that is certain.
-    size: how many objects and pods it has.
+    size: how many objects and pods it has. only_services: it repeats the workloads of other groups for a Service.
     """
 
     request: Request
     prepare: Callable[[Preparation], Subject]
     prepare_room: Callable[[Preparation], Subject] | None = None
     size: int = 0
+    only_services: bool = False
 
 
 @frozen(kw_only=True)

@@ -10,6 +10,7 @@ import pytest
 from group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.cli.commands import all_groups
 
 NO_FAULTS = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0")
 TWO = (workload("web"), service("web"), workload("db"))
@@ -76,3 +77,39 @@ def test_apart_and_together(documents, words, tmp_path, monkeypatch, capsys):
     assert together["exhaustive"]
     assert verdicts(apart) == verdicts(together)
     assert documents is BOTH or apart["states"] < together["states"]
+
+
+def with_liveness(name: str, seconds: int) -> str:
+    """Return a Deployment whose container is restarted this long after it stops answering."""
+    probe = f"livenessProbe: {{tcpSocket: {{port: 80}}, periodSeconds: {seconds}, failureThreshold: 1}}"
+    return workload(name, container=probe)
+
+
+@pytest.fixture
+def hanging(tmp_path, monkeypatch):
+    """Return a check in which two pods restart together only if one hangs when an unrelated rollout continues."""
+    monkeypatch.chdir(tmp_path)
+    other = (
+        workload("other").replace("tier: any", "tier: own").replace("  replicas", "  minReadySeconds: 35\n  replicas")
+    )
+    documents = (with_liveness("slow", 60), with_liveness("quick", 20), service("both", "{tier: any}"), other)
+    Path("k8s.yaml").write_text("---\n".join(documents))
+    Path("check.yaml").write_text("manifests: k8s.yaml\nactions: [{rollout: deployment/other}]\n")
+    return ["check.yaml", "--workers", "1", *NO_FAULTS, "--fault", "fail-probe=2", "--property", "service-available"]
+
+
+@pytest.mark.slow
+def test_a_fault_strikes_at_a_moment_of_another_group(hanging, tmp_path):
+    """A small cluster is refuted by a run that no group has alone."""
+    (answer,) = check(tmp_path, *hanging)["properties"]
+    assert answer["verdict"] == "REFUTED"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("bound", "most"), [("MAX_PLACEMENTS", 0), ("MAX_STATES", 500)])
+def test_a_large_cluster_names_the_missing_moments(bound, most, hanging, tmp_path, monkeypatch, capsys):
+    """If the whole cluster is too large, the proofs of its groups stay, and the first screen says what they assume."""
+    monkeypatch.setattr(all_groups, bound, most)
+    (answer,) = check(tmp_path, *hanging)["properties"]
+    assert answer["verdict"] == "PROVED"
+    assert "assumed   faults and users strike a workload only when one of its own timers" in capsys.readouterr().out

@@ -36,7 +36,7 @@ LAYERS = {
         components
         building
         check_scope initial kubectl_view late_termination
-        report
+        moments report
         cluster
         custom drill
         builtin examples topology

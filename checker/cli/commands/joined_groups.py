@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Collection, Iterable, Sequence
 from typing import Self
 
@@ -21,9 +20,6 @@ from clusterproof.checker.targets.cluster_facts import start_text
 from clusterproof.checker.targets.subject import Subject
 from clusterproof.data_classes import frozen
 
-OWN_CLOCKS = (
-    "faults strike a group of workloads only when something is due in that group; --slicing off adds other moments"
-)
 WITHOUT_ROOM = (
     "a workload may take another one's resources on a node, but each was checked separately; add --slicing off"
 )
@@ -81,10 +77,10 @@ def stopped(found: GroupResult, reason: StopReason) -> GroupResult:
     return attrs.evolve(found, result=result, incomplete="")
 
 
-def joined_groups(found: Sequence[GroupResult], subject: Subject, started: float) -> tuple[CheckResult, Subject]:
+def joined_groups(found: Sequence[GroupResult], subject: Subject) -> tuple[CheckResult, Subject]:
     """The combined result, and the subject with what is known about the initial states.
 
-    found: the results of all groups, in their order. started: when the check began.
+    found: the results of all groups, in their order.
     """
     rooms = {one.rooms for one in found if one.rooms}
     result = _without_rooms(joined(_together([one.result for one in found])), rooms)
@@ -99,13 +95,12 @@ def joined_groups(found: Sequence[GroupResult], subject: Subject, started: float
         incomplete=with_bound(incomplete, subject.most_seconds) if subject.most_seconds else incomplete,
         facts=tuple((heading, start if heading == "start" else text) for heading, text in subject.facts),
     )
-    return attrs.evolve(_as_asked(result, subject), seconds=time.monotonic() - started), subject
+    return _as_asked(result, subject), subject
 
 
 def _together(results: Sequence[CheckResult]) -> CheckResult:
     """The combined results of all groups. An action that happened in one group has happened."""
     first, searched = results[0], [one for one in results if one.states] or results
-    own_clocks = (OWN_CLOCKS,) if first.timing == "timed" else ()
     audits = [one.audit for one in results if one.audit is not None]
     return attrs.evolve(
         first,
@@ -117,7 +112,7 @@ def _together(results: Sequence[CheckResult]) -> CheckResult:
             for each in one.properties
         ),
         explorations=tuple(each for one in results for each in one.explorations),
-        assumptions=tuple(dict.fromkeys(line for one in results for line in one.assumptions)) + own_clocks,
+        assumptions=tuple(dict.fromkeys(line for one in results for line in one.assumptions)),
         never_fired=_in_all(one.never_fired for one in searched),
         never_struck=_in_all(one.never_struck for one in searched),
         marks=tuple(sorted({mark for one in results for mark in one.marks})),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Sequence
 from functools import partial
 
@@ -9,6 +10,7 @@ import attrs
 
 from clusterproof.checker.check import with_audit
 from clusterproof.checker.checking.selection import tell_refuted
+from clusterproof.checker.cli.commands.all_groups import with_all_moments
 from clusterproof.checker.cli.commands.joined_groups import GroupResult, joined_groups, stopped
 from clusterproof.checker.cli.commands.one_check import OneCheck, with_time_left
 from clusterproof.checker.cli.reports.progress import ProgressLine
@@ -50,7 +52,10 @@ def check_groups(
         none = Share(number=number, bounds=attrs.evolve(bounds, seconds=0.0), workers=1)
         left_out = _checked(subject.apart, OneCheck(), none, lambda _: None)
         found[number] = stopped(left_out, groups.reason(number))
-    result, subject = joined_groups([found[number] for number in sorted(found)], subject, limit.started)
+    results = [found[number] for number in sorted(found)]
+    result, subject = joined_groups(results, subject)
+    result = with_all_moments(result, results, subject, check, attrs.evolve(bounds, seconds=limit.left()), progress)
+    result = attrs.evolve(result, seconds=time.monotonic() - limit.started)
     if not check.audit:
         result = with_audit(result, subject.system, attrs.evolve(bounds, seconds=limit.left()))
     return with_origin(result, subject.request, subject), subject

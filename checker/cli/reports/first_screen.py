@@ -9,7 +9,7 @@ from clusterproof.checker.cli.reports.acceptance import accepted_lines
 from clusterproof.checker.cli.reports.advice import next_steps
 from clusterproof.checker.cli.reports.findings import COLUMN, finding_sections, findings, headline, listed
 from clusterproof.checker.cli.reports.outcome import Outcome, rows
-from clusterproof.checker.cli.reports.proof_basis import audit_lines, limits_of_proofs, rests_on
+from clusterproof.checker.cli.reports.proof_basis import OWN_CLOCKS, audit_lines, limits_of_proofs, rests_on
 from clusterproof.checker.cli.reports.words import counted, in_files
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.text import trace_text
@@ -124,7 +124,7 @@ def _scope(outcome: Outcome) -> Iterator[tuple[str, list[str]]]:
     yield "note", limits_of_proofs(result) if subject.is_cluster else []
     general = [line for line in result.assumptions if not line.startswith(("budget ", "not modelled: "))]
     general = [line for line in general if line not in subject.warnings]
-    special = [line for line in general if _IMPORTANT.match(line)]
+    special = [line for line in general if line == OWN_CLOCKS or _IMPORTANT.match(line)]
     yield "assumed", [printable(line) for line in special[:MOST_ASSUMED]]
     warnings = [
         *result.warnings,

@@ -192,6 +192,11 @@ def names_in(applied: Sequence[objects.Manifests]) -> frozenset[ObjectName]:
     return frozenset(_name(kind, each) for kind, found in fields for each in found)
 
 
+def possible_specs(scope: ClusterScope) -> list[objects.PodSpec]:
+    """The specs that pods may have."""
+    return [template.spec for each in _workloads(scope) for template in each.templates]
+
+
 # ---------------------------------------------------------------- workloads
 
 

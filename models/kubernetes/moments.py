@@ -1,0 +1,44 @@
+"""Whether independent groups of workloads may notice each other's timers: see docs/adr/0036.
+
+Faults, repairs and users act only at moments when a timer is due. In the whole cluster, one of them can start a timer
+in one group, and the next one can strike another group when that timer is due. A group alone lacks this moment.
+"""
+
+from __future__ import annotations
+
+import math
+
+from clusterproof import unbounded
+from clusterproof.models.kubernetes.check_scope import HEALS, Budget, Scope
+from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
+from clusterproof.models.kubernetes.initial.groups import possible_specs
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+
+
+def groups_may_lack_moments(scope: Scope, cluster: ClusterScope) -> bool:
+    """Whether something may strike a group, while its timers run, when only a timer of another group is due."""
+    if scope.timing != "timed":
+        return False
+    if scope.start == "apply" or cluster.ending_pods or cluster.cron_jobs:  # then timers start without any fault
+        return True
+    events = {
+        name: _times(fault.budget) * (2 if fault.heals and name in HEALS else 1)
+        for name, fault in scope.fault_budgets().items()
+    }
+    commands = sum(map(_times, scope.actions.values()))
+    happening = {name for name, times in events.items() if times}
+    if not commands and happening <= {"stop-control-plane", "crash-container"} and _outage_starts_no_timer(cluster):
+        return events["crash-container"] > 1  # only the group of a crashed container has timers
+    return commands + sum(events.values()) > 1  # the first one strikes a cluster at rest
+
+
+def _times(budget: Budget) -> float:
+    return math.inf if budget is unbounded else int(budget)
+
+
+def _outage_starts_no_timer(cluster: ClusterScope) -> bool:
+    """Whether the control plane can stop and start without any timer in a group that is at rest."""
+    if len(cluster.control_planes) > 1 or cluster.autoscalers or cluster.deployments_with_deadline:
+        return False
+    nodes = [cluster.nodes[n] for n in cluster.control_planes]
+    return not any(may_run_on(spec, node) for spec in possible_specs(cluster) for node in nodes)
