@@ -47,6 +47,8 @@ class Doubts:
         found = evaluate()
         if not before and (calls := surroundings_of(function).changing):
             raise impure(who, f"calls {calls}")
+        if not before and (test := surroundings_of(function).exact_type):
+            raise SpecError(f"{who}: {test} does not recognise a record of the state.\n  write isinstance(...)")
         self._evaluated[function] = before + 1
         if before < MOST_REPEATED and any(evaluate() != found for _ in range(1 if before else FIRST_REPEATS)):
             raise impure(who)

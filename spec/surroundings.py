@@ -23,6 +23,7 @@ from types import FunctionType, MethodType, ModuleType
 from typing import Any, TypeVar
 
 from clusterproof.data_classes import frozen
+from clusterproof.state_class import is_state_class
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -63,12 +64,14 @@ _CHANGES = ("add", "append", "clear", "discard", "extend", "insert", "pop", "pop
 class Surroundings:
     """changing: the call whose result varies, as it is written; empty if there is none.
 
-    used: what is read and may be different elsewhere. changed: globals that the function changes.
+    used: what is read and may be different elsewhere. changed: globals that the function changes. exact_type: a
+    comparison of `type(...)` with a class of the state, which is false for every record; empty if there is none.
     """
 
     changing: str = ""
     used: tuple[str, ...] = ()
     changed: tuple[str, ...] = ()
+    exact_type: str = ""
 
 
 def calls_user_code(function: F) -> F:
@@ -93,7 +96,7 @@ def is_built_in(function: Callable[..., Any]) -> bool:
 def surroundings_of(function: Callable[..., Any]) -> Surroundings:
     """What a function, and those of its module that it names, use besides their arguments, by their source."""
     changing, used, changed = dict[str, None](), dict[str, None](), dict[str, None]()
-    pending, seen = [function], set[Any]()
+    pending, seen, exact_types = [function], set[Any](), list[str]()
     while pending:
         one = pending.pop()
         if not isinstance(one, FunctionType) or one in seen or is_built_in(one):
@@ -110,7 +113,8 @@ def surroundings_of(function: Callable[..., Any]) -> Surroundings:
             elif isinstance(value, Iterator):  # taking something from it changes what the next call finds
                 changed[name] = None
         changed |= dict.fromkeys(_changed(tree, _known(one, tree)))
-    return Surroundings(next(iter(changing), ""), tuple(used), tuple(changed))
+        exact_types += _exact_types(tree, _known(one, tree))
+    return Surroundings(next(iter(changing), ""), tuple(used), tuple(changed), next(iter(exact_types), ""))
 
 
 def taken_for_granted(functions: Iterable[Callable[..., Any]]) -> tuple[str, ...]:
@@ -188,6 +192,17 @@ def _resolved(node: ast.AST, known: dict[str, Any]) -> Any:
         return None
     owner = _resolved(node.value, known)
     return getattr(owner, node.attr, None) if isinstance(owner, (ModuleType, type, random.Random)) else None
+
+
+def _exact_types(tree: ast.AST, known: dict[str, Any]) -> Iterator[str]:
+    """The comparisons of `type(...)` with a class of the state."""
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Compare):
+            sides = (node.left, *node.comparators)
+            asks = any(isinstance(each, ast.Call) and _resolved(each.func, known) is type for each in sides)
+            named = (one for each in sides for one in getattr(each, "elts", [each]))
+            if asks and any(is_state_class(_resolved(each, known)) for each in named):
+                yield ast.unparse(node)
 
 
 def _changed(tree: ast.AST, known: dict[str, Any]) -> Iterator[str]:

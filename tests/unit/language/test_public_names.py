@@ -11,7 +11,7 @@ import pytest
 
 import clusterproof
 
-PUBLIC_NAMES_MAX = 33
+PUBLIC_NAMES_MAX = 34
 Definition = ast.ClassDef | ast.FunctionDef
 
 
@@ -37,7 +37,7 @@ def modules() -> dict[str, ast.Module]:
 
 
 def test_there_are_few_public_names():
-    """There are at most 33 public names, which are sorted, exist, and are listed once."""
+    """There are at most 34 public names, which are sorted, exist, and are listed once."""
     names = clusterproof.__all__
 
     assert len(names) <= PUBLIC_NAMES_MAX

@@ -302,3 +302,14 @@ def test_a_changed_default_is_reported():
         seen.append(c.door)
 
     assert surroundings_of(note).changed == ("seen",)
+
+
+def test_the_exact_type_of_a_record_is_refused():
+    """`type(x) is Cls` would be false for a record of the state, so it is an error that proposes isinstance."""
+
+    def act(c: House) -> None:
+        require(type(c) in (House, Lamp))
+        c.notes = 1
+
+    with pytest.raises(SpecError, match=r"type\(c\) in \(House, Lamp\) does not recognise"):
+        explore(Compiled(system_of(act)))
