@@ -134,3 +134,11 @@ def test_a_missing_file_of_passwords_costs_no_workload():
 
     assert (replicas(found), omitted(found)) == ({"shop/web": 1}, [])
     assert "passwords is assumed to exist, although .env does not" in found.warnings[0]
+
+
+@pytest.mark.parametrize(("folder", "file"), [(".", "templates/a.yaml.tpl"), ("charts/shop", "tools/a.yaml.j2")])
+def test_the_files_of_a_chart_need_no_other_tool(folder, file):
+    """Templates in the folders of a chart belong to it."""
+    found = read({**chart(folder), f"{folder}/{file}": workload("a")}, programs=False)
+
+    assert [kind for kind, _, _ in omitted(found)] == ["chart"]

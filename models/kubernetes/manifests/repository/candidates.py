@@ -86,6 +86,12 @@ class Candidates:
         parts = self._parts(path)
         return bool(_FIXTURES.intersection(parts) or _FIXTURES_AT_THE_TOP.intersection(parts[:1]))
 
+    def is_part_of_chart(self, folder: Path) -> bool:
+        """Whether a folder is below a chart. If the chart is the whole repository, only its own folders count."""
+        charts = {each.path for each in self.found if each.unit.kind == CHART}
+        inner = charts - {self.kustomizations.workspace.folder}
+        return not inner.isdisjoint(folder.parents) or (folder not in charts and _is_in_chart(folder / "-", charts))
+
     def deploys(self, candidate: Candidate) -> bool:
         """Whether a candidate seems to have Kustomizations of Flux or Applications of Argo CD."""
         return any(map(self._has_deployer, candidate.files))

@@ -142,8 +142,7 @@ class _Search:
         deployment, candidates = self.deployment, self.candidates
         has_workloads = any(each.kind in WORKLOADS for unit in deployment.parents for each in unit.resources)
         is_empty = not (has_workloads or any(unit.omitted for unit in deployment.parents))
-        templates = {each.path / "templates" for each in candidates.found if each.unit.kind == CHART}
-        files = [each for each in tools if templates.isdisjoint(each.parents)]
+        files = [each for each in tools if not candidates.is_part_of_chart(each.parent)]
         files = [each for each in files if not deployment.environments.excludes(each.parent)]
         files = [each for each in files if not candidates.is_fixture(each.parent)] or (files if is_empty else [])
         generators: list[str] = []
