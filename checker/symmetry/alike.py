@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from clusterproof.checker.symmetry.renaming import hints_of, is_one_of
+from clusterproof.checker.symmetry.id_types import alternatives, id_types_in, typed_scalars
+from clusterproof.checker.symmetry.renaming import hints_of
 from clusterproof.compiled import Compiled
 from clusterproof.instances import Instance
 from clusterproof.shapes import Shape
@@ -21,9 +22,8 @@ def slots_alike(compiled: Compiled, pools: Pools) -> list[object]:
     def walk(shape: Shape, path: tuple[object, ...]) -> None:
         if shape.slot >= 0:
             keys[shape.slot] = path
-        first_of = pools.get(shape.key_type, {})
         for name, kid in shape.kids.items():
-            walk(kid, (*path, first_of.get(name, name)))
+            walk(kid, (*path, _without_names(name, shape.key_type, pools)))
 
     walk(compiled.schema.root, ())
     for instance in compiled.instances:
@@ -37,9 +37,14 @@ def instance_alike(instance: Instance, pools: Pools) -> object:
     if instance.action is None:
         return instance
     arguments = zip(hints_of(instance.action), instance.arguments, strict=True)
-    return instance.action, tuple(_pool(pools, h).get(a, a) for h, a in arguments)
+    return instance.action, tuple(_without_names(argument, hint, pools) for hint, argument in arguments)
 
 
-def _pool(pools: Pools, hint: Any) -> Mapping[Any, Any]:
-    """The pool for the ids of a parameter, which may be only a part of it."""
-    return next((pool for of, pool in pools.items() if is_one_of(hint, of)), {})
+def _without_names(value: Any, hint: Any, pools: Pools) -> object:
+    """What is equal for values of a type that differ only by names, also for the pairs of ids of a link."""
+    if id_types_in(hint).isdisjoint(pools):
+        return value
+    return tuple(
+        next((pool[scalar] for of, pool in pools.items() if of in hints and scalar in pool), scalar)
+        for scalar, hints in typed_scalars(value, alternatives(hint))
+    )

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from typing import Any
 
-from clusterproof.checker.engines.learned.orbits.folded import Compared, compare_reads
+from attrs import evolve
+
+from clusterproof.checker.engines.learned.orbits.folded import Compared, compare_reads, exact_and_folds
 from clusterproof.checker.symmetry.renaming import Renamer, Renaming
 from clusterproof.compiled import Compiled
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
@@ -43,11 +45,17 @@ def compared(renamer: Renamer, row: str, instance: Instance, known: Evaluation) 
     if bool(known.exhausted) != bool(renamed.exhausted) or len(known.outcomes) != len(renamed.outcomes):
         return None
     expected = [_renamed(renamer, outcome) for outcome in known.outcomes]
-    if set(map(_effect, expected)) != set(map(_effect, renamed.outcomes)) and (
-        _reached(compiled, there, target, expected) != _reached(compiled, there, target, renamed.outcomes)
-    ):
+    found = Compared() if same else compare_reads(renamer, known, renamed)
+    if set(map(_effect, expected)) == set(map(_effect, renamed.outcomes)):
+        return found
+    if _reached(compiled, there, target, expected) != _reached(compiled, there, target, renamed.outcomes):
         return None
-    return Compared() if same else compare_reads(renamer, known, renamed)
+    read = {*(renamer.moved[slot] for slot in exact_and_folds(known)[0]), *exact_and_folds(renamed)[0]}
+    if _changes(there, read, expected) == _changes(there, read, renamed.outcomes):
+        return found
+    unread = sorted({slot for outcome in (*expected, *renamed.outcomes) for slot, _ in outcome.writes} - read)
+    besides = dict.fromkeys((*found.besides, *(renamer.back[slot] for slot in unread)))
+    return evolve(found, besides=tuple(besides), by_chance=True)
 
 
 def _renamed(renamer: Renamer, outcome: Outcome) -> Outcome:
@@ -60,6 +68,14 @@ def _renamed(renamer: Renamer, outcome: Outcome) -> Outcome:
 def _effect(outcome: Outcome) -> object:
     """Outcomes that agree in this lead to the same row. Others may do so, too, if they write what is there already."""
     return outcome.writes, outcome.issues, outcome.marks
+
+
+def _changes(row: str, read: Collection[int], outcomes: Iterable[Outcome]) -> set[object]:
+    """The effects of outcomes, without the writes that change nothing in any row with the same values in some slots."""
+    return {
+        (tuple((s, code) for s, code in each.writes if s not in read or row[s] != code), each.issues, each.marks)
+        for each in outcomes
+    }
 
 
 def _reached(

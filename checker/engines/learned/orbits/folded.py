@@ -29,18 +29,19 @@ class Compared:
     there: what is read one by one under the new names, as slots of the renamed row; None if it is the same. besides: of
     this, what is read only then, as slots of the row: the result applies to rows that are equal there, too.
     folds_alike: every evaluation of an id in a fold was compared. Otherwise the result applies only to the values that
-    were folded.
+    were folded. by_chance: the writes differ, and have the same effect only because of values that were not read.
     """
 
     there: tuple[int, ...] | None = None
     besides: tuple[int, ...] = ()
     folds_alike: bool = True
+    by_chance: bool = False
 
 
 def compare_reads(renamer: Renamer, known: Evaluation | Judgement, renamed: Evaluation | Judgement) -> Compared:
     """Compare what was read; for a step, from both rows side by side."""
-    exact, folds = _exact(known)
-    exact_there, folds_there = _exact(renamed)
+    exact, folds = exact_and_folds(known)
+    exact_there, folds_there = exact_and_folds(renamed)
     alike = True
     left = list(folds_there)
     for fold in folds:
@@ -60,7 +61,8 @@ def _in_order(exact: tuple[int, ...], folds: Sequence[Fold]) -> tuple[int, ...]:
     return Folds(exact, tuple(folds)).all_reads() if folds else exact
 
 
-def _exact(known: Evaluation | Judgement) -> tuple[tuple[int, ...], tuple[Fold, ...]]:
+def exact_and_folds(known: Evaluation | Judgement) -> tuple[tuple[int, ...], tuple[Fold, ...]]:
+    """What was read one by one, and the folds."""
     return (known.reads, ()) if known.folds is None else (known.folds.exact, known.folds.each)
 
 

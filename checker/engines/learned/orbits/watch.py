@@ -193,8 +193,12 @@ class SymmetryWatch:
         return before % _SELDOM == 0 or not is_declared_to_ignore_names(function)
 
     def _note(self, function: Function, found: Compared | None, besides: dict[int, None]) -> Compared | None:
-        """Note what came of comparing."""
+        """Note what came of comparing. Agreement by chance under some names says nothing about the others."""
         if found is not None:
+            if found.by_chance and not self._is_tested(function):
+                undeclared = frozenset(each.hint for each in self.classes.of if not each.declared)
+                if undeclared:
+                    raise SymmetryLost(undeclared, f"{function} may treat ids differently")
             besides.update(() if is_declared_to_ignore_names(function) else dict.fromkeys(found.besides))
             if not found.folds_alike:
                 self.unfolded.add(function)
