@@ -159,7 +159,7 @@ def cluster_system(
     else:
         every = deployed_states if scope.start == "deployed" else sampled_states
         search = first_deployed_state if first_only else every
-        never = (*FAULTS.values(), *USER_ACTIONS.values(), kubectl.skip_document, *further)
+        never = (*FAULTS.values(), *USER_ACTIONS.values(), *further)
 
         def without_faults(states: Sequence[Cluster]) -> System[Cluster]:
             return System(states, budgets=dict.fromkeys(never, 0), **common)

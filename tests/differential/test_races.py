@@ -16,6 +16,7 @@ from kubernetes_systems import (
     claim,
     daemon_set,
     deployment,
+    limit_range,
     manifests,
     pod,
     quota,
@@ -46,6 +47,10 @@ NEAR_WEB = (
     "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
     "[{topologyKey: kubernetes.io/os, labelSelector: {matchLabels: {app: web}}}]}}"
 )
+BESIDE_DB = NEAR_WEB.replace("kubernetes.io/os", "kubernetes.io/hostname").replace("app: web", "app: db")
+OTHER_QUOTA = quota("count/deployments.apps: '5'").replace("name: all", "name: other")
+SMALL_PODS = limit_range("type: Container, max: {cpu: '1'}")
+LARGE_POD = pod(app="large").replace("image: web", "image: web, resources: {limits: {cpu: '2'}}")
 
 
 def volume(name: str) -> str:
@@ -81,6 +86,9 @@ RACES: dict[str, tuple[tuple[str, ...], dict[str, int], int]] = {
     "a quota of ReplicaSets": ((quota("count/replicasets.apps: '1'"), deployment(), replica_set()), {}, 2),
     "a quota that wants requests": ((replica_set(), quota("requests.cpu: '1'")), {}, 2),
     "a quota and ordinals": ((quota("pods: '2'"), stateful_set(2), daemon_set()), {}, 2),
+    "a quota that waits for another": ((deployment(2), OTHER_QUOTA, quota("pods: '1'")), {}, 2),
+    "a pod that waits for a quota": ((quota("pods: '1'"), replica_set(), OTHER_QUOTA, pod()), {}, 2),
+    "room after a refused pod": ((SMALL_PODS, deployment(), LARGE_POD, replica_set()), {"pods": 1}, 2),
     "a named node without room": ((replica_set(), pod(NAMED)), {"pods": 1}, 2),
     "a named node and a host port": (
         (deployment(container=PORT, spec=NAMED), pod().replace("image: web", f"image: web, {PORT}")),
@@ -96,6 +104,11 @@ RACES: dict[str, tuple[tuple[str, ...], dict[str, int], int]] = {
     ),
     "preemption": ((IMPORTANT, deployment(), service(), pod("priorityClassName: high", app="b")), {"pods": 1}, 2),
     "an autoscaler that adds a pod": ((deployment(container=CPU), autoscaler(2, 3)), {}, 1),
+    "an autoscaler that prevents a pod": (
+        (stateful_set(2), autoscaler(1, 1, target="StatefulSet", name="db"), pod(BESIDE_DB)),
+        {"workers": 2},
+        4,
+    ),
     "a webhook": ((webhook(), deployment(), service(), replica_set()), {}, 1),
     "four equal workers": ((replica_set(2),), {"workers": 4}, 16),
 }

@@ -10,7 +10,6 @@ from clusterproof import Map, System, evolve
 from clusterproof.models.kubernetes import objects
 from clusterproof.models.kubernetes.building.documents import document_count, late_documents
 from clusterproof.models.kubernetes.components import kube_proxy, kubectl
-from clusterproof.models.kubernetes.components.kubectl_apply import refused_workload
 from clusterproof.models.kubernetes.initial.deployed import Deployed
 from clusterproof.models.kubernetes.initial.placements import why_in_any_placement
 from clusterproof.models.kubernetes.state import Cluster
@@ -65,7 +64,7 @@ def any_state_after_apply(
 
 
 def _after_every_document(initial: Sequence[Cluster], find: FindStable) -> Deployed:
-    """The stable states after every document was sent; a document that waits for good ends its waiting."""
+    """The stable states after every document was sent; a webhook that waits for good ends its waiting."""
     found = find(initial)
     while any(kubectl.next_document(c) for c in found.states):
         more = find([_after_waiting_document(c) for c in found.states])
@@ -75,17 +74,13 @@ def _after_every_document(initial: Sequence[Cluster], find: FindStable) -> Deplo
 
 
 def _after_waiting_document(c: Cluster) -> Cluster:
-    """A stable state after its next document: webhooks are created although they do not answer, others are refused."""
+    """A stable state after its next document, if there is one: a webhook is created although it does not answer."""
     document = kubectl.next_document(c)
     if document is None:
         return c
-    c = evolve(c, kubectl=evolve(c.kubectl, applied=c.kubectl.applied + 1))
-    if document.kind == "WebhookConfiguration":
-        w = WebhookConfigurationId(document.name)
-        created = {**c.webhook_configurations, w: evolve(c.webhook_configurations[w], exists=True)}
-        return evolve(c, webhook_configurations=Map(created))
-    workload = refused_workload(c, document)
-    return c if workload is None else evolve(c, refused=Map({**c.refused, workload: True}))
+    w = WebhookConfigurationId(document.name)
+    created = {**c.webhook_configurations, w: evolve(c.webhook_configurations[w], exists=True)}
+    return evolve(c, kubectl=evolve(c.kubectl, applied=c.kubectl.applied + 1), webhook_configurations=Map(created))
 
 
 def _judged(c: Cluster, deployed: Sequence[Cluster]) -> Cluster:

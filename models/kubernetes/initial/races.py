@@ -37,10 +37,12 @@ from clusterproof.models.kubernetes.components import (
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.schema import differing_slots
 
 CREATING: frozenset[Action[...]] = frozenset(
     {
         kubectl.apply_document,
+        kubectl.skip_document,
         deployment_controller.create_new_replica_set,
         replicaset_controller.create_pod,
         statefulset_controller.create_pod,
@@ -130,10 +132,16 @@ class Races:
         """Note whether an action could take a step from a row although it is not known to let the cluster grow."""
         compiled = self.compiled
         for instance, evaluation in compiled.enabled_with(row) if self._only_grows else ():
-            if instance.action not in GROWING and any(
-                compiled.apply(row, instance, each) for each in evaluation.outcomes
-            ):
-                self._only_grows = False
+            if instance.action not in GROWING or instance.action is autoscaler_controller.scale:
+                reached = filter(None, (compiled.apply(row, instance, each) for each in evaluation.outcomes))
+                if any(instance.action not in GROWING or self._resizes(instance, row, each) for each in reached):
+                    self._only_grows = False
+
+    def _resizes(self, scale: Instance, before: str, after: str) -> bool:
+        """Whether an autoscaler changes a size, other than up to its minimum. Then orders differ in their pods."""
+        schema, minimum = self.compiled.schema, self._first.scope.autoscalers[scale.arguments[0]].manifest.min_replicas
+        sizes = (slot for slot in differing_slots(before, after) if schema.slots[slot].path.endswith(".replicas"))
+        return any(not schema.value_at(before, slot) < schema.value_at(after, slot) == minimum for slot in sizes)
 
     def widen(self, ends: Collection[str]) -> bool:
         """Add the races that a search has shown. Returns whether there are any, so that it must be repeated.
@@ -160,12 +168,27 @@ class Races:
         wanted = Counter(v for claim in scope.claims.values() for v in claim.volumes if scope.volumes[v].given)
         if any(claims > 1 for claims in wanted.values()) or (scope.neighbours and _names_nodes(scope)):
             return True
+        if self._may_be_overtaken():
+            return True
         slots = self.compiled.schema.slots
         scarce = {slot.number for slot in slots if slot.path.startswith(("quotas[", "claims["))}
         takers = [each for each in self.compiled.instances if each.action in (*CREATING, kubelet.start_container)]
         # These look at a quota or a claim only if they want something. So whoever does so in the end was refused.
         left = (self.compiled.evaluate_with(row, each) for row in ends for each in takers)
         return bool(scarce) and any(not scarce.isdisjoint(evaluation.reads) for evaluation in left)
+
+    def _may_be_overtaken(self) -> bool:
+        """Whether controllers may create objects before kubectl sends another quota, or a rival for a quota.
+
+        Otherwise kubectl comes first in the search. But it waits for the status of each quota that it has sent.
+        """
+        first = self._first
+        documents = iter(first.scope.documents[first.kubectl.applied : first.kubectl.to_apply])  # read once, in order
+        return (
+            any(each.workload for each in documents)
+            and any(each.kind == "ResourceQuota" and each.name in first.scope.quotas for each in documents)
+            and any(each.kind in ("ResourceQuota", "Pod", "ReplicaSet") for each in documents)
+        )
 
     def _with_their_reports(self, instances: Iterable[Instance]) -> set[Instance]:
         """Some instances, and all that write what they have read, directly or through others."""
