@@ -120,7 +120,7 @@ class Table(Map[K, V]):
         *arguments: *Arguments,  # noqa: ARG002
         among: Iterable[K] | None = None,  # noqa: ARG002
     ) -> None:
-        """Make each entry `wanted(id, *arguments)`, or delete it where that is None. Equal entries stay as they are.
+        """Make each entry `wanted(id, *arguments)`, or delete it where that is None. Right entries stay as they are.
 
         wanted, among: as for `count`, but also for ids that do not exist. The function may not read this Table.
         """

@@ -174,6 +174,7 @@ class Scan:
                 collects=self.name not in ("count", "total"),
                 complete=complete,
                 parts=tuple(parts),
+                compares=self.differs is not None,
             )
             recorder.note_fold(fold)
         return [(part.identity, part.amount) for part in parts]

@@ -46,7 +46,8 @@ class Fold:
 
     at: how many slots were read one by one before it. id_type: the type of the ids, if known. arguments: those of the
     function; the state itself is the number of its first slot. collects: the result is the matching ids, not a sum.
-    complete: no exception ended it; otherwise the reads for the current id count as read one by one.
+    complete: no exception ended it; otherwise the reads for the current id count as read one by one. compares: it
+    is a `Table.recompute`.
     """
 
     at: int
@@ -56,6 +57,7 @@ class Fold:
     collects: bool
     complete: bool
     parts: tuple[Part, ...]
+    compares: bool = False
 
     def results(self) -> Iterator[Any]:
         """The result after each id: a number, a sum, or the positions of the matching ids."""

@@ -62,9 +62,10 @@ class Comparisons:
         self._slots = _joined(self._slots, self.tables)
         if self.assigned is None:
             return True
-        guarded = [write for write in writes if write[0] in self.assigned]
+        # A recomputed entry counts as assigned even if it was right, or the guard would depend on its old value.
+        guarded = [write for write in writes if write[0] in self.assigned or write[0] in self.tables]
         self._slots = _joined(self._slots, frozenset(slot for slot, _ in guarded))
-        self._besides = self._besides.union(slot for slot, _ in writes if slot not in self.assigned)
+        self._besides = self._besides.union(slot for slot, _ in set(writes).difference(guarded))
         for slot, value in guarded:
             self._compared[slot] = None
             if row[slot] != value:
@@ -77,7 +78,7 @@ class Comparisons:
             return NO_GUARD
         wanted = set(self._slots.intersection(reads))
         for fold in folds:
-            others = self._slots - self.functions[fold.where] if fold.where in self.functions else self._slots
+            others = self._slots - self.functions[fold.where] if fold.compares else self._slots
             if others:
                 wanted.update(*(others.intersection(part.slots) for part in fold.parts))
         reads.update(self._compared)

@@ -18,8 +18,9 @@ from clusterproof.errors import MissingIdError, SpecError
 from clusterproof.ordered_sets import OrderedSet, has_no_order
 from clusterproof.parts import Members
 from clusterproof.recorder import SOFT, Reader, refuse_comparison
+from clusterproof.records import identity_of
 from clusterproof.shapes import ABSENT, Shape, listed, refers
-from clusterproof.state_class import View
+from clusterproof.state_class import View, node_of
 
 
 def make_node(shape: Shape, reader: Reader, drafts: Drafts) -> Node:
@@ -47,6 +48,17 @@ def _compare(shape: Shape, reader: Reader, other: object, are_equal: Callable[[]
     """Compare a view with something else, and note if it is the same place before and after a step."""
     is_same_place = getattr(other, "_place", None) is shape and getattr(other, "_offset", None) != reader.offset
     return reader.recorder.compare(are_equal) if is_same_place else are_equal()
+
+
+def _is_same(stored: Any, value: Any) -> bool:
+    """Whether assigning the value changes nothing. `==` says too little: it may ignore fields, and True equals 1."""
+    if not isinstance(stored, View):
+        return bool(identity_of(stored) == identity_of(value))
+    shape = node_of(stored).shape
+    if shape.kind == "object":
+        is_record = value.__class__ is shape.cls
+        return is_record and all(_is_same(getattr(stored, name), getattr(value, name)) for name in shape.kids)
+    return stored == value and (shape.kind == "set" or all(_is_same(stored[key], value[key]) for key in stored))
 
 
 def _itself(value: Any) -> Any:
@@ -259,7 +271,7 @@ class _TableView(_MapView, Table[Any, Any]):
             if not slots.isdisjoint(recorder.reads):
                 message = f"{self._place.path}.recompute(): {wanted.__qualname__} reads the Table itself.\n"
                 raise SpecError(message + "  compute the entries from other fields, or assign them in a loop")
-            return key in self if value is None else key not in self or self[key] != value
+            return key in self if value is None else key not in self or not _is_same(self[key], value)
 
         is_draft = self._reader is not self._node.drafts.reader  # it has no slots yet
         recorder.comparisons.note_table(wanted, frozenset() if is_draft else slots)

@@ -195,6 +195,11 @@ TRAPS: dict[Callable[[], System[Any]], list[Condition]] = {
 
 OTHER_TRAPS = (
     postponed_guard_traps.forgets_one_entry,
+    postponed_guard_traps.each_choice_undoes_the_other,
+    postponed_guard_traps.overwrites_what_it_recomputed,
+    postponed_guard_traps.rests_at_what_it_overwrites,
+    postponed_guard_traps.counts_with_the_same_function,
+    postponed_guard_traps.keeps_an_equal_entry,
     postponed_divided_traps.a_late_rollout_goes_on,
     recomputing_traps.read_while_behind,
     recomputing_traps.stopped_while_behind,

@@ -125,6 +125,8 @@ class Settling:
             writes = [write for outcome in found.outcomes for write in outcome.writes]
             assigned = found.guard.slots.union(slot for slot, _ in writes)
             reads.update(found.reads, (slot for slot, _ in writes))
-            if all(row[slot] == value for slot, value in writes) and self._are_settled(found.inputs, row, reads, known):
+            rests = all(row[slot] == value for slot, value in writes)
+            agrees = assigned.isdisjoint(found.guard.besides)  # else one choice may spoil what another has corrected
+            if rests and agrees and self._are_settled(found.inputs, row, reads, known):
                 known[instance] = assigned
         return known[instance]
