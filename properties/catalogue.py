@@ -35,6 +35,7 @@ _ORDINARY: tuple[Property[Any], ...] = (
     services.entry_point_reachable,
     workloads.deployments_converge,
     workloads.bare_replica_sets_converge,
+    workloads.bare_pods_are_created,
     sets.stateful_sets_converge,
     sets.daemon_sets_converge,
     jobs.jobs_converge,

@@ -9,7 +9,14 @@ from clusterproof import Claims, StepInfo, claim, eventually_always, step
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import deployment_controller, ownership
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod, PodPhase
-from clusterproof.models.kubernetes.state.names import BareReplicaSetId, DeploymentId, PodId, ReplicaSetId, WorkloadId
+from clusterproof.models.kubernetes.state.names import (
+    BareReplicaSetId,
+    DeploymentId,
+    PodId,
+    RefusablePodId,
+    ReplicaSetId,
+    WorkloadId,
+)
 
 CONVERGE = "replicas-converge"
 _CONTROLLERS = ("deployment-controller", "replicaset-controller")
@@ -24,7 +31,7 @@ def really_ready(c: Cluster, p: PodId, pod: Pod) -> bool:
 
 
 def was_refused(c: Cluster, workload: str) -> bool:
-    """Whether a quota or a webhook has refused a workload, such as Deployment/web. kubectl does not send it again."""
+    """Whether admission has refused a workload, such as Deployment/web. kubectl does not send it again."""
     return c.refused.get(WorkloadId(workload), False)
 
 
@@ -32,6 +39,15 @@ def was_created(c: Cluster, workload: str, identity: str) -> Claims:
     """The claim about a workload that does not exist. Without it, one that was refused would count as converged."""
     if was_refused(c, workload):
         yield claim(False, "kubectl apply creates it: no quota or webhook refuses it", identity)
+
+
+@eventually_always(name=CONVERGE)
+def bare_pods_are_created(c: Cluster, p: RefusablePodId) -> Claims:
+    """A pod without an owner is created: if admission refuses it, nobody tries again.
+
+    Source: https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/
+    """
+    yield claim(not was_refused(c, f"Pod/{p}"), "kubectl apply creates it: admission does not refuse it", p)
 
 
 def _stays(p: PodId, c: Cluster) -> bool:

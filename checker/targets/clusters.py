@@ -180,7 +180,7 @@ def _group_subject(
 def _refused(system: System[Any]) -> list[str]:
     """A line for each workload that is missing in some initial state, so that properties say nothing about it there."""
     names = dict.fromkeys(name for c in system.initial_states for name, refused in c.refused.items() if refused)
-    return [f"{name} may not exist: a quota or a webhook refuses it when kubectl applies it" for name in names]
+    return [f"{name} may not exist: admission refuses it when kubectl applies it" for name in names]
 
 
 def _why_incomplete(found: Deployed, preparation: Preparation, *, sampled: bool) -> str:

@@ -7,6 +7,7 @@ from planting import Defect
 from clusterproof import fresh, require
 from clusterproof.models.kubernetes.components import (
     etcd,
+    kubectl,
     namespace_controller,
     quota_controller,
     replicaset_controller,
@@ -31,7 +32,20 @@ def create_pod_in_a_deleted_namespace(c: Cluster, r: ReplicaSetId) -> None:
     create_pod_unasked(c, r)
 
 
+def refuse_any_workload(c: Cluster) -> None:
+    """A workload is refused although admission has nothing against it."""
+    workload = require(require(kubectl.next_document(c)).workload)
+    c.refused[workload] = True
+    c.kubectl.applied = c.kubectl.applied + 1
+
+
 DEFECTS = (
+    Defect(
+        name="a pod is refused although its quota has room",
+        system=systems.pod_within_quota,
+        instead={kubectl.skip_document: refuse_any_workload},
+        red=frozenset({"bare_pods_are_created"}),
+    ),
     Defect(
         name="a pod is created beyond its quota",
         system=systems.full_quota,

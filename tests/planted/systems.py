@@ -403,6 +403,12 @@ def outage_with_demand() -> System[Any]:
 
 
 @cache
+def pod_within_quota() -> System[Any]:
+    """Return a cluster to which a quota and the one pod that it allows are applied."""
+    return small_system(quota("pods: '1'"), pod(), start="apply")
+
+
+@cache
 def full_quota() -> System[Any]:
     """Return a Deployment that uses up its quota, and somebody who deletes its pod."""
     return small_system(deployment(), quota("pods: 1"), actions={"delete-pod": 1})

@@ -37,6 +37,7 @@ from clusterproof.models.kubernetes.state.names import (
     PodId,
 )
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.models.kubernetes.state.workload_scopes import Document
 
 
 def empty_cluster(scope: ClusterScope) -> Cluster:
@@ -86,13 +87,18 @@ def empty_cluster(scope: ClusterScope) -> Cluster:
         cpu_demands=cpu_demands,
         quotas=first_quotas(scope.quotas),
         webhook_configurations=first_configurations(scope.webhooks),
-        refused=Map({w: False for d in scope.documents if (w := d.workload) and (scope.quotas or scope.webhooks)}),
+        refused=Map({w: False for d in scope.documents if (w := d.workload) and _may_be_refused(scope, d)}),
         namespaces=Map((n, Namespace()) for n in scope.namespaces),
         jobs=Table(scope.jobs),
         cron_jobs=Table(scope.cron_jobs),
         job_pods=Table(scope.job_of),
         claims=first_claims(scope.claims),
     )
+
+
+def _may_be_refused(scope: ClusterScope, document: Document) -> bool:
+    limits_pods = bool(scope.limit_ranges) or scope.enforces_pod_security
+    return bool(scope.quotas or scope.webhooks) or (document.kind == "Pod" and limits_pods)
 
 
 def _is_applied(scope: ClusterScope, m: ConfigMapId) -> bool:

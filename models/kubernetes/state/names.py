@@ -99,6 +99,9 @@ StartingPodId = NewType("StartingPodId", PodId)
 SlowPodId = NewType("SlowPodId", PodId)
 """A pod with a startup probe."""
 
+RefusablePodId = NewType("RefusablePodId", PodId)
+"""A bare pod that admission may refuse."""
+
 JobPodId = NewType("JobPodId", PodId)
 """A possible pod of a Job."""
 

@@ -57,7 +57,7 @@ class Document:
     @property
     def workload(self) -> WorkloadId | None:
         """The workload that it describes; None for other kinds."""
-        is_workload = self.kind in ("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob")
+        is_workload = self.kind in ("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "Pod")
         return WorkloadId(f"{self.kind}/{self.name}") if is_workload else None
 
 

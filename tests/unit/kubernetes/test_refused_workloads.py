@@ -11,6 +11,8 @@ from kubernetes_systems import (
     daemon_set,
     deployment,
     job,
+    limit_range,
+    pod,
     quota,
     replica_set,
     service,
@@ -49,6 +51,23 @@ def test_what_a_quota_refuses_is_named(document: str, counted: str, name: str, r
     assert refuted(name, quota(f"count/{counted}: '0'"), document, start=start) == {refused}
 
 
+@pytest.mark.parametrize("start", ["deployed", "apply"])
+@pytest.mark.parametrize(
+    ("limit", "refused"),
+    [
+        (quota("pods: '0'"), {"Pod/bare"}),
+        (limit_range("type: Container, max: {cpu: '1'}"), {"Pod/bare"}),
+        (limit_range("type: Container, max: {cpu: '2'}"), set()),
+    ],
+    ids=["quota", "LimitRange", "admitted"],
+)
+def test_a_refused_pod_is_named(limit: str, refused: set[str], start: str) -> None:
+    """A pod without an owner that admission refuses is refuted, like a workload."""
+    large = pod().replace("image: web", "image: web, resources: {limits: {cpu: '2'}}")
+
+    assert refuted("replicas-converge", limit, large, start=start) == refused
+
+
 def test_what_a_webhook_refuses_does_not_run() -> None:
     """A CronJob that is sent while no webhook answers never runs."""
     assert refuted("cron-jobs-run", service(), webhook(resources="cronjobs"), cron_job(), start="apply") == {
@@ -73,6 +92,4 @@ def test_the_report_names_what_is_missing_whatever_is_checked(tmp_path: Path) ->
     (tmp_path / "web.yaml").write_text("\n---\n".join([quota("count/deployments.apps: '0'"), deployment()]))
     subject = resolve(Request(manifests=(str(tmp_path / "web.yaml"),), properties=("node-capacity",)))
 
-    assert (
-        "Deployment/web may not exist: a quota or a webhook refuses it when kubectl applies it" in subject.about_files
-    )
+    assert "Deployment/web may not exist: admission refuses it when kubectl applies it" in subject.about_files
