@@ -93,6 +93,7 @@ class Machine(Generic[S]):
     """
 
     def __init__(self, system: System[S], *, constraint: bool = True, budgets: bool = True) -> None:
+        self._constraint = system.constraint
         if not constraint:
             system = evolve(system, constraint=None)
         if not budgets:
@@ -174,6 +175,22 @@ class Machine(Generic[S]):
             compiled.evaluator.stops = None
         down = Refusal(cause="component", says=f"{call.instance.lane} does not run")
         return list(dict.fromkeys(map(refusal_of, stops))) or [down]
+
+    def is_bounded(self, state: State[S], call: Call) -> bool:
+        """Whether a budget or a pool without a free id takes outcomes from a call, which a real system would have."""
+        row, instance = self._tables.begin(state), call.instance
+        if instance.budget_slot >= 0 and self._compiled.schema.value_at(row, instance.budget_slot) == 0:
+            return True
+        return call.action is not None and bool(self._compiled.evaluate(row, instance).exhausted)
+
+    def is_beyond(self, state: State[S]) -> bool:
+        """Whether a claim of the system's constraint is false, also if this machine goes on there."""
+        row = self._tables.begin(state)
+        return not all(self._compiled.judge(about, row).holds for about in self._limits)
+
+    @cached_property
+    def _limits(self) -> list[PropertyInstance]:
+        return [] if self._constraint is None else self._compiled.property_instances(self._constraint)
 
     def broken(self, state: State[S]) -> list[BrokenClaim]:
         """The false claims of the `always` properties."""

@@ -24,6 +24,7 @@ MAY_IMPORT = {
 }
 MAY_IMPORT_LAZILY = {
     "spec/__main__.py": {"checker"},  # for python -m clusterproof
+    "spec/conformance.py": {"checker"},  # a short name for checker/conformance
     "checker/cli": {"models", "properties"},
     "checker/targets": {"models", "properties"},  # finds built-in systems and properties by name
 }
@@ -52,7 +53,7 @@ LAYERS = {
         check
         explore targets testing
         logs
-        cli state_machine
+        cli conformance state_machine
         pytest_plugin
     """,
     "checker/engines": """

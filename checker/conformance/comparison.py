@@ -1,0 +1,137 @@
+"""Compares what the code says with a value of the specification."""
+
+from __future__ import annotations
+
+import enum
+import typing
+from collections import deque
+from collections.abc import Iterator, Mapping
+from collections.abc import Set as AbstractSet
+from typing import Any, Literal
+
+import attrs
+
+from clusterproof.checker.conformance.driver import DriverError
+from clusterproof.checker.targets.errors import unknown
+from clusterproof.containers import Map, Table
+from clusterproof.data_classes import define, frozen
+from clusterproof.records import hints_of_fields, is_named_tuple
+from clusterproof.serial_numbers import SerialNumber
+from clusterproof.state_class import is_state_class
+from clusterproof.values import HeldSerial, Serial, Timer, is_fresh
+
+FreshIds = Mapping[Any, Literal["equality", "order"]]
+
+
+@frozen(cache_hash=True)
+class IdPair:
+    """An id that the code made up, and the specification's id for it; None once that stands for a newer object."""
+
+    kind: Any
+    specified: Any
+    real: Any
+
+
+@define(eq=False)
+class Comparison:
+    """One comparison. pairs: the ids that are known to belong together; new ones are added.
+
+    partial: a dict may leave out fields and keys.
+    """
+
+    fresh_ids: FreshIds
+    pairs: frozenset[IdPair]
+    partial: bool = False
+
+    def differences(self, specified: Any, real: Any, hint: Any, path: str) -> Iterator[str]:
+        """A sentence for each part that differs. Raises DriverError for what cannot be compared."""
+        if hint in (Serial, HeldSerial) or isinstance(specified, SerialNumber) or is_fresh(specified):
+            message = f"{path} is a serial number, of which a specification knows only the order.\n"
+            raise DriverError(message + '  count in a NewType of int, and write fresh_ids={ThatType: "order"}')
+        hint = without_none(hint)
+        if specified is not None and real is not None and hint in self.fresh_ids:
+            yield from (f"{path} is {real!r}, {why}" for why in self._pair(hint, specified, real))
+        elif (parts := self._parts(specified, real, hint, path)) is not None:
+            for part in parts:
+                yield from self.differences(*part)
+        elif not self._is_equal(specified, real, hint):
+            yield f"{path} is {real!r}, the specification says {specified!r}"
+
+    def _parts(self, specified: Any, real: Any, hint: Any, path: str) -> list[tuple[Any, Any, Any, str]] | None:
+        """The parts to compare one by one; None if the values have none, or not the same."""
+        cls: Any = type(specified)
+        inner = typing.get_args(hint)
+        if is_state_class(cls) or (is_named_tuple(cls) and not isinstance(real, (tuple, list))):
+            hints = hints_of_fields(cls)
+            fields = real if isinstance(real, Mapping) else {n: getattr(real, n) for n in hints if hasattr(real, n)}
+            self._refuse_unknown("field", fields, hints, path)
+            if fields.keys() == hints.keys() or (self.partial and isinstance(real, Mapping)):
+                return [(getattr(specified, n), fields[n], hints[n], f"{path}.{n}".lstrip(".")) for n in fields]
+        elif isinstance(specified, Map) and isinstance(real, Mapping) and (self.partial or {*real} == {*specified}):
+            self._refuse_unknown("id", real, specified.ids if isinstance(specified, Table) else specified, path)
+            return [(specified.get(key), real[key], inner[-1] if inner else Any, f"{path}[{key}]") for key in real]
+        elif isinstance(specified, tuple) and isinstance(real, (tuple, list, deque)) and len(real) == len(specified):
+            of = (
+                [*hints_of_fields(cls).values()]
+                if is_named_tuple(cls)
+                else inner[:1] * len(real)
+                if ... in inner
+                else inner
+            )
+            of = of if len(of) == len(real) else [Any] * len(real)
+            return [(specified[n], real[n], of[n], f"{path}[{n}]") for n in range(len(real))]
+        return None
+
+    def _refuse_unknown(self, kind: str, given: Mapping[Any, Any], known: typing.Collection[Any], path: str) -> None:
+        for name in given if self.partial else ():
+            if name not in known:
+                raise DriverError(str(unknown(kind, str(name), map(str, known), f"observe(): {path}".rstrip(": "))))
+
+    def _is_equal(self, specified: Any, real: Any, hint: Any) -> bool:
+        if isinstance(specified, AbstractSet) and isinstance(real, AbstractSet):
+            members = set(specified)
+            if (kind := next(iter(typing.get_args(hint)), None)) in self.fresh_ids:
+                members = {real_id(self.pairs, kind, member) for member in members}
+            return members == set(real)
+        if isinstance(specified, enum.Enum):
+            return real in (specified, specified.value, specified.name)
+        if isinstance(specified, Timer):
+            return real in (specified, specified.seconds)
+        return bool(specified == real)
+
+    def _pair(self, kind: Any, specified: Any, real: Any) -> Iterator[str]:
+        """Note that two ids belong together, or say why they cannot."""
+        for pair in sorted((each for each in self.pairs if each.kind is kind), key=repr):
+            if pair.specified == specified and pair.real != real:
+                yield f"but this {kind.__name__} was {pair.real!r} before"
+            elif pair.specified != specified and pair.real == real:
+                yield f"which was another {kind.__name__} before"
+            elif self.fresh_ids[kind] == "order" and _is_out_of_order(pair, specified, real):
+                yield f"but must be {'above' if real < pair.real else 'below'} {pair.real!r}"
+            else:
+                continue
+            return
+        self.pairs |= {IdPair(kind, specified, real)}
+
+
+def real_id(pairs: frozenset[IdPair], kind: Any, specified: Any) -> Any:
+    """The code's id for one of the specification; None if the code has not told it."""
+    return next((pair.real for pair in pairs if pair.kind is kind and pair.specified == specified), None)
+
+
+def without_id(pairs: frozenset[IdPair], kind: Any, specified: Any) -> frozenset[IdPair]:
+    """The pairs once the specification uses an id for a new object. The code may not use its old id again."""
+    return frozenset(
+        attrs.evolve(p, specified=None) if p.kind is kind and p.specified == specified else p for p in pairs
+    )
+
+
+def _is_out_of_order(pair: IdPair, specified: Any, real: Any) -> bool:
+    return pair.specified is not None and bool((pair.specified < specified) != (pair.real < real))
+
+
+def without_none(hint: Any) -> Any:
+    """X for `X | None`."""
+    inner = [each for each in typing.get_args(hint) if each is not type(None)]
+    is_union = typing.get_origin(hint) in (typing.Union, type(int | str))
+    return inner[0] if is_union and len(inner) == 1 else hint

@@ -1,0 +1,40 @@
+"""The class that users write to connect a specification with their code."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+F = TypeVar("F", bound=Callable[..., Any])
+
+HOOKS = ("refused", "start", "observe", "close", "wait")
+"""The members of a driver that belong to no action."""
+
+INVISIBLE = "__clusterproof_invisible__"
+
+
+class DriverError(Exception):
+    """The driver or the arguments of `conforms` are wrong; the message says what to write instead."""
+
+
+class Driver:
+    """Calls the code under test. Each run makes a new driver, which must begin with a new instance of the code.
+
+    A driver has a method for each action, with the action's parameters after the state. What the method returns is
+    compared with the action's result, if it has one. Every method may be `async`. All of these are optional:
+
+    - `refused`: the exceptions with which the code says no, or a function that recognises such a result.
+    - `wait(seconds)` lets time pass for the code; a specification with timers needs it.
+    - `observe()` returns some fields of the state as a dict, to be compared after every call.
+    - `start()` and `close()` are called before and after each run.
+
+    The names of other methods begin with an underscore, unless they are `@invisible`.
+    """
+
+    refused: Any = ()
+
+
+def invisible(method: F) -> F:
+    """Mark a method of a driver that may be called at any time and must change nothing, such as a restart."""
+    setattr(method, INVISIBLE, True)
+    return method

@@ -1,0 +1,191 @@
+"""Keeps all states of the specification that explain the answers so far, so that the code may choose."""
+
+from __future__ import annotations
+
+import typing
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache
+from typing import Any, NamedTuple
+
+from attrs import field
+
+from clusterproof.checker.conformance.comparison import Comparison, FreshIds, IdPair, real_id, without_id
+from clusterproof.checker.conformance.driver import DriverError
+from clusterproof.checker.conformance.moves import Move
+from clusterproof.checker.conformance.session import Answer
+from clusterproof.components import Action
+from clusterproof.data_classes import define, frozen
+from clusterproof.stepping import Call, Machine, State, Step
+
+MAX_STATES = 2_000
+"""If more states are possible at once, the answers of the code say too little."""
+
+
+class Explanation(NamedTuple):
+    """A state that the code may be in, and what the code calls its ids."""
+
+    state: State[Any]
+    ids: frozenset[IdPair] = frozenset()
+
+
+Possible = tuple[Explanation, ...]
+
+
+@frozen
+class Judged:
+    """What follows from an answer. after: empty if the specification does not allow it. steps: those that fit."""
+
+    after: Possible
+    steps: tuple[Step[Any], ...] = ()
+    differences: tuple[str, ...] = ()
+
+
+@define(eq=False, kw_only=True)
+class Judge:
+    """The specification's side of a test; see `conforms` for the fields.
+
+    can_refuse: the driver recognises refusals. bounded: the hidden calls that a pool without free ids has stopped.
+    """
+
+    machine: Machine[Any]
+    hidden: Sequence[Call]
+    may_refuse: frozenset[Action[Any]]
+    preconditions: frozenset[Action[Any]]
+    fresh_ids: FreshIds
+    can_refuse: bool
+    bounded: dict[Call, None] = field(init=False, factory=dict)
+
+    def initial(self) -> Possible:
+        """The explanations before the first call."""
+        return self._with_hidden(map(Explanation, self.machine.initial))
+
+    # ---------------------------------------------------------------- which calls are made
+    def can_judge(self, now: Possible, move: Move) -> bool:
+        """Whether the specification says how the code must answer."""
+        call = move.call
+        if call is None:
+            return not move.seconds or bool(self._later(now, move.seconds))
+        return all(self.is_specified(each.state, call) for each in now) and self.arguments(now, move) is not None
+
+    def is_specified(self, state: State[Any], call: Call) -> bool:
+        """Whether a call is possible in a state or must be refused there, and no bound of the check interferes."""
+        must_refuse = self.can_refuse and not call.instance.fault and call.action not in self.preconditions
+        return not self.machine.is_bounded(state, call) and (must_refuse or bool(self.machine.take(state, call)))
+
+    def states_after(self, state: State[Any], call: Call) -> list[State[Any]]:
+        """The states that may follow a call, whatever its answer."""
+        found = [step.after for step in self.machine.take(state, call)]
+        found += [state] if not found or call.action in self.may_refuse else []
+        return [each.state for each in self._with_hidden(map(Explanation, found))]
+
+    def may_accept(self, now: Possible, move: Move) -> bool:
+        """Whether the code may accept a call."""
+        return move.call is None or any(self.machine.take(each.state, move.call) for each in now)
+
+    def arguments(self, now: Possible, move: Move) -> list[Any] | None:
+        """The arguments for the driver; None if one is an id that the code has not told."""
+        if move.call is None or move.call.action is None:
+            return [move.seconds] if move.seconds else []
+        arguments = list(move.call.args.values())
+        for number, kind in enumerate(move.call.action.parameters.values() if self.fresh_ids else ()):
+            if kind in self.fresh_ids:
+                real = {real_id(each.ids, kind, arguments[number]) for each in now}
+                if len(real) > 1 or None in real:
+                    return None
+                arguments[number] = real.pop()
+        return arguments
+
+    def seconds_to_timer(self, now: Possible) -> int:
+        """How long it takes until the next timer may be due; 0 if none is running."""
+        jumps = (step.seconds for each in now for step in self.machine.take(each.state, self.machine.clock))
+        return min(jumps, default=0)
+
+    # ---------------------------------------------------------------- what answers mean
+    def judged(self, now: Possible, move: Move, answer: Answer) -> Judged:
+        """The explanations after an answer."""
+        call = move.call
+        if answer.kind not in ("returned", "refused"):
+            return Judged(())
+        if call is None or call.action is None:
+            if isinstance(answer.value, BaseException):  # only the results of these methods do not count
+                return Judged(())
+            return Judged(self._later(now, move.seconds) if move.seconds else now)
+        if answer.kind == "refused":
+            free = call.action in self.may_refuse
+            return Judged(self._with_hidden(each for each in now if free or not self.machine.take(each.state, call)))
+        fitting: list[tuple[Explanation, Step[Any]]] = []
+        differences: list[str] = []
+        for each in now:
+            for step in self.machine.take(each.state, call):
+                comparison = Comparison(self.fresh_ids, self._ids_after(step, each.ids))
+                hint = result_type(call.action)
+                found = [*comparison.differences(step.result, answer.value, hint, "the result")] if hint else []
+                differences += found[:1]
+                if not found:
+                    fitting.append((Explanation(step.after, comparison.pairs), step))
+        after = self._with_hidden(explanation for explanation, _ in fitting)
+        return Judged(after, tuple(step for _, step in fitting), tuple(dict.fromkeys(differences)))
+
+    def observed(self, now: Possible, fields: Any) -> Judged:
+        """The explanations that have the fields which the driver has observed."""
+        if not isinstance(fields, (dict, type(self.machine.system.initial_states[0]))):
+            raise DriverError(f"observe() returned {fields!r}.\n  return a dict with some fields of the state")
+        fitting, differences = [], []
+        for each in now:
+            comparison = Comparison(self.fresh_ids, each.ids, partial=True)
+            if found := "; ".join(comparison.differences(each.state.value, fields, Any, "")):
+                differences.append(found)
+            else:
+                fitting.append(Explanation(each.state, comparison.pairs))
+        return Judged(self._with_hidden(fitting), (), tuple(dict.fromkeys(differences)))
+
+    def _with_hidden(self, explanations: Iterable[Explanation]) -> Possible:
+        """The explanations, and all that hidden steps lead to."""
+        found = list(dict.fromkeys(explanations))
+        known = set(found)
+        for each in found:  # it grows during the iteration
+            for call in self.hidden:
+                if not call.instance.fault and self.machine.is_bounded(each.state, call):
+                    self.bounded[call] = None
+                for step in self.machine.take(each.state, call):
+                    if (after := Explanation(step.after, self._ids_after(step, each.ids))) not in known:
+                        known.add(after)
+                        found.append(after)
+            if len(found) > MAX_STATES:
+                message = f"more than {MAX_STATES} states explain the answers, so they cannot be judged.\n"
+                raise DriverError(message + "  hide fewer actions, give them budgets, or let observe() return more")
+        return tuple(found)
+
+    def _later(self, now: Possible, seconds: int) -> Possible:
+        """The explanations after some seconds; none if the driver may have to take an urgent step before."""
+        waiting = {seconds: list(now)}
+        while waiting and (left := max(waiting)):
+            for each in self._with_hidden(waiting.pop(left)):
+                # A hidden step that is not urgent may start a timer in any second.
+                lazy = any(not call.instance.urgent and self.machine.take(each.state, call) for call in self.hidden)
+                step = self.machine.wait(each.state, 1 if lazy else left)
+                if step is not None:
+                    waiting.setdefault(left - step.seconds, []).append(each._replace(state=step.after))
+                elif not any(call in self.hidden for call in self.machine.awaited(each.state)):
+                    return ()
+        return self._with_hidden(waiting.get(0, ()))
+
+    def _ids_after(self, step: Step[Any], ids: frozenset[IdPair]) -> frozenset[IdPair]:
+        for kind, identity in _created(step) if ids else ():
+            ids = without_id(ids, kind, identity)
+        return ids
+
+
+def _created(step: Step[Any]) -> Iterator[tuple[Any, Any]]:
+    """The objects that a step adds to Tables, which use their ids again: the type and the id of each."""
+    schema = step.after.tables.compiled.schema
+    for table in (shape for shape in schema.root.walk() if shape.kind == "table"):
+        for identity, entry in table.kids.items():
+            if schema.value_at(step.after.row, entry.slot) and not schema.value_at(step.before.row, entry.slot):
+                yield table.key_type, identity
+
+
+@cache
+def result_type(action: Action[Any]) -> Any:
+    """The annotation of an action's result; None if it has none."""
+    return typing.get_type_hints(action.function, include_extras=True)["return"] if action.has_result else None

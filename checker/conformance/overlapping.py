@@ -1,0 +1,127 @@
+"""Runs in which calls overlap. Their answers are right if some order of the calls explains them.
+
+Source: M. Herlihy and J. Wing, "Linearizability: A Correctness Condition for Concurrent Objects" (TOPLAS 1990).
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Sequence
+from typing import Any
+
+from clusterproof.checker.conformance.judge import Judge, Possible
+from clusterproof.checker.conformance.moves import Move
+from clusterproof.checker.conformance.reports import Failure, raised_rows, state_rows
+from clusterproof.checker.conformance.runs import Run, Tester
+from clusterproof.checker.conformance.session import Answer
+from clusterproof.checker.conformance.simultaneous import Attempt, make_at_once
+from clusterproof.checker.logs.events import Event
+from clusterproof.checker.logs.orders import first_position
+from clusterproof.stepping import State
+
+MAX_THREADS = 8
+"""The work for judging doubles with each thread."""
+
+ROUNDS = 12
+"""How often a run makes one call, or several at once."""
+
+SHORTER_RUNS = 40
+"""So many runs look for a shorter failure. The same calls cannot be tried again, because threads choose the order."""
+
+
+def try_overlapping(tester: Tester, threads: int, until: int, seed: int) -> Failure | None:
+    """The shortest failure that is found; None if there is none before the test has made `until` calls."""
+    chance, reached = random.Random(seed), tester.reached  # noqa: S311  (no secret)
+    best = None
+    while best is None and max(reached.calls, reached.runs) < until:
+        best = _failure(tester, threads, ROUNDS * threads, chance)
+    for _ in range(SHORTER_RUNS):
+        if best is not None and not best.hung and len(best.moves) > 2:
+            best = _failure(tester, chance.randint(2, threads), len(best.moves) - 1, chance) or best
+    return best
+
+
+def _failure(tester: Tester, threads: int, max_calls: int, chance: random.Random) -> Failure | None:
+    judge = tester.judge
+    with tester.run() as run:
+        for _ in range(ROUNDS):
+            if run.failure is not None or not run.now or len(run.moves) >= max_calls:
+                break
+            # A call that the code may accept comes first, or a run would consist mostly of refusals.
+            moves = [move for move in (*tester.moves, *tester.waiting(run.now)) if judge.can_judge(run.now, move)]
+            moves.sort(key=lambda move: chance.random() * (1 if judge.may_accept(run.now, move) else 3))
+            size = min(chance.choice((1, threads)), max_calls - len(run.moves))
+            if len(together := _together(judge, run.now, moves, size)) > 1:
+                _take_at_once(run, together, chance)
+            elif moves:
+                run.take(moves[0])
+    return run.failure
+
+
+def _together(judge: Judge, now: Possible, moves: Sequence[Move], size: int) -> list[Move]:
+    """The first calls that may overlap: of different lanes, and judged by the specification in every order."""
+    found: list[Move] = []
+    for move in (move for move in moves for _ in range(2)):  # a call may overlap with itself
+        if len(found) < size and move.call is not None and not move.call.instance.fault:
+            instance = move.call.instance
+            lanes = [each.call.instance.lane for each in found if each.call]
+            is_free = instance.lane == instance.component or instance.lane not in lanes
+            if is_free and _can_judge_in_any_order(judge, now, [*found, move]):
+                found.append(move)
+    return found
+
+
+def _can_judge_in_any_order(judge: Judge, now: Possible, moves: Sequence[Move]) -> bool:
+    pending: list[tuple[frozenset[int], State[Any]]] = [(frozenset(range(len(moves))), each.state) for each in now]
+    seen = set(pending)
+    for left, state in pending:  # it grows during the iteration
+        for number in left:
+            call = moves[number].call
+            if call is None or not judge.is_specified(state, call):
+                return False
+            for after in judge.states_after(state, call):
+                if (following := (left - {number}, after)) not in seen:
+                    seen.add(following)
+                    pending.append(following)
+    return True
+
+
+def _take_at_once(run: Run, moves: Sequence[Move], chance: random.Random) -> None:
+    judge = run.tester.judge
+    attempts = [Attempt(move.method, judge.arguments(run.now, move) or ()) for move in moves]
+    make_at_once(run.session, attempts, chance)
+    answers = [each.answer(run.session) for each in attempts]
+    run.tester.reached.overlapping += sum(
+        any(other.start < each.end and each.start < other.end for other in attempts if other is not each)
+        for each in attempts
+    )
+    for place, number in enumerate(sorted(range(len(moves)), key=lambda number: attempts[number].start)):
+        run.note(moves[number], answers[number], "┌ " if place == 0 else "└ " if place == len(moves) - 1 else "│ ")
+    before = state_rows(judge, "before them", run.now)
+    if wrong := next((each for each in answers if each.kind in ("raised", "hung")), None):
+        says, rows = raised_rows(wrong)
+        run.fail(says, [*rows, *before], wrong)
+    elif (after := _explanations(judge, run.now, moves, attempts, answers)) == ():
+        run.fail("no order of the overlapping calls explains their answers", before)
+    else:
+        run.now = after or ()
+        if after:
+            run.observe()
+
+
+def _explanations(
+    judge: Judge, now: Possible, moves: Sequence[Move], attempts: Sequence[Attempt], answers: Sequence[Answer]
+) -> Possible | None:
+    """What explains the answers, in any order that the times allow; None if an argument has lost its meaning."""
+    events = [Event(line=number, start=each.start, end=each.end) for number, each in enumerate(attempts)]
+    level = {first_position(sorted(events, key=lambda event: event.start or 0), "time"): now}
+    for _ in moves:
+        earlier, level = level, {}
+        for position, possible in earlier.items():
+            for entry in position.calls:
+                number, following = entry.event.line, position.after(entry)
+                if judge.arguments(possible, moves[number]) != list(attempts[number].arguments):
+                    return None
+                if after := judge.judged(possible, moves[number], answers[number]).after:
+                    level[following] = tuple(dict.fromkeys((*level.get(following, ()), *after)))
+    return tuple(each for possible in level.values() for each in possible)

@@ -1,0 +1,203 @@
+"""The order of a test: remembered failures, pairs of steps, random runs, and overlapping calls."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import json
+import os
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Any
+
+from attrs import evolve
+from hypothesis import settings
+
+from clusterproof.checker.conformance.comparison import FreshIds
+from clusterproof.checker.conformance.driver import Driver, DriverError
+from clusterproof.checker.conformance.judge import Judge
+from clusterproof.checker.conformance.moves import (
+    WAIT,
+    Move,
+    Named,
+    actions_named,
+    as_list,
+    moves_of,
+    moves_written,
+    require_method,
+)
+from clusterproof.checker.conformance.overlapping import MAX_THREADS, try_overlapping
+from clusterproof.checker.conformance.pairs import try_pairs
+from clusterproof.checker.conformance.random_runs import can_shorten, shortened, try_at_random
+from clusterproof.checker.conformance.reports import Failure, Mismatch, Reached
+from clusterproof.checker.conformance.runs import Tester
+from clusterproof.checker.conformance.session import Session
+from clusterproof.checker.searching.answers import has_clock
+from clusterproof.checker.searching.marks import marks_named_by
+from clusterproof.stepping import Machine
+from clusterproof.system import System
+
+
+def conforms(
+    system: System[Any],
+    driver: Callable[[], Driver],
+    *,
+    hidden: Iterable[Named] = (),
+    skip: Iterable[Named] = (),
+    may_refuse: Iterable[Named] = (),
+    preconditions: Iterable[Named] = (),
+    fresh_ids: FreshIds | None = None,
+    threads: int = 1,
+    steps: int = 10_000,
+    seed: int = 0,
+    timeout: float | None = 60.0,
+    calls: Sequence[str] | None = None,
+) -> Reached:
+    """Test code against a specification; print and return what was reached. Raises Mismatch, or DriverError.
+
+    driver: a subclass of Driver, or a function that makes one. hidden: actions that the code takes by itself. skip:
+    actions that do not happen, and "wait" if no time passes. may_refuse: actions that the code may give up, without a
+    change. preconditions: actions that are called only where they are possible. fresh_ids: types of ids that the code
+    makes up, each with "equality" or "order". threads: make so many calls at once, too. steps: about how many calls are
+    made. seed: for the random runs. timeout: after how many seconds a call counts as hanging. calls: make only these
+    calls, as a failure lists them.
+    """
+    __tracebackhide__ = True
+    try:
+        _refuse_mistakes(system, driver, fresh_ids or {}, threads, steps, timeout)
+        tester = _tester(system, driver, hidden, skip, may_refuse, preconditions, fresh_ids or {}, timeout)
+        error = _search(tester, threads, steps, seed) if calls is None else _pinned(tester, calls)
+    except DriverError as wrong:
+        raise wrong.with_traceback(None) from wrong.__cause__  # the frames of this package would hide the message
+    if error is not None:
+        raise error
+    print(tester.reached)  # noqa: T201  (pytest shows it with -rP)
+    return tester.reached
+
+
+def _refuse_mistakes(
+    system: object, driver: object, fresh_ids: FreshIds, threads: int, steps: object, timeout: float | None
+) -> None:
+    if not isinstance(system, System):
+        raise DriverError(f"{system!r} is no System.\n  if it is a function that makes one, call it")
+    if not callable(driver):
+        raise DriverError(f"each run needs a new driver.\n  give the class, {type(driver).__name__}, without ()")
+    for kind, how in fresh_ids.items():
+        if how not in ("equality", "order") or not hasattr(kind, "__supertype__"):
+            raise DriverError(f'fresh_ids has {kind!r}: {how!r}.\n  write a NewType, with "equality" or "order"')
+    if threads not in range(1, MAX_THREADS + 1):
+        raise DriverError(f"threads={threads!r} is not possible.\n  write a number from 1 to {MAX_THREADS}")
+    if not isinstance(steps, int) or steps < 1:
+        raise DriverError(f"steps={steps!r} makes no call.\n  write a whole number, such as 1000")
+    if timeout is not None and not timeout > 0:
+        raise DriverError(f"timeout={timeout!r} leaves no time.\n  write seconds, or None for no limit")
+    with contextlib.suppress(RuntimeError):
+        asyncio.get_running_loop()
+        raise DriverError("conforms() runs an event loop of its own.\n  write the test with def, not with async def")
+
+
+def _tester(
+    system: System[Any],
+    make: Callable[[], Driver],
+    hidden: Iterable[Named],
+    skip: Iterable[Named],
+    may_refuse: Iterable[Named],
+    preconditions: Iterable[Named],
+    fresh_ids: FreshIds,
+    timeout: float | None,
+) -> Tester:
+    skip = as_list("skip", skip)
+    skipped = actions_named(system, "skip", [each for each in skip if each != WAIT])
+    unseen = actions_named(system, "hidden", hidden)
+    machine = Machine(evolve(system, budgets={**system.budgets, **dict.fromkeys(skipped, 0)}), constraint=False)
+    with Session(make, timeout) as session:
+        driver = session.driver
+        moves = moves_of(machine, driver, unseen)
+        waits = WAIT not in skip and (hasattr(driver, WAIT) or has_clock(machine.initial[0].tables.compiled))
+        if waits:
+            require_method(driver, WAIT, ["seconds"])
+    judge = Judge(
+        machine=machine,
+        hidden=[call for call in machine.calls() if call.action in unseen],
+        may_refuse=actions_named(system, "may_refuse", may_refuse),
+        preconditions=actions_named(system, "preconditions", preconditions),
+        fresh_ids=fresh_ids,
+        can_refuse=driver.refused != (),
+    )
+    return Tester(judge=judge, make=make, moves=moves, waits=waits, timeout=timeout)
+
+
+def _written(tester: Tester, texts: Iterable[str]) -> list[Move]:
+    return moves_written([*tester.moves, *([Move(WAIT, seconds=1)] if tester.waits else [])], texts)
+
+
+def _pinned(tester: Tester, calls: Sequence[str]) -> Mismatch | None:
+    moves = _written(tester, calls)
+    with tester.run() as run:
+        for move in moves:
+            if run.failure is None and not tester.judge.can_judge(run.now, move):
+                raise DriverError(f"calls: the specification cannot judge {move} here; change or delete this test")
+            if run.failure is None:
+                run.take(move)
+    return run.failure and run.failure.error()
+
+
+def _search(tester: Tester, threads: int, steps: int, seed: int) -> Mismatch | None:
+    database = settings().database
+    test = os.environ.get("PYTEST_CURRENT_TEST", "")
+    key = f"clusterproof.conformance {test} {getattr(tester.make, '__qualname__', '')}".encode()
+    for saved in list(database.fetch(key)) if database else ():
+        if (again := tester.along(_remembered(tester, saved)).failure) is not None:
+            return _error(tester, again, "by an earlier test, and again now")[0]
+        if database:
+            database.delete(key, saved)
+    share = max(steps // (2 if threads == 1 else 3), 1)
+    failure, found = try_pairs(tester, share), "among the pairs of steps"
+    if failure is None:
+        failure, found = try_at_random(tester, 2 * share, seed), f"in a random run, with seed={seed}"
+    if failure is None and threads > 1 and (race := try_overlapping(tester, threads, steps, seed)) is not None:
+        return race.error(("found", f"with threads={threads}; it depends on their order, so it cannot be pinned"))
+    if failure is None:
+        if not any(tester.reached.accepted[move.method] for move in tester.moves if move.call):
+            raise DriverError(
+                "no action was possible, so nothing was tested.\n  look at hidden, skip and the initial state"
+            )
+        tester.reached.not_reached += _not_reached(tester, threads)
+        return None
+    error, repeats = _error(tester, failure, found)
+    if database and repeats:
+        database.save(key, json.dumps(error.calls).encode())
+    return error
+
+
+def _remembered(tester: Tester, saved: bytes) -> list[Move]:
+    """The calls of an earlier failure; none if the specification no longer has them."""
+    try:
+        return _written(tester, json.loads(saved))
+    except (DriverError, ValueError, TypeError):
+        return []
+
+
+def _error(tester: Tester, failure: Failure, found: str) -> tuple[Mismatch, bool]:
+    """The error for a failure, and whether the same calls fail again."""
+    if not failure.hung and not can_shorten(tester, failure):
+        doubt = "the same calls passed the second time: the code depends on chance, on time, or on an earlier run"
+        return failure.error(("found", found), ("only once", doubt)), False
+    failure = shortened(tester, failure)
+    pin = f"conforms(..., calls={json.dumps([str(move) for move in failure.moves], ensure_ascii=False)})"
+    return failure.error(("found", found), ("to pin it", pin)), True
+
+
+def _not_reached(tester: Tester, threads: int) -> Iterator[str]:
+    reached, judge = tester.reached, tester.judge
+    if never := [name for name in dict.fromkeys(move.method for move in tester.moves) if not reached.accepted[name]]:
+        yield f"never accepted: {', '.join(never)}"
+    if not reached.refused:
+        yield "no call was refused" + ("" if judge.can_refuse else ", as the driver has no `refused`")
+    if tester.waits and not reached.accepted[WAIT]:
+        urgent = dict.fromkeys(str(call.action) for call in judge.machine.awaited(judge.machine.initial[0]))
+        yield f"time never passed, as the clock waits for {', '.join(urgent)}; write urgent=False"
+    if threads > 1 and not reached.overlapping:
+        yield "no calls overlapped"
+    functions = {move.call.action.function for move in tester.moves if move.call and move.call.action}
+    if marks := [mark for mark in marks_named_by(functions) if mark not in reached.marks]:
+        yield f"marks: {', '.join(marks)}"

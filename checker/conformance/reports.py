@@ -1,0 +1,159 @@
+"""What a test of real code says when it fails, and when it passes."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from attrs import Factory
+
+from clusterproof.checker.conformance.comparison import without_none
+from clusterproof.checker.conformance.judge import Judge, Judged, Possible, result_type
+from clusterproof.checker.conformance.moves import Move
+from clusterproof.checker.conformance.session import Answer
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.phrases import counted
+from clusterproof.checker.targets.errors import shown
+from clusterproof.components import Action
+from clusterproof.data_classes import define, frozen
+from clusterproof.source_lines import line_of
+
+MAX_SHOWN = 3
+"""How many states or reasons a failure lists."""
+
+Row = tuple[str, str]
+
+
+class Mismatch(AssertionError):
+    """The code does something that the specification does not allow. calls: those that show it, as texts."""
+
+    def __init__(self, text: str, calls: Sequence[str] = ()) -> None:
+        super().__init__(text)
+        self.calls = list(calls)
+
+
+@frozen(kw_only=True)
+class Failure:
+    """A run that ended with a wrong answer. lines: each call with its answer. rows: the details, with headings."""
+
+    says: str
+    moves: tuple[Move, ...]
+    lines: tuple[str, ...]
+    rows: tuple[Row, ...] = ()
+    answer: Answer | None = None
+
+    @property
+    def hung(self) -> bool:
+        """Whether the last call did not end."""
+        return self.answer is not None and self.answer.kind == "hung"
+
+    def error(self, *more: Row) -> Mismatch:
+        """The exception for the test."""
+        calls = [f"  {number:>3}  {printable(line)}" for number, line in enumerate(self.lines, 1)]
+        text = [self.says, "", *calls, *([""] if calls else []), *_table([*self.rows, *more])]
+        error = Mismatch("\n".join(text), [str(move) for move in self.moves])
+        if self.answer is not None and isinstance(self.answer.value, BaseException):
+            error.__cause__ = self.answer.value if self.answer.kind == "raised" else None
+        return error
+
+
+def answered(move: Move, answer: Answer) -> str:
+    """A call with its answer."""
+    has_result = move.call is not None and move.call.action is not None and move.call.action.has_result
+    if answer.kind == "returned" and not has_result:
+        return f"{move} -> ok" if move.call else str(move)
+    return f"{move} -> {answer.text}"
+
+
+def why_wrong(judge: Judge, now: Possible, move: Move, answer: Answer, judged: Judged) -> tuple[str, tuple[Row, ...]]:
+    """What is wrong with an answer, and the details."""
+    machine, call = judge.machine, move.call
+    allowed, false = ["ok"], []
+    if call is not None and call.action is not None:
+        steps = [step for each in now for step in machine.take(each.state, call)]
+        false = [str(refusal) for each in now for refusal in machine.why_not(each.state, call)]
+        allowed = [_allowed(judge, call.action, step.result) for step in steps]
+        allowed += ["a refusal"] if false or call.action in judge.may_refuse else []
+    rows = [("allowed", " or ".join(dict.fromkeys(allowed))), *listed("because", false)]
+    if answer.kind in ("raised", "hung"):
+        says, more = raised_rows(answer)
+        rows += more
+        if false and answer.kind == "raised":
+            rows.append(("change", f"if it is a refusal, write refused = {type(answer.value).__name__}"))
+    elif answer.kind == "refused":
+        says = "the code refused a call that the specification allows"
+    elif judged.differences:
+        says = "the code gave an answer that the specification does not allow"
+        rows += listed("wrong", judged.differences) if judge.fresh_ids else []
+    else:
+        says = "the code accepted a call that the specification forbids"
+    return says, (*rows, *state_rows(judge, "before it", now))
+
+
+def raised_rows(answer: Answer) -> tuple[str, list[Row]]:
+    """What to say about an exception or a hang."""
+    if answer.kind == "raised":
+        return "the code raised an exception", [("raised at", line_of(answer.value))]
+    advice = "if it only takes long, write timeout=SECONDS; if it blocks by design, preconditions=[ACTION]"
+    return "the code does not answer", [("waits at", line_of(answer.value)), ("change", advice)]
+
+
+def _allowed(judge: Judge, action: Action[Any], result: Any) -> str:
+    kind = without_none(result_type(action))
+    if kind in judge.fresh_ids and result is not None:
+        return f"the code's {kind.__name__} for {result!r}"
+    return repr(result) if action.has_result else "ok"
+
+
+def state_rows(judge: Judge, heading: str, now: Possible) -> list[Row]:
+    """The states that were possible, and why there might be more."""
+    bounded = ", ".join(map(str, judge.bounded))
+    doubt = [("doubt", f"a budget or a pool of ids has stopped the hidden {bounded}")] if bounded else []
+    return [*listed(heading, [repr(each.state) for each in now]), *doubt]
+
+
+def listed(heading: str, texts: Sequence[str]) -> list[Row]:
+    """The first few of some alternatives."""
+    different = list(dict.fromkeys(texts))
+    rest = [f"{len(different) - MAX_SHOWN} more"] if len(different) > MAX_SHOWN else []
+    return [("or" if number else heading, text) for number, text in enumerate([*different[:MAX_SHOWN], *rest])]
+
+
+@define(kw_only=True)
+class Reached:
+    """What a test without a mismatch has tried. It proves nothing about other calls.
+
+    accepted, refused: how often, by the driver's method. marks: how often the code certainly reached each `cover` mark.
+    depth: all pairs of steps were tried in runs of up to so many calls. complete: and no longer run had new ones.
+    overlapping: how many calls ran at the same time as another. not_reached: what the specification has and no run did.
+    """
+
+    calls: int = 0
+    runs: int = 0
+    random_runs: int = 0
+    overlapping: int = 0
+    depth: int = 0
+    complete: bool = False
+    accepted: Counter[str] = Factory(Counter)
+    refused: Counter[str] = Factory(Counter)
+    marks: Counter[str] = Factory(Counter)
+    not_reached: list[str] = Factory(list)
+
+    def __str__(self) -> str:
+        pairs = (
+            "in every state that was reached" if self.complete else f"in runs of up to {counted(self.depth, 'call')}"
+        )
+        tried = [f"all pairs of steps {pairs}"] if self.depth else []
+        tried += [counted(self.random_runs, "random run")] if self.random_runs else []
+        tried += [f"{self.overlapping} overlapping calls"] if self.overlapping else []
+        counts = {"accepted": self.accepted, "refused": self.refused, "marks": self.marks}
+        rows = [(name, ", ".join(f"{key} {count}" for key, count in each.items())) for name, each in counts.items()]
+        rows = [("tried", "; ".join(tried)), *rows, *(("not reached", each) for each in self.not_reached)]
+        headline = f"no mismatch in {counted(self.calls, 'call')} of {counted(self.runs, 'run')}; this is no proof"
+        return "\n".join([headline, *_table(rows)])
+
+
+def _table(rows: Sequence[Row]) -> Iterator[str]:
+    # The line that pins a failure must stay whole.
+    return (f"  {heading:<11}  {text if heading == 'to pin it' else shown(text)}" for heading, text in rows if text)

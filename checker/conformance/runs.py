@@ -1,0 +1,118 @@
+"""One run: a new driver, calls one after the other, and the judgement of each answer."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Iterable, Iterator, Sequence
+
+from attrs import Factory, field
+
+from clusterproof.checker.conformance.driver import Driver, DriverError
+from clusterproof.checker.conformance.judge import Judge, Judged, Possible
+from clusterproof.checker.conformance.moves import WAIT, Move
+from clusterproof.checker.conformance.reports import Failure, Reached, Row, answered, listed, state_rows, why_wrong
+from clusterproof.checker.conformance.session import Answer, Session
+from clusterproof.data_classes import define
+from clusterproof.instances import text_of
+
+
+@define(eq=False, kw_only=True)
+class Tester:
+    """What all runs of a test share. moves: all but waiting. waits: the driver lets time pass."""
+
+    judge: Judge
+    make: Callable[[], Driver]
+    moves: Sequence[Move]
+    waits: bool
+    timeout: float | None
+    reached: Reached = Factory(Reached)
+
+    @contextlib.contextmanager
+    def run(self) -> Iterator[Run]:
+        """A run from the beginning."""
+        self.reached.runs += 1
+        run = None
+        try:
+            with Session(self.make, self.timeout) as session:
+                run = Run(self, session, self.judge.initial())
+                run.observe()
+                yield run
+        except DriverError as error:
+            if run is None or run.failure is None:  # else close() has failed because the code is broken
+                error.add_note(
+                    f"  after {', '.join(map(str, run.moves))}" if run and run.moves else "  before any call"
+                )
+                raise
+
+    def along(self, moves: Iterable[Move]) -> Run:
+        """The finished run of these moves, without those that the specification cannot judge when it is their turn."""
+        with self.run() as run:
+            for move in moves:
+                if run.failure is None and self.judge.can_judge(run.now, move):
+                    run.take(move)
+        return run
+
+    def waiting(self, now: Possible) -> list[Move]:
+        """The times that are worth waiting: a second, until just before the next timer, and until it is due."""
+        due = self.judge.seconds_to_timer(now) if self.waits else 0
+        return [Move(WAIT, seconds=max(seconds, 1)) for seconds in (1, due - 1, due) if self.waits]
+
+
+@define(eq=False)
+class Run:
+    """now: what explains the answers so far. failure: the first wrong answer, which ends the run."""
+
+    tester: Tester
+    session: Session
+    now: Possible
+    moves: list[Move] = field(init=False, factory=list)
+    lines: list[str] = field(init=False, factory=list)
+    failure: Failure | None = field(init=False, default=None)
+
+    def take(self, move: Move) -> None:
+        """Make a call that the specification can judge, and judge the answer."""
+        judge = self.tester.judge
+        answer = self.session.answer(move.method, judge.arguments(self.now, move) or ())
+        self.note(move, answer)
+        judged = judge.judged(self.now, move, answer)
+        if not judged.after:
+            self.fail(*why_wrong(judge, self.now, move, answer, judged), answer)
+            return
+        self.now = judged.after
+        if judged.steps:
+            self.tester.reached.marks.update(sorted(set.intersection(*(set(step.marks) for step in judged.steps))))
+        self.observe()
+        if self.failure is None:
+            self._judge_properties(judged)
+
+    def note(self, move: Move, answer: Answer, prefix: str = "") -> None:
+        """Count a call, and keep it for the report."""
+        reached = self.tester.reached
+        reached.calls += 1
+        (reached.refused if answer.kind == "refused" and move.call else reached.accepted)[move.method] += 1
+        self.moves.append(move)
+        self.lines.append(prefix + answered(move, answer))
+
+    def observe(self) -> None:
+        """Compare the fields that the driver can see, if any."""
+        if hasattr(self.session.driver, "observe"):
+            judged = self.tester.judge.observed(self.now, self.session.hook("observe"))
+            if not judged.after:
+                rows = [*listed("observed", judged.differences), *state_rows(self.tester.judge, "expected", self.now)]
+                self.fail("the code is in a state that the specification does not allow", rows)
+            self.now = judged.after
+
+    def fail(self, says: str, rows: Sequence[Row], answer: Answer | None = None) -> None:
+        """End the run."""
+        moves, lines = tuple(self.moves), tuple(self.lines)
+        self.failure = Failure(says=says, moves=moves, lines=lines, rows=tuple(rows), answer=answer)
+
+    def _judge_properties(self, judged: Judged) -> None:
+        """Fail if a claim is false however the run is explained. Runs can be longer than those of a check."""
+        machine = self.tester.judge.machine
+        for broken in ([*map(machine.broken_by, judged.steps)], [machine.broken(each.state) for each in self.now]):
+            if broken and all(broken):
+                false = [" ".join([f"{c.property_name}: {c.says}", *map(text_of, c.about)]) for c, *_ in broken]
+                rows = [*listed("false", false), *state_rows(self.tester.judge, "after it", self.now)]
+                self.fail("the code follows the specification, and both break a property", rows)
+                return
