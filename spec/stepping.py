@@ -102,7 +102,7 @@ class Machine(Generic[S]):
         self._tables = Tables(system)
         self._calls = tuple(_call_of(instance) for instance in self._compiled.instances)
         self.clock = Call(self._compiled.clock, {})
-        self.initial = tuple(State(self._tables, row) for row in self._compiled.initial_rows())
+        self.initial: tuple[State[S], ...] = tuple(State(self._tables, row) for row in self._compiled.initial_rows())
 
     def calls(self) -> tuple[Call, ...]:
         """All actions with all their arguments, possible or not."""
@@ -142,7 +142,7 @@ class Machine(Generic[S]):
 
         The clock stops early when a timer or a deadline is due: `seconds` of the step says how much time has passed.
         """
-        if not isinstance(seconds, int) or seconds < 1:
+        if seconds < 1 or seconds != int(seconds):
             raise SpecError(f"wait({seconds!r}): write whole seconds, 1 or more")
         if self.awaited(state) or self._compiled.is_beyond(row := state.row):
             return None
@@ -247,7 +247,7 @@ class Machine(Generic[S]):
         return Step(call=call, before=state, after=after, raw=raw, label=label, result=result, marks=outcome.marks)
 
     def _jump(self, state: State[S], label: str, row: str) -> Step[S]:
-        after = State(self._tables, row)
+        after: State[S] = State(self._tables, row)
         return Step(call=self.clock, before=state, after=after, raw=after, label=label, seconds=int(label[1:-1]))
 
 

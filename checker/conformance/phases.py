@@ -86,7 +86,7 @@ def _refuse_mistakes(
             raise DriverError(f'fresh_ids has {kind!r}: {how!r}.\n  write a NewType, with "equality" or "order"')
     if threads not in range(1, MAX_THREADS + 1):
         raise DriverError(f"threads={threads!r} is not possible.\n  write a number from 1 to {MAX_THREADS}")
-    if not isinstance(steps, int) or steps < 1:
+    if not (isinstance(steps, int) and steps >= 1):
         raise DriverError(f"steps={steps!r} makes no call.\n  write a whole number, such as 1000")
     if timeout is not None and not timeout > 0:
         raise DriverError(f"timeout={timeout!r} leaves no time.\n  write seconds, or None for no limit")
@@ -138,7 +138,7 @@ def _pinned(tester: Tester, calls: Sequence[str]) -> Mismatch | None:
                 raise DriverError(f"calls: the specification cannot judge {move} here; change or delete this test")
             if run.failure is None:
                 run.take(move)
-    return run.failure and run.failure.error()
+    return None if run.failure is None else run.failure.error()
 
 
 def _search(tester: Tester, threads: int, steps: int, seed: int) -> Mismatch | None:

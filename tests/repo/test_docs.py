@@ -45,6 +45,7 @@ PAGES = (
     "docs/kubectl.md",
     "docs/exploring.md",
     "docs/pytest.md",
+    "docs/testing-code.md",
     "docs/ci.md",
     "docs/editors-and-shells.md",
     "docs/custom-controllers.md",
