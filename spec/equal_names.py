@@ -40,4 +40,5 @@ def is_all_built_in(takes: Action[Any] | Property[Any]) -> bool:
 
 
 def _is_marked(function: Callable[..., Any]) -> bool:
-    return getattr(function, _MARK, False) is True
+    """Whether a function has the declaration. A wrapper of the user has only a copy of it."""
+    return getattr(function, _MARK, False) is True and (is_built_in(function) or not hasattr(function, "__wrapped__"))

@@ -89,7 +89,11 @@ def function_behind(value: object) -> FunctionType | None:
 
 def is_built_in(function: Callable[..., Any]) -> bool:
     """Whether a function belongs to the built-in models, with all that it calls."""
-    return str(getattr(function, "__module__", "")).startswith(BUILT_IN) and not hasattr(function, _CALLS_USER_CODE)
+    module = getattr(function, "__module__", "")
+    # `functools.wraps` copies the name of the module, but not its globals.
+    names = getattr(function, "__globals__", {}) if hasattr(function, "__wrapped__") else {}
+    wrapper = names.get("__name__", module)
+    return all(str(each).startswith(BUILT_IN) for each in (module, wrapper)) and not hasattr(function, _CALLS_USER_CODE)
 
 
 @cache

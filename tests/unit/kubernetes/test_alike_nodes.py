@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import wraps
 from itertools import permutations, product
 from typing import Any
 
@@ -15,10 +16,12 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.searching.memo import remember
 from clusterproof.checker.symmetry import exchanged
 from clusterproof.checker.testing import replay
+from clusterproof.equal_names import is_all_built_in, is_declared_to_ignore_names
 from clusterproof.models.kubernetes.building.cluster_scope import build_scope
 from clusterproof.models.kubernetes.building.user_actions import UserActions
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
+from clusterproof.models.kubernetes.components import scheduler
 from clusterproof.models.kubernetes.initial import alike_nodes as alike_nodes_module
 from clusterproof.models.kubernetes.initial.alike_nodes import alike_nodes
 from clusterproof.models.kubernetes.manifests.topology import CONTROL_PLANE_TAINT
@@ -264,6 +267,18 @@ def test_an_action_of_the_user_gets_every_placement() -> None:
 
     states = replay(system, [f"maintenance.unbind({PodId('bare')})"], start=trace.run["initial"])
     assert states[0].pods[PodId("bare")].node == "w4"
+
+
+def test_a_wrapper_of_a_built_in_function_is_the_users() -> None:
+    """`functools.wraps` copies the module and the marks of a function, but nobody has tested the wrapper."""
+
+    @Component("picky").action
+    @wraps(scheduler.bind.function)
+    def bind(c: Cluster, p: PodId) -> None:
+        require(c.pods[p].node != "w4")
+
+    assert (is_all_built_in(scheduler.bind), is_declared_to_ignore_names(scheduler.bind)) == (True, True)
+    assert (is_all_built_in(bind), is_declared_to_ignore_names(bind)) == (False, False)
 
 
 def test_nothing_of_the_user_is_proved_if_placements_are_too_many(monkeypatch: pytest.MonkeyPatch) -> None:
