@@ -102,6 +102,17 @@ RACES: dict[str, tuple[tuple[str, ...], dict[str, int], int]] = {
         {"workers": 2},
         2,
     ),
+    "a DaemonSet and a disk for one pod": ((claim(modes="ReadWriteOncePod"), daemon_set(pod=USED), pod(USED)), {}, 2),
+    "a named node and a disk for one pod": (
+        (
+            EARLY,
+            claim("storageClassName: fast", modes="ReadWriteOncePod"),
+            pod(USED, name="a"),
+            pod(f"{USED}, {NAMED}"),
+        ),
+        {},
+        2,
+    ),
     "preemption": ((IMPORTANT, deployment(), service(), pod("priorityClassName: high", app="b")), {"pods": 1}, 2),
     "an autoscaler that adds a pod": ((deployment(container=CPU), autoscaler(2, 3)), {}, 1),
     "an autoscaler that prevents a pod": (

@@ -93,7 +93,11 @@ def in_any_order(first: Cluster) -> Collection[PodId]:
 
     They are all, if the scheduler never depends on other pods, and no claim can belong to the pod that comes first.
     """
-    return first.scope.pinned_pods if first.scope.neighbours or first.scope.claims else first.pods.ids
+    scope = first.scope
+    if not (scope.neighbours or scope.claims):
+        return first.pods.ids
+    revisions = scope.controller_revisions.values()
+    return scope.pinned_pods - {p for each in revisions for p, made in each.templates.items() if made.spec.claims}
 
 
 def is_branched_on(instance: Instance, in_any_order: Collection[PodId]) -> bool:
@@ -166,9 +170,9 @@ class Races:
         """Whether steps other than scheduling may compete for something."""
         scope = self._first.scope
         wanted = Counter(v for claim in scope.claims.values() for v in claim.volumes if scope.volumes[v].given)
-        if any(claims > 1 for claims in wanted.values()) or (scope.neighbours and _names_nodes(scope)):
+        if any(claims > 1 for claims in wanted.values()) or self._may_be_overtaken():
             return True
-        if self._may_be_overtaken():
+        if (scope.neighbours or scope.claims) and _names_nodes(scope):
             return True
         slots = self.compiled.schema.slots
         scarce = {slot.number for slot in slots if slot.path.startswith(("quotas[", "claims["))}
