@@ -27,8 +27,9 @@ MIN_ASSEMBLED = 3
 """An example that includes so many kustomizations from outside the examples is how the repository is installed."""
 
 _EXAMPLES = {"example", "examples", "sample", "samples"}
-_FIXTURES = _EXAMPLES | {"e2e", "fixtures", "test", "test-data", "testdata", "testing", "tests", "__tests__"}
-_FIXTURES |= {"archive", "archived", "cue.mod", "deprecated", "experimental", "third_party", "vendor"}
+_TESTS = {"e2e", "fixtures", "test", "test-data", "testdata", "testing", "tests", "__tests__"}
+_SET_ASIDE = {"archive", "archived", "cue.mod", "deprecated", "experimental", "third_party", "vendor"}
+_FIXTURES = _EXAMPLES | _TESTS | _SET_ASIDE
 _FIXTURES_AT_THE_TOP = {
     "benchmarks",
     "ci",

@@ -112,9 +112,12 @@ class Deployment:
         flux, argo = Flux(self.kustomizations, self._lookup), Argo(self.kustomizations)
         if deployer.kind == APPLICATION_SET[1]:
             into.resources += applications_of(argo, deployer)
+        elif deployer.kind == APPLICATION[1]:
+            argo.render(deployer, into)
+        elif deployer.kind == KUSTOMIZATION[1]:
+            flux.render_kustomization(deployer, into)
         else:
-            renderers = {KUSTOMIZATION: flux.render_kustomization, HELM_RELEASE: flux.render_helm_release}
-            renderers.get((deployer.group, deployer.kind), argo.render)(deployer, into)
+            flux.render_helm_release(deployer, into)
 
     def _next(self) -> int:
         """First what renders a unit again as it is really deployed; last the releases, which need others' values."""

@@ -80,7 +80,7 @@ class Kustomization:
 
     def tree(self) -> list[Kustomization]:
         """It and all that it includes, each once."""
-        found = {self.folder: self}
+        found: dict[Path, Kustomization] = {self.folder: self}
         pending = [*self.below.values()]
         while pending:
             each = pending.pop()

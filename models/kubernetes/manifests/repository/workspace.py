@@ -7,7 +7,7 @@ import re
 import shutil
 import subprocess
 import tempfile
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -111,7 +111,7 @@ class Workspace:
         return Resource(documents[0], file) if documents else Resource.empty(file)
 
     @contextmanager
-    def offline(self) -> Iterator[None]:
+    def offline(self) -> Generator[None]:
         """Download nothing meanwhile."""
         allowed, self.settings = self.settings, evolve(self.settings, fetch=False)
         try:
