@@ -52,7 +52,8 @@ def _compare(shape: Shape, reader: Reader, other: object, are_equal: Callable[[]
 
 def _is_same(stored: Any, value: Any) -> bool:
     """Whether assigning the value changes nothing. `==` says too little: it may ignore fields, and True equals 1."""
-    if not isinstance(stored, View):
+    is_view: bool = isinstance(stored, View)
+    if not is_view:
         return bool(identity_of(stored) == identity_of(value))
     shape = node_of(stored).shape
     if shape.kind == "object":

@@ -17,6 +17,7 @@ NO_FAULTS = {"stop-control-plane": 0, "crash-container": 0}
     ("documents", "faults", "settings", "may_notice"),
     [
         (TWO, {}, {}, False),
+        (TWO, {}, {"workers": "2"}, False),
         (TWO, {"crash-container": 2}, {}, True),
         (TWO, {"crash-node": 1}, {}, True),
         (TWO, {"crash-node": 1}, {"timing": "untimed"}, False),
