@@ -55,7 +55,7 @@ def house(switched_off: list[Lamp], **symmetry: Any) -> System[House]:
 
 
 def test_a_write_that_changes_nothing_at_first_tells_ids_apart() -> None:
-    """An action forgets the last lamp. That makes no difference while all are off, and is found anyway."""
+    """An action that forgets the last lamp is found, although that makes no difference while all are off."""
     assert check_system(house(FOUR[:-1], alike={Lamp: [FOUR]}), engine="learned").verdict is Verdict.REFUTED
 
 
