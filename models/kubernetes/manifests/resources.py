@@ -192,15 +192,16 @@ def with_scalars(node: Node, change: Callable[[ScalarNode], Node]) -> Node:
 
 def with_text(node: Node, path: FieldPath, text: str | None) -> Node:
     """A node with a string at a path, whose parent has to exist. None removes the field."""
-    if not isinstance(node, MapNode) or (len(path) > 1 and path[0] not in node.entries):
+    name, rest = path[0], path[1:]
+    if not isinstance(node, MapNode) or (rest and name not in node.entries):
         return node
     entries = dict(node.entries)
-    if len(path) > 1:
-        entries[path[0]] = evolve(entries[path[0]], node=with_text(entries[path[0]].node, path[1:], text))
+    if rest:
+        entries[name] = evolve(entries[name], node=with_text(entries[name].node, rest, text))
     elif text is None:
-        entries.pop(path[0], None)
+        entries.pop(name, None)
     else:
-        entries[path[0]] = Entry(node.line, ScalarNode(text, text, node.line))
+        entries[name] = Entry(node.line, ScalarNode(text, text, node.line))
     return evolve(node, entries=entries)
 
 
