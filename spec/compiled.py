@@ -326,6 +326,14 @@ class Compiled:
         """Whether the clock must wait for a step. It need not wait if only numbers change that nobody compares."""
         return step.row != row and (step.instance.urgent or self.is_overdue(row, step.instance))
 
+    def holds_up_clock(self, row: str, instance: Instance, evaluation: Evaluation) -> bool:
+        """Whether the clock must wait for an instance, also for one that would act if a pool were larger."""
+        if not instance.urgent and instance.deadline_slot < 0:
+            return False
+        steps = (self.step(row, instance, outcome) for outcome in evaluation.outcomes)
+        exhausted = instance.urgent and bool(evaluation.exhausted)
+        return exhausted or any(step is not None and self.is_awaited(row, step) for step in steps)
+
     def apply(self, row: str, instance: Instance, outcome: Outcome) -> str | None:
         """The row after an outcome, with true serial numbers; None if nothing changes."""
         writes = outcome.writes

@@ -78,8 +78,10 @@ class Step(Generic[S]):
     @property
     def choices(self) -> str:
         """What `choose` chose, e.g. "node=n1"."""
-        has_result = self.action is not None and self.action.has_result
-        return self.label.removesuffix(f"result={self.result}").removesuffix(", ") if has_result else self.label
+        if self.action is None or not self.action.has_result:
+            return self.label
+        chosen, _, number = self.label.rpartition(f"result={self.result}")
+        return chosen.removesuffix(", ") + number
 
     def __str__(self) -> str:
         return f"{self.call} -> {self.label}" if self.label else str(self.call)
@@ -153,7 +155,8 @@ class Machine(Generic[S]):
         """The calls that keep the clock from going on: those that are urgent, or whose deadline has come."""
         row, compiled = self._tables.begin(state), self._compiled
         pressing = (i for i in compiled.instances if i.urgent or compiled.is_overdue(row, i))
-        return [self._calls[i.number] for i in pressing if self.system.timing == "timed" and self._holds_up(row, i)]
+        awaited = (i for i in pressing if compiled.holds_up_clock(row, i, compiled.evaluate(row, i)))
+        return [self._calls[each.number] for each in awaited] if self.system.timing == "timed" else []
 
     def why_not(self, state: State[S], call: Call) -> list[Refusal]:
         """Why a call is not possible, such as the `require` that is false; empty if it is possible."""
@@ -226,13 +229,6 @@ class Machine(Generic[S]):
     @property
     def _compiled(self) -> Compiled:
         return self._tables.compiled
-
-    def _holds_up(self, row: str, instance: Instance) -> bool:
-        compiled = self._compiled
-        evaluation = compiled.evaluate(row, instance)
-        steps = (compiled.step(row, instance, outcome) for outcome in evaluation.outcomes)
-        exhausted = bool(evaluation.exhausted) and instance.urgent
-        return exhausted or any(step is not None and compiled.is_awaited(row, step) for step in steps)
 
     def _outcomes(self, state: State[S], call: Call) -> Iterator[Step[S]]:
         instance = self._compiled.instances[call.instance.number]

@@ -45,6 +45,7 @@ class Judge:
     """The specification's side of a test; see `conforms` for the fields.
 
     can_refuse: the driver recognises refusals. bounded: the hidden calls that a pool without free ids has stopped.
+    urgent: the actions of the driver that have kept time from passing.
     """
 
     machine: Machine[Any]
@@ -54,6 +55,7 @@ class Judge:
     fresh_ids: FreshIds
     can_refuse: bool
     bounded: dict[Call, None] = field(init=False, factory=dict)
+    urgent: dict[str, None] = field(init=False, factory=dict)
 
     def initial(self) -> Possible:
         """The explanations before the first call."""
@@ -166,7 +168,8 @@ class Judge:
                 step = self.machine.wait(each.state, 1 if lazy else left)
                 if step is not None:
                     waiting.setdefault(left - step.seconds, []).append(each._replace(state=step.after))
-                elif not any(call in self.hidden for call in self.machine.awaited(each.state)):
+                elif set(awaited := self.machine.awaited(each.state)).isdisjoint(self.hidden):
+                    self.urgent |= dict.fromkeys(str(call.action) for call in awaited)
                     return ()
         return self._with_hidden(waiting.get(0, ()))
 

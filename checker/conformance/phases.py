@@ -157,16 +157,24 @@ def _search(tester: Tester, threads: int, steps: int, seed: int) -> Mismatch | N
     if failure is None and threads > 1 and (race := try_overlapping(tester, threads, steps, seed)) is not None:
         return race.error(("found", f"with threads={threads}; it depends on their order, so it cannot be pinned"))
     if failure is None:
-        if not any(tester.reached.accepted[move.method] for move in tester.moves if move.call):
-            raise DriverError(
-                "no action was possible, so nothing was tested.\n  look at hidden, skip and the initial state"
-            )
+        _refuse_empty_test(tester)
         tester.reached.not_reached += _not_reached(tester, threads)
         return None
     error, repeats = _error(tester, failure, found)
     if database and repeats:
         database.save(key, json.dumps(error.calls).encode())
     return error
+
+
+def _refuse_empty_test(tester: Tester) -> None:
+    """Raise DriverError for a test that has passed only because the calls that matter were not possible."""
+    accepted, urgent = tester.reached.accepted, tester.judge.urgent
+    if not any(accepted[move.method] for move in tester.moves if move.call):
+        message = "no action was possible, so nothing was tested.\n"
+        raise DriverError(message + "  look at hidden, skip and the initial state")
+    if urgent and not accepted[WAIT]:
+        message = f"time never passed, because the clock waits for {', '.join(urgent)}.\n"
+        raise DriverError(message + '  write Component(..., urgent=False) in the specification, or skip=["wait"]')
 
 
 def _remembered(tester: Tester, saved: bytes) -> list[Move]:
@@ -193,9 +201,8 @@ def _not_reached(tester: Tester, threads: int) -> Iterator[str]:
         yield f"never accepted: {', '.join(never)}"
     if not reached.refused:
         yield "no call was refused" + ("" if judge.can_refuse else ", as the driver has no `refused`")
-    if tester.waits and not reached.accepted[WAIT]:
-        urgent = dict.fromkeys(str(call.action) for call in judge.machine.awaited(judge.machine.initial[0]))
-        yield f"time never passed, as the clock waits for {', '.join(urgent)}; write urgent=False"
+    if judge.urgent:
+        yield f"no time passed while these urgent actions were possible: {', '.join(judge.urgent)}"
     if threads > 1 and not reached.overlapping:
         yield "no calls overlapped"
     functions = {move.call.action.function for move in tester.moves if move.call and move.call.action}

@@ -11,13 +11,12 @@ from attrs import Factory
 from clusterproof.checker.conformance.comparison import without_none
 from clusterproof.checker.conformance.judge import Judge, Judged, Possible, result_type
 from clusterproof.checker.conformance.moves import Move
-from clusterproof.checker.conformance.session import Answer
+from clusterproof.checker.conformance.session import Answer, own_line
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import counted
 from clusterproof.checker.targets.errors import shown
 from clusterproof.components import Action
 from clusterproof.data_classes import define, frozen
-from clusterproof.source_lines import line_of
 
 MAX_SHOWN = 3
 """How many states or reasons a failure lists."""
@@ -80,7 +79,7 @@ def why_wrong(judge: Judge, now: Possible, move: Move, answer: Answer, judged: J
         says, more = raised_rows(answer)
         rows += more
         if false and answer.kind == "raised":
-            rows.append(("change", f"if it is a refusal, write refused = {type(answer.value).__name__}"))
+            rows.append(("change", f"if it is a refusal, add {type(answer.value).__name__} to `refused`"))
     elif answer.kind == "refused":
         says = "the code refused a call that the specification allows"
     elif judged.differences:
@@ -94,9 +93,9 @@ def why_wrong(judge: Judge, now: Possible, move: Move, answer: Answer, judged: J
 def raised_rows(answer: Answer) -> tuple[str, list[Row]]:
     """What to say about an exception or a hang."""
     if answer.kind == "raised":
-        return "the code raised an exception", [("raised at", line_of(answer.value))]
+        return "the code raised an exception", [("raised at", own_line(answer.value))]
     advice = "if it only takes long, write timeout=SECONDS; if it blocks by design, preconditions=[ACTION]"
-    return "the code does not answer", [("waits at", line_of(answer.value)), ("change", advice)]
+    return "the code does not answer", [("waits at", own_line(answer.value)), ("change", advice)]
 
 
 def _allowed(judge: Judge, action: Action[Any], result: Any) -> str:

@@ -7,15 +7,18 @@ import contextlib
 import inspect
 import reprlib
 import signal
+import sys
 import threading
+import traceback
 from collections.abc import Awaitable, Callable, Iterator, Sequence
+from pathlib import Path
 from typing import Any, Literal, Self
 
 from attrs import field
 
 from clusterproof.checker.conformance.driver import Driver, DriverError
 from clusterproof.data_classes import define, frozen
-from clusterproof.source_lines import at, line_of
+from clusterproof.source_lines import at
 
 _SHORT = reprlib.Repr()
 _SHORT.maxstring = _SHORT.maxother = 80
@@ -114,7 +117,16 @@ class Session:
             return self.finished(function)
         except (Exception, Hang) as error:
             did = f"did not end within {self.timeout:g} s" if isinstance(error, Hang) else f"raised {error!r}"
-            raise DriverError(f"{what} {did}{at(line_of(error))}") from error
+            raise DriverError(f"{what} {did}{at(own_line(error))}") from error
+
+
+def own_line(error: BaseException) -> str:
+    """The last line of the tested code or the driver before an exception, e.g. "lock.py:23"; or empty."""
+    found = ""
+    for frame, line in traceback.walk_tb(error.__traceback__):
+        if frame.f_globals.get("__name__", "").partition(".")[0] not in {"clusterproof", *sys.stdlib_module_names}:
+            found = f"{Path(frame.f_code.co_filename).name}:{line}"
+    return found
 
 
 async def _awaited(value: Awaitable[Any]) -> Any:

@@ -114,15 +114,7 @@ class Terrain:
 
     def _is_awaited(self, row: str, possible: Iterable[Possible]) -> bool:
         """Whether the clock has to wait for one of these instances."""
-        compiled = self.compiled
-        for instance, evaluation in possible:
-            if evaluation.exhausted and instance.urgent:
-                return True
-            if instance.urgent or instance.deadline_slot >= 0:
-                steps = (compiled.step(row, instance, outcome) for outcome in evaluation.outcomes)
-                if any(step is not None and compiled.is_awaited(row, step) for step in steps):
-                    return True
-        return False
+        return any(self.compiled.holds_up_clock(row, instance, evaluation) for instance, evaluation in possible)
 
     def is_stuck(self, row: str) -> bool:
         """Whether nothing at all is possible, not even a step that needs an id from an exhausted pool."""

@@ -155,7 +155,9 @@ def test_exceptions_and_hangs_are_failures_with_their_line() -> None:
     blocking = jars(take=lambda _: threading.Event().wait())
 
     assert "raised at test_drivers.py:" in failure(jars(add=lambda _: 1 / 0))
-    assert "1 take() -> no answer within 0.5 s" in failure(blocking, calls=["take()"], timeout=0.5)
+    hang = failure(blocking, calls=["take()"], timeout=0.5)
+    assert "1 take() -> no answer within 0.5 s" in hang
+    assert "waits at test_drivers.py:" in hang
 
 
 class AsyncJars(Jars):
@@ -313,6 +315,7 @@ MISTAKES: dict[str, tuple[Any, dict[str, Any]]] = {
     "cannot judge take() here": (Jars, {"calls": ["take()"], "preconditions": [take]}),
     "write a number from 1 to 8": (Jars, {"threads": 0}),
     "Timeless has no method wait": (Timeless, {"system": CLOAKROOM, **IDS}),
+    "the clock waits for hand.add, hand.take": (jars(wait=lambda _self, _seconds: None), {}),
     "is a serial number": (Numbers, {"system": System(EMPTY, components=[printer]), "skip": ["wait"]}),
 }
 

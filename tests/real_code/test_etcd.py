@@ -14,7 +14,7 @@ import time
 import uuid
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, closing, nullcontext, suppress
+from contextlib import ExitStack, closing, suppress
 from http import HTTPStatus
 from http.client import HTTPConnection
 from typing import Any, NewType
@@ -210,10 +210,11 @@ def test_the_lock_of_etcd_conforms(etcd: str) -> None:
 
 
 def test_old_releases_give_the_lock_to_an_ended_lease(etcd: str) -> None:
-    """Before 3.5 a waiter is told that it has the lock although its lease has ended, as in etcd-io/etcd#11456."""
+    """In etcd 3.4.16 a waiter is told that it has the lock although its lease has ended, as in etcd-io/etcd#11456."""
     calls = ["grant_lease(ann)", "grant_lease(bob)", "request(bob)", "request(ann)"]
     calls += ["revoke_lease(ann)", "revoke_lease(bob)", "collect(ann)"]
-    version = tuple(map(int, post(f"{etcd}/v3/maintenance/status")["version"].split(".")[:2]))
+    if post(f"{etcd}/v3/maintenance/status")["version"] != "3.4.16":
+        pytest.skip("this bug was seen in etcd 3.4.16")
 
-    with pytest.raises(Mismatch, match="the specification says None") if version < (3, 5) else nullcontext():
+    with pytest.raises(Mismatch, match="the specification says None"):
         conforms(SYSTEM, lambda: EtcdLocks(etcd), calls=calls, **OPTIONS)
