@@ -6,7 +6,7 @@ import asyncio
 import contextlib
 import json
 import os
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from attrs import evolve
@@ -75,7 +75,7 @@ def conforms(
 
 
 def _refuse_mistakes(
-    system: object, driver: object, fresh_ids: FreshIds, threads: int, steps: object, timeout: float | None
+    system: object, driver: object, fresh_ids: Mapping[Any, str], threads: int, steps: object, timeout: float | None
 ) -> None:
     if not isinstance(system, System):
         raise DriverError(f"{system!r} is no System.\n  if it is a function that makes one, call it")

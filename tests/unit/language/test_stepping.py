@@ -6,6 +6,7 @@ import gc
 import tracemalloc
 from typing import Any, NewType
 
+import attrs
 import pytest
 
 from clusterproof import (
@@ -205,6 +206,17 @@ def test_results_are_shown_in_traces(engine: Any) -> None:
     trace = check_system(room(properties=[nobody_leaves], constraint=few_visits), engine=engine).properties[0].traces[0]
 
     assert str(trace.steps[0]) == "guest[ann].enter() -> seconds=5, result=5"
+
+
+def test_results_add_no_states() -> None:
+    """A check searches equally many states with and without an action that only returns something."""
+    quiet = Component("guest", each=Guest, urgent=False)
+    quiet.action(enter.function)
+    reading = room(properties=[few_visits], constraint=few_visits)
+
+    results = [check_system(each) for each in (reading, attrs.evolve(reading, components=[quiet, door]))]
+
+    assert results[0].states == results[1].states > 10
 
 
 def undeclared(_s: Room):  # type: ignore[no-untyped-def]
