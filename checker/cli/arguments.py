@@ -22,6 +22,7 @@ from clusterproof.checker.cli.input_options import add_input_options, input_fiel
 from clusterproof.checker.cli.part_option import add_part_option
 from clusterproof.checker.cli.ray_option import add_ray_option
 from clusterproof.checker.cli.reports.finding_options import add_finding_options
+from clusterproof.checker.cli.validate_options import VALIDATE_HELP, add_validate_options
 from clusterproof.checker.targets import request as requests
 from clusterproof.checker.targets.errors import UsageError, unknown
 from clusterproof.checker.targets.request import DRAIN, ActionChoice, Request
@@ -94,6 +95,10 @@ def _add_searches(commands: argparse._SubParsersAction[_Parser]) -> None:
     _add_drain(explore)
     _add_explore_options(explore)
     _add_result_options(explore)
+    validate = commands.add_parser(
+        "validate", help="find out whether a log fits a specification", epilog=VALIDATE_HELP, formatter_class=raw
+    )
+    add_validate_options(validate)
 
 
 def _add_views(commands: argparse._SubParsersAction[_Parser]) -> None:

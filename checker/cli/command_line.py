@@ -27,6 +27,7 @@ COMMANDS = {
     "drill": "drill.command",
     "check": "commands.check",
     "explore": "commands.explore",
+    "validate": "commands.validate",
     "explorer": "explorer.command",
     "story": "clusters.story",
     "replay": "commands.replay",

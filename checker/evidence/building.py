@@ -43,10 +43,10 @@ RUN: Property[Any] = Property(kind="always", function=_says_nothing, called="run
 """Used instead of a property name for an execution that breaks nothing."""
 
 
-def build_run(compiled: Compiled, path: Path) -> Trace:
-    """The trace of an execution that breaks nothing, replayed like the others."""
+def build_run(compiled: Compiled, path: Path, *, is_replayed: bool = True) -> Trace:
+    """The trace of an execution that breaks nothing. is_replayed: False for steps that a check does not take."""
     found = Counterexample(about=PropertyInstance(judged=RUN), says="", path=path)
-    return as_run(build_trace(compiled, found))
+    return as_run(build_trace(compiled, found) if is_replayed else _Story(compiled, found).trace(0))
 
 
 def as_run(trace: Trace) -> Trace:
@@ -275,4 +275,4 @@ def seconds_of(stepped: Stepped) -> int:
 
 def _initial_number(compiled: Compiled, row: str) -> int:
     rows: list[Any] = compiled.initial_rows()
-    return rows.index(row)
+    return rows.index(row) if row in rows else -1

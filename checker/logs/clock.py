@@ -1,6 +1,6 @@
 """Lets time pass for the timers of a specification: as the times of a log say, or by any amount if it has none.
 
-Timers count whole seconds. If the times have fractions, a timer that starts within one second runs out somewhere
+Timers count whole seconds. By a real clock, a timer that starts within one second runs out somewhere
 within a later one. It is then *late*: it still shows one second, and runs out before this second ends.
 """
 
@@ -20,6 +20,9 @@ from clusterproof.compiled import patch
 from clusterproof.stepping import Machine, State, Step
 from clusterproof.values import Timer
 
+FIRST_DATE = 1e9
+"""Times from here on, which is 2001, come from a real clock: if they have no fractions, these were cut off."""
+
 
 class Clock:
     """matters: whether the system has timers or deadlines. first: the second in which the log begins, or None."""
@@ -31,13 +34,13 @@ class Clock:
         has_deadlines = any(each.deadline_slot >= 0 for each in compiled.instances)
         self.matters = machine.system.timing == "timed" and bool(self._timers or has_deadlines)
         self.first: int | None = None
-        self.has_fractions = False
+        self.is_inexact = False
         # Processes that share no order share no clock either.
         for event in events if self.matters and order != "process" else ():
             for time in (event.start, event.end):
                 if time is not None:
                     self.first = math.floor(time) if self.first is None else min(self.first, math.floor(time))
-                    self.has_fractions = self.has_fractions or time % 1 != 0
+                    self.is_inexact = self.is_inexact or time % 1 != 0 or time >= FIRST_DATE
 
     def has_begun(self, node: Node, entry: Entry) -> bool:
         """Whether the clock has reached the start of a call."""
@@ -69,7 +72,8 @@ class Clock:
             step = Step(call=self._machine.clock, before=node.state, after=after, raw=after, label="+0s")
             yield evolve(node.child(step, Guesses()), late=node.late - {slot})
         is_open = node.now is None or self._limit(node) == math.inf
-        if is_open or (node.lines == 0 and node.now == self.first):  # nobody knows how long before the log it began
+        is_before = node.now == self.first and node.lines == node.guesses.unanswered == 0
+        if is_open or is_before:  # nobody knows how long before its first line the system began
             for seconds in (sys.maxsize, 1):
                 yield from (each for each in self._waited(node, seconds, is_logged=False) if each.key != node.key)
         if not is_open and node.now is not None and node.now + 1 <= self._limit(node):
@@ -86,7 +90,7 @@ class Clock:
             return
         late = frozenset(
             slot
-            for slot in (self._timers if self.has_fractions else ())
+            for slot in (self._timers if self.is_inexact else ())
             if _seconds(step.before, slot) and _seconds(step.after, slot) == 0
         )
         if late:

@@ -69,8 +69,9 @@ class Names:
             calls = [call for call, value in values if fits(value, logged)]
             if not calls:
                 known = listed(dict.fromkeys(repr(v) if isinstance(v, str) else text_of(v) for _, v in values))
+                named = [*values[0][0].args][key] if isinstance(key, int) else key
                 raise UsageError(
-                    f"{place}: the argument {key} of {whose} is {logged!r}, but the specification has only {known}; "
+                    f"{place}: the argument {named} of {whose} is {logged!r}, but the specification has only {known}; "
                     "add the value there, or translate it with --parse"
                 )
         return tuple(calls)

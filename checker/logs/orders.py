@@ -39,7 +39,7 @@ class Entry:
         self.alone = Entry(event, None, by_time=by_time) if event.ok is None and rest is not None else None
         self._rest = rest
         self._following: Entry | None = None
-        self.known_latest: float | None = None
+        self.known_latest = math.inf if by_time and self.ends == NEVER else None
 
     @property
     def following(self) -> Entry | None:

@@ -19,6 +19,7 @@ from clusterproof.checker.logs.search import Limits, Search
 from clusterproof.components import Action
 from clusterproof.data_classes import frozen
 from clusterproof.stepping import BrokenClaim, Machine
+from clusterproof.system import System
 
 FEW_STEPS = 8
 """The first search takes so many hidden steps between two lines, because more may never end."""
@@ -45,7 +46,7 @@ class Validation:
     explained: how many answered calls one execution explains. end: its last node. event: the first one that no
     execution explains, or where the search gave up; overlapping: the others that could have come next. reason: why the
     answer is UNDETERMINED. broken: claims of the properties that every explanation breaks, or if `is_any_of`, of those
-    of which each explanation breaks some. visited: the number of states.
+    of which each explanation breaks some. is_at_limit: a higher limit may help. visited: the number of states.
     """
 
     answer: Answer
@@ -56,6 +57,7 @@ class Validation:
     overlapping: tuple[Event, ...] = ()
     nearest: tuple[Nearest, ...] = ()
     reason: str = ""
+    is_at_limit: bool = False
     broken: tuple[BrokenClaim, ...] = ()
     is_any_of: bool = False
     visited: int = 0
@@ -84,12 +86,16 @@ def validate(
     return validate_stream(Moves(machine, names, Clock(machine, ordered, order), calls), ordered, order, limits)
 
 
+def checked_properties(system: System[Any]) -> tuple[str, ...]:
+    """The names of the properties that a finite run can break."""
+    applying = (each for each in system.properties if system.timing == "timed" or not each.timed_only)
+    return tuple(dict.fromkeys(each.name for each in applying if each.kind in ("always", "step")))
+
+
 def validate_stream(moves: Moves, events: Iterable[Event], order: Order, limits: Limits) -> Validation:
     """The same for events that are checked and sorted. They are read several times, and never held all at once."""
     searches = _Searches(moves, events, order, limits, [])
-    strict = searches.keeping(
-        {each.name for each in moves.machine.system.properties if each.kind in ("always", "step")}
-    )
+    strict = searches.keeping(checked_properties(moves.machine.system))
     if strict.found is not None or not strict.broken:
         return searches.answer(strict)
     free = searches.keeping(())
@@ -155,6 +161,7 @@ class _Searches:
             overlapping=tuple(calls[1:]),
             nearest=nearest,
             reason="; ".join(self._reasons(search)),
+            is_at_limit=bool(search.cut - {"pool"}),
             visited=visited,
         )
 

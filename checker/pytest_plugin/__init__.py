@@ -6,12 +6,15 @@ check file.
 
 from __future__ import annotations
 
+import logging
+from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
 
 if TYPE_CHECKING:
+    from clusterproof.checker.logs.collecting import EventLog
     from clusterproof.checker.pytest_plugin.check_files import CheckFile
 
 SUFFIXES = (".clusterproof.yaml", ".clusterproof.yml")
@@ -35,6 +38,20 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> CheckFile 
     from clusterproof.checker.pytest_plugin.check_files import CheckFile  # noqa: PLC0415  (only where there is such a file)
 
     return CheckFile.from_parent(parent, path=file_path)
+
+
+@pytest.fixture
+def clusterproof_log() -> Iterator[EventLog]:
+    """Collects what is logged during a test, at any level; `.validate(system)` compares it with a specification."""
+    from clusterproof.checker.logs.collecting import EventLog  # noqa: PLC0415  (only for tests that ask for it)
+
+    root, log = logging.getLogger(), EventLog()
+    level = root.level
+    root.addHandler(log)
+    root.setLevel(logging.DEBUG)
+    yield log
+    root.setLevel(level)
+    root.removeHandler(log)
 
 
 def pytest_terminal_summary(terminalreporter: Any) -> None:

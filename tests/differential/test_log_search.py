@@ -8,6 +8,7 @@ from random import Random
 from typing import Any
 
 import pytest
+from attrs import evolve
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -204,8 +205,34 @@ def test_whole_seconds_are_exact(calls, lease) -> None:
 def test_fractions_raise_no_false_alarm(calls, hidden) -> None:
     """The log of a right lease is explained, wherever in a second its calls come, also if some are not logged."""
     events = [each for each in lease_log(calls, LEASE) if each.action not in hidden]
+    rounded = [evolve(each, start=2e9 + int(each.start)) for each in events]
 
     assert validate(lease_machine(), events, hidden=hidden).answer is Answer.EXPLAINED
+    assert validate(lease_machine(), rounded, hidden=hidden).answer is Answer.EXPLAINED
+
+
+def test_no_time_is_invented_after_an_unanswered_call() -> None:
+    """Time may pass before the first line, but not between it and the second one."""
+    lost = Event(line=1, action="take", start=0, ok=None)
+
+    def answer(start: int) -> Answer:
+        return validate(lease_machine(), [lost, Event(line=2, after={"timer": 0}, start=start)]).answer
+
+    assert [answer(LEASE - 1), answer(LEASE)] == [Answer.UNEXPLAINED, Answer.EXPLAINED]
+
+
+def test_a_line_without_a_time_may_come_last() -> None:
+    """In the order by time, a line without one does not hold up the clock."""
+    events = [
+        Event(line=1, action="take"),
+        Event(line=2, action="take", start=0),
+        Event(line=3, after={"timer": 3}, start=9),
+    ]
+
+    assert (
+        validate(lease_machine(), [*events, Event(line=4, action="renew", ok=False, start=8)], order="time").answer
+        is Answer.EXPLAINED
+    )
 
 
 @pytest.mark.parametrize(("pause", "lease"), [(LEASE - 1.25, 1), (LEASE + 1, 9)])

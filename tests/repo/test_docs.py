@@ -46,6 +46,7 @@ PAGES = (
     "docs/exploring.md",
     "docs/pytest.md",
     "docs/testing-code.md",
+    "docs/validating-logs.md",
     "docs/ci.md",
     "docs/editors-and-shells.md",
     "docs/custom-controllers.md",

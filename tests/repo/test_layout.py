@@ -78,7 +78,7 @@ LAYERS = {
         engine
     """,
     "checker/cli": """
-        cores_option help_texts input_options part_option reports
+        cores_option help_texts input_options part_option reports validate_options
         drill local_server ray_option
         arguments
         command_line

@@ -1,0 +1,185 @@
+"""Turns the lines of a log into events. A mistake is a UsageError that names the line."""
+
+from __future__ import annotations
+
+import contextlib
+import difflib
+import enum
+import io
+import json
+import math
+import re
+import sys
+from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Set as AbstractSet
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Any
+
+import attrs
+from attrs import field
+
+from clusterproof.checker.logs.events import NOT_LOGGED, Event
+from clusterproof.checker.logs.names import Names
+from clusterproof.checker.targets.errors import LONGEST_WORD, UsageError, one_line
+from clusterproof.data_classes import define
+from clusterproof.errors import UserCodeError
+from clusterproof.instances import text_of
+from clusterproof.shapes import short_text
+from clusterproof.source_lines import at, line_of
+
+Parse = Callable[[str], Mapping[str, Any] | None]
+
+MAX_LINE = 1 << 20
+MAX_IGNORED = 20
+MAX_SECONDS = 1e15
+_TYPES: Mapping[str, tuple[tuple[type, ...], str]] = {
+    "action": ((str,), "the name of an action"),
+    "args": ((dict, list), 'an object, such as {"client": "ann"}'),
+    "after": ((dict,), "an object with fields of the state"),
+    "ok": ((bool,), "true, false for a refusal, or null for no answer"),
+    "process": ((str, int), "a name or a number"),
+}
+_UNDECODED = re.compile("[\udc80-\udcff]")
+_TIMES = ("time", "start", "end")
+KEYS = (*_TYPES, "result", *_TIMES)
+
+
+def lines_of(file: str) -> Iterator[tuple[int, str]]:
+    """The lines that are not blank, with their numbers. file: "-" is standard input. UTF-8, -16 and -32 are known."""
+    with contextlib.ExitStack() as stack:
+        source: Any = sys.stdin.buffer if file == "-" else stack.enter_context(Path(file).open("rb"))
+        content = source if hasattr(source, "peek") else io.BufferedReader(source)
+        encoding = json.detect_encoding(content.peek(4)[:4])
+        text = io.TextIOWrapper(content, encoding, "surrogateescape" if "utf-8" in encoding else "replace")
+        stack.callback(text.detach)
+        for number, line in enumerate(iter(lambda: text.readline(MAX_LINE + 1), ""), start=1):
+            if len(line) > MAX_LINE:
+                raise UsageError(f"{name_of(file)}:{number}: the line is longer than {MAX_LINE:,} characters")
+            if line.strip():
+                yield number, line.rstrip("\n").lstrip("\ufeff")  # joined files have a mark each
+
+
+def name_of(file: str) -> str:
+    """The name of a log in messages."""
+    return "standard input" if file == "-" else file
+
+
+def records_of(file: str, parse: Parse | None) -> Iterator[tuple[int, Any]]:
+    """What each line says, as JSON or by the user's function."""
+    for number, line in lines_of(file):
+        place = f"{name_of(file)}:{number}"
+        record = _decoded(line, place) if parse is None else _parsed(parse, line, place)
+        if record is not None or parse is None:
+            yield number, record
+
+
+def _decoded(line: str, place: str) -> Any:
+    if _UNDECODED.search(line):
+        raise UsageError(f"{place}: the line is not text in UTF-8 or UTF-16; convert the file")
+    try:
+        return json.loads(line)
+    except (ValueError, RecursionError) as error:
+        problem = f"{error.msg} (column {error.colno})" if isinstance(error, json.JSONDecodeError) else one_line(error)
+        advice = "write one object on each line, or translate the lines with --parse FILE.py:function"
+        raise UsageError(f"{place}: the line is not JSON: {problem}; {advice}") from None
+
+
+def _parsed(parse: Parse, line: str, place: str) -> Any:
+    try:
+        return plain(parse(line))
+    except Exception as error:  # noqa: BLE001  (the line is at fault at least as often as the function)
+        raised = UserCodeError(getattr(parse, "__name__", "--parse"), error, at(line_of(error)))
+        raise UsageError(f"{place}: {one_line(raised)}; return None for a line that is no event") from None
+
+
+def plain(value: Any) -> Any:
+    """A value of Python as JSON would hold it."""
+    if isinstance(value, enum.Enum):
+        return value.name
+    if value is None or isinstance(value, bool | int | float | str):
+        return value
+    if attrs.has(type(value)):
+        value = attrs.asdict(value, recurse=False)
+    if isinstance(value, Mapping):
+        return {text_of(key): plain(inner) for key, inner in value.items()}
+    return [plain(each) for each in value] if isinstance(value, list | tuple | AbstractSet) else str(value)
+
+
+@define(eq=False)
+class Reader:
+    """Checks records against a specification.
+
+    log: its name. split_by: the key or the argument that says to which part of the log a line belongs. ignored: the
+    unknown keys so far. not_compared: the actions that return nothing, but have a result in the log.
+    """
+
+    names: Names
+    log: str
+    split_by: str = ""
+    ignored: list[str] = field(init=False, factory=list)
+    not_compared: set[str] = field(init=False, factory=set)
+
+    def event(self, line: int, record: Any) -> tuple[str | None, Event]:
+        """The part to which a line belongs, None for all of them, and its event."""
+        place = f"{self.log}:{line}"
+        if not isinstance(record, dict):
+            raise UsageError(f'{place}: {short_text(record)} is no event; write an object, such as {{"action": "x"}}')
+        self._check_keys(record, place)
+        action, args, part = record.get("action"), record.get("args") or {}, record.get(self.split_by)
+        if isinstance(args, dict) and self.split_by in args:
+            part = args[self.split_by]
+            if not self.names.takes(action, self.split_by, place):
+                args = {name: value for name, value in args.items() if name != self.split_by}
+        start, end = _times(record, place)
+        is_open = "start" in record and end is None and not {"result", "after"} & record.keys()
+        ok = record.get("ok", None if is_open else True)
+        event = Event(
+            line=line,
+            action=action,
+            args=args,
+            result=record.get("result", NOT_LOGGED) if ok else NOT_LOGGED,
+            after=(record.get("after") or {}) if ok is not None else {},
+            ok=ok,
+            start=start,
+            end=end,
+            process=None if record.get("process") is None else str(record["process"]),
+        )
+        self.names.check(event, place)
+        if action and event.result not in (NOT_LOGGED, None):
+            called = self.names.of_event(event)[0].action
+            self.not_compared.update([action] if called and not called.has_result else [])
+        return None if part is None else text_of(part), event
+
+    def _check_keys(self, record: Mapping[str, Any], place: str) -> None:
+        for key, value in record.items():
+            if key in _TYPES and value is not None and not isinstance(value, _TYPES[key][0]):
+                raise UsageError(f"{place}: {key} is {short_text(value)}; write {_TYPES[key][1]}")
+            if key not in KEYS and key != self.split_by and key not in self.ignored:
+                lacking = [each for each in KEYS if each not in record]
+                for near in difflib.get_close_matches(key[:LONGEST_WORD].lower(), lacking, 1, 0.8):
+                    raise UsageError(f"{place}: there is no key {key!r}; did you mean {near}?")
+                self.ignored += [key][: MAX_IGNORED - len(self.ignored)]
+
+
+def _times(record: Mapping[str, Any], place: str) -> tuple[float | None, float | None]:
+    """The start and the end. A single time is an instant, which has no end."""
+    time, start, end = (_seconds(record.get(key), f"{place}: {key}") for key in _TIMES)
+    if start is None:
+        return time if end is None else end, None
+    if end is not None and end < start:
+        raise UsageError(f"{place}: the call ends before it starts; correct start or end")
+    return start, end
+
+
+def _seconds(value: Any, place: str) -> float | None:
+    if value is None:
+        return None
+    if type(value) in (int, float) and abs(value) < MAX_SECONDS and math.isfinite(value):
+        return float(value)
+    try:
+        moment = datetime.fromisoformat(value)
+    except (TypeError, ValueError):
+        advice = 'write seconds, such as 12.5, or a time such as "2030-01-31T12:00:00Z"'
+        raise UsageError(f"{place} is {short_text(value)}; {advice}") from None
+    return moment.replace(tzinfo=moment.tzinfo or UTC).timestamp()

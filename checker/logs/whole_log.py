@@ -1,0 +1,139 @@
+"""Validates a whole log: reads all its lines, chooses their order, and judges each of its parts."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import closing
+from typing import Any
+
+from clusterproof.checker.logs.clock import Clock
+from clusterproof.checker.logs.events import NOT_LOGGED, Event
+from clusterproof.checker.logs.moves import Moves
+from clusterproof.checker.logs.names import Names
+from clusterproof.checker.logs.nodes import Guesses
+from clusterproof.checker.logs.orders import Order
+from clusterproof.checker.logs.reading import KEYS, Reader
+from clusterproof.checker.logs.search import Limits
+from clusterproof.checker.logs.store import Store
+from clusterproof.checker.logs.validation import Answer, Validation, checked_properties, validate_stream
+from clusterproof.checker.targets.errors import UsageError, unknown
+from clusterproof.components import Action
+from clusterproof.data_classes import frozen
+from clusterproof.stepping import Machine
+from clusterproof.system import System
+
+MAX_FAILURES = 5
+
+
+@frozen(kw_only=True)
+class Options:
+    """How to read and judge a log; see docs/validating-logs.md."""
+
+    hidden: Sequence[Action[Any] | str] = ()
+    order: Order | None = None
+    split_by: str = ""
+    limits: Limits = Limits()
+
+
+@frozen(kw_only=True)
+class LogResult:
+    """The answer for a log.
+
+    parts: how many got each answer; without `split_by` there is one. failures: the worst few, by their names. guesses:
+    those of the explained parts. properties: the checked ones. ignored, not_compared: see Reader. is_inexact: the
+    timers were compared with the times of a real clock.
+    """
+
+    log: str
+    options: Options
+    order: Order
+    events: int
+    unanswered: int
+    parts: Counter[Answer]
+    failures: tuple[tuple[str | None, Validation], ...]
+    guesses: Guesses
+    visited: int
+    properties: tuple[str, ...]
+    ignored: tuple[str, ...]
+    not_compared: tuple[str, ...]
+    is_inexact: bool
+
+    @property
+    def answer(self) -> Answer:
+        """The worst answer of any part."""
+        return max(self.parts, key=lambda each: each.value)
+
+
+def validate_log(system: System[Any], log: str, records: Iterable[tuple[int, Any]], options: Options) -> LogResult:
+    """Judge the numbered records of the log with this name. Raises UsageError for one that cannot be read.
+
+    Real runs are longer than checked ones, so neither the constraint nor the budgets of the system apply.
+    """
+    machine = Machine(system, constraint=False, budgets=False)
+    names = Names(machine)
+    hidden = [call for action in options.hidden for call in names.of_action(action, "--hidden")]
+    reader = Reader(names, log, options.split_by)
+    parts, guesses, visited, is_inexact = Counter[Answer](), Guesses(), 0, False
+    failures: list[tuple[str | None, Validation]] = []
+    with closing(Store(_events(reader, records))) as store:
+        order = options.order or _order_of(store, log)
+        for part in _parts(store, reader):
+            events = store.events(part, order)
+            clock = Clock(machine, events, order)
+            found = validate_stream(Moves(machine, names, clock, hidden), events, order, options.limits)
+            parts[found.answer] += 1
+            visited, is_inexact = visited + found.visited, is_inexact or clock.is_inexact
+            if found.answer is Answer.EXPLAINED:
+                guesses = guesses.plus(found.guesses)
+            else:
+                failures = sorted([*failures, (part, found)], key=_gravity)[:MAX_FAILURES]
+        return LogResult(
+            log=log,
+            options=options,
+            order=order,
+            events=store.count(),
+            unanswered=store.unanswered(),
+            parts=parts,
+            failures=tuple(failures),
+            guesses=guesses,
+            visited=visited,
+            properties=checked_properties(system),
+            ignored=tuple(reader.ignored),
+            not_compared=tuple(sorted(reader.not_compared)),
+            is_inexact=is_inexact,
+        )
+
+
+def _gravity(failure: tuple[str | None, Validation]) -> tuple[int, int]:
+    found = failure[1]
+    return -found.answer.value, found.event.line if found.event else 0
+
+
+def _events(reader: Reader, records: Iterable[tuple[int, Any]]) -> Iterator[tuple[str | None, Event]]:
+    """The events. A log that says nothing would be explained by anything, so it is refused."""
+    says_something = False
+    for line, record in records:
+        part, event = reader.event(line, record)
+        says_something = says_something or bool(event.action or event.args or event.after)
+        says_something = says_something or event.result is not NOT_LOGGED
+        yield part, event
+    if not says_something:
+        others = f", only {', '.join(reader.ignored)}; translate the lines with --parse" if reader.ignored else ""
+        raise UsageError(f"{reader.log}: nothing to validate: no event has action, args, result or after{others}")
+
+
+def _order_of(store: Store, log: str) -> Order:
+    line = store.first_without_time()
+    if line is not None and store.has_durations():
+        advice = "write --order position, or --order time if it may have happened at any time"
+        raise UsageError(f"{log}:{line}: the line has no time, but others have a start and an end; {advice}")
+    return "time" if line is None else "position"
+
+
+def _parts(store: Store, reader: Reader) -> Iterable[str | None]:
+    if not reader.split_by:
+        return [None]
+    if next(store.parts(), None) is None:
+        raise unknown("key or argument", reader.split_by, [*reader.ignored, *KEYS], f"--split-by: {reader.log}")
+    return store.parts()
