@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import gc
 import itertools
-import threading
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from random import Random
 from typing import Any
 
@@ -83,21 +83,19 @@ def test_logs_with_gaps_show_the_bugs(bug: str, without: str) -> None:
 @pytest.mark.parametrize(("bug", "answer"), [("", Answer.EXPLAINED), ("no transaction", Answer.UNEXPLAINED)])
 def test_overlapping_calls_show_a_missing_transaction(bug: str, answer: Answer) -> None:
     """Of two threads that ask for the lock at once, both get it only without a transaction."""
-    locks, ticks, together = Locks(bug), itertools.count(), threading.Barrier(2)
+    locks, ticks, clients = Locks(bug), itertools.count(), ("ann", "bob")
     locks.service.now = lambda: time.sleep(0.002) or 0  # the other thread runs while one reads the clock
+
+    def timed(action: str, client: str) -> Record:
+        start = next(ticks)
+        return called(locks, action, client) | {"start": start / 1e6, "end": next(ticks) / 1e6}
+
     records: list[Record] = []
-
-    def work(client: str) -> None:
-        for action in ("acquire", "write", "release") * 30:
-            together.wait()
-            start = next(ticks)
-            records.append(called(locks, action, client) | {"start": start / 1e6, "end": next(ticks) / 1e6})
-
-    threads = [threading.Thread(target=work, args=(client,)) for client in ("ann", "bob")]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join()
+    with ThreadPoolExecutor(2) as threads:
+        for _ in range(30):
+            records += threads.map(timed, ["acquire"] * 2, clients)
+            records += threads.map(timed, ["write"] * 2, clients)
+            records += (timed("release", client) for client in clients)
 
     assert validated(records).answer is answer
 
