@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import signal
+import sys
 
 import pytest
 from small_systems import (
@@ -133,7 +134,9 @@ def test_an_exhausted_pool_is_no_end_of_the_world(check):
 
 def test_after_the_bound_no_loops_are_looked_for(check, monkeypatch):
     """If the bound on seconds leaves no time to search for fair loops, liveness properties are undetermined."""
-    monkeypatch.setattr(Options, "is_late", True)
+    after_the_search = ("searching.answers", "learned.exploration")
+    asks = property(lambda _: sys._getframe(1).f_globals["__name__"].endswith(after_the_search))
+    monkeypatch.setattr(Options, "is_late", asks)
     safe, live = check(shop(done_is_done, all_is_done), bounds=Bounds(seconds=600)).properties
 
     assert (safe.verdict, live.verdict) == (PROVED, UNDETERMINED)

@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from clusterproof.checker.render.itf import TraceFileError, from_json, read_trace, to_json, write_trace
-from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep, Why, Witness
+from clusterproof.checker.results.trace import Change, Message, Starved, Trace, TraceStep, Why, Witness
 
 text = st.text(max_size=6)
 texts = st.lists(text, max_size=2).map(tuple)
@@ -31,6 +31,13 @@ values = keys | st.lists(keys, max_size=3) | st.dictionaries(keys, keys, max_siz
 FIELDS = {
     Change: {"object_name": text, "path": text, "before": st.none() | text, "after": st.none() | text},
     Witness: {"text": text, "since_step": count, "note": text},
+    Message: {
+        **dict.fromkeys(("text", "sender", "to", "field"), text),
+        "sent": st.just(0),
+        "ended": st.sampled_from([None, 0]),
+        "fate": st.sampled_from(["received", "lost", "in flight"]),
+        "is_copy": st.booleans(),
+    },
     Starved: {"step": text, "enabled_in": count, "loop_states": count},
 }
 
@@ -42,7 +49,7 @@ def tuples_of(kind: type) -> st.SearchStrategy:
 
 FIELDS[Why] = {"says": text, "witnesses": tuples_of(Witness), "notes": texts, "happened": texts, "change": texts}
 FIELDS[TraceStep] = {
-    **dict.fromkeys(("lane", "component", "action", "choices", "doc"), text),
+    **dict.fromkeys(("lane", "component", "action", "choices", "doc", "process"), text),
     "arguments": texts,
     "fault": st.booleans(),
     "at_seconds": st.none() | st.integers(),
@@ -59,6 +66,7 @@ FIELDS[Trace] = {
     "loop_from": st.none(),
     "stutters": st.booleans(),
     "starved": tuples_of(Starved),
+    "messages": tuples_of(Message),
     "why": st.none() | st.builds(Why, **FIELDS[Why]),
     "run": st.dictionaries(text, json_values, max_size=2),
 }

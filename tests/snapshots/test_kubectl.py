@@ -28,7 +28,7 @@ NAMES = '{range .items[*]}{.metadata.name}{"\\t"}{.spec.nodeName}{"\\n"}{end}'
 @cache
 def deployed() -> Instant:
     """Return the built-in example in its first deployed state."""
-    instant: Instant = instant_of_target(Request(), "").instant
+    instant: Instant = instant_of_target(Request(), "")
     return instant
 
 

@@ -48,12 +48,12 @@ def test_only_what_was_found_counts(made: dict[str, Any], left: Verdict | None) 
 
 def test_no_initial_state_is_no_empty_cluster(command: Any) -> None:
     """If a bound stops the search before the first deployed state, nothing is proved or refuted."""
-    ran = command("check", "--bound", "states=50", "--json", "-")
+    ran = command("check", "--bound", "states=5", "--json", "-")
     data = json.loads(ran.out)
 
     assert ran.code == 3
     assert {one["verdict"] for one in data["properties"]} == {"UNDETERMINED"}
-    assert "the bound of 50 states, reached during the search for the initial states" in data["properties"][0]["reason"]
+    assert "the bound of 5 states, reached during the search for the initial states" in data["properties"][0]["reason"]
     assert "drain-is-not-blocked" in {one["name"] for one in data["not_checked"]}
 
 

@@ -388,7 +388,7 @@ def test_errors_name_the_step():
         compiled.evaluate(row, compiled.instances[0])
     with pytest.raises(UserCodeError, match=r"^keeper\[a\]\.fail\(\) raised KeyError: 'a'"):
         compiled.evaluate(row, compiled.instances[3])
-    with pytest.raises(SpecError, match=r"^keeper\[a\]\.answer\(\) returned \['a'\]: an action changes the state"):
+    with pytest.raises(SpecError, match=r"^keeper\[a\]\.answer\(\) returned \['a'\], but declares no result"):
         compiled.evaluate(row, compiled.instances[6])
 
 
