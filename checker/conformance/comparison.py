@@ -2,23 +2,25 @@
 
 from __future__ import annotations
 
-import enum
 import typing
 from collections import deque
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
+from types import GenericAlias
 from typing import Any, Literal
 
 import attrs
 
 from clusterproof.checker.conformance.driver import DriverError
+from clusterproof.checker.logs.values import can_be_paired, is_same, key_names
 from clusterproof.checker.targets.errors import unknown
 from clusterproof.containers import Map, Table
 from clusterproof.data_classes import define, frozen
+from clusterproof.instances import text_of
 from clusterproof.records import hints_of_fields, is_named_tuple
 from clusterproof.serial_numbers import SerialNumber
 from clusterproof.state_class import is_state_class
-from clusterproof.values import HeldSerial, Serial, Timer, is_fresh
+from clusterproof.values import HeldSerial, Serial, is_fresh
 
 FreshIds = Mapping[Any, Literal["equality", "order"]]
 
@@ -36,7 +38,7 @@ class IdPair:
 class Comparison:
     """One comparison. pairs: the ids that are known to belong together; new ones are added.
 
-    partial: a dict may leave out fields and keys.
+    partial: a dict may leave out fields of a record.
     """
 
     fresh_ids: FreshIds
@@ -49,13 +51,39 @@ class Comparison:
             message = f"{path} is a serial number, of which a specification knows only the order.\n"
             raise DriverError(message + '  count in a NewType of int, and write fresh_ids={ThatType: "order"}')
         hint = without_none(hint)
+        is_equal = True
         if specified is not None and real is not None and hint in self.fresh_ids:
             yield from (f"{path} is {real!r}, {why}" for why in self._pair(hint, specified, real))
+        elif (members := self._members(specified, real, hint)) is not None:
+            is_equal = self._have_same_members(*members, path)
         elif (parts := self._parts(specified, real, hint, path)) is not None:
             for part in parts:
                 yield from self.differences(*part)
-        elif not self._is_equal(specified, real, hint):
+        else:
+            is_equal = is_same(specified, real)
+        if not is_equal:
             yield f"{path} is {real!r}, the specification says {specified!r}"
+
+    def _members(self, specified: Any, real: Any, hint: Any) -> tuple[list[Any], list[Any], Any] | None:
+        """The members of both values and their type, if only pairing tells which belong together."""
+        inner = typing.get_args(hint) or (Any,)
+        if isinstance(specified, AbstractSet) and isinstance(real, (AbstractSet, list, tuple, deque)):
+            return sorted(specified, key=repr), list(real), inner[0]
+        if isinstance(specified, Map) and isinstance(real, Mapping) and inner[0] in self.fresh_ids:
+            ours, theirs = ([entry for entry in each.items() if entry[1] is not None] for each in (specified, real))
+            return ours, theirs, GenericAlias(tuple, inner)
+        return None
+
+    def _have_same_members(self, members: Sequence[Any], items: Sequence[Any], hint: Any, path: str) -> bool:
+        """Whether they can be paired. New ids are noted only where a member fits a single item."""
+
+        def fit(member: Any, item: Any) -> bool:
+            return not any(attrs.evolve(self).differences(member, item, hint, path))
+
+        for member in members if self.fresh_ids else ():
+            if len(fitting := [item for item in items if fit(member, item)]) == 1:
+                list(self.differences(member, fitting[0], hint, path))
+        return can_be_paired(members, items, fit)
 
     def _parts(self, specified: Any, real: Any, hint: Any, path: str) -> list[tuple[Any, Any, Any, str]] | None:
         """The parts to compare one by one; None if the values have none, or not the same."""
@@ -67,9 +95,14 @@ class Comparison:
             self._refuse_unknown("field", fields, hints, path)
             if fields.keys() == hints.keys() or (self.partial and isinstance(real, Mapping)):
                 return [(getattr(specified, n), fields[n], hints[n], f"{path}.{n}".lstrip(".")) for n in fields]
-        elif isinstance(specified, Map) and isinstance(real, Mapping) and (self.partial or {*real} == {*specified}):
-            self._refuse_unknown("id", real, specified.ids if isinstance(specified, Table) else specified, path)
-            return [(specified.get(key), real[key], inner[-1] if inner else Any, f"{path}[{key}]") for key in real]
+        elif isinstance(specified, Map) and isinstance(real, Mapping):
+            ids = specified.ids if isinstance(specified, Table) else specified
+            keys = {name: key for key in ids for name in key_names(key)}
+            entries = {keys.get(key_names(key)[0], key): value for key, value in real.items()}
+            self._refuse_unknown("id", entries, ids, path)
+            if len(entries) == len(real) and entries.keys() <= {*ids}:  # a missing key is None, or lost data would pass
+                kind = inner[-1] if inner else Any
+                return [(specified.get(key), entries.get(key), kind, f"{path}[{text_of(key)}]") for key in ids]
         elif isinstance(specified, tuple) and isinstance(real, (tuple, list, deque)) and len(real) == len(specified):
             of = (
                 [*hints_of_fields(cls).values()]
@@ -86,18 +119,6 @@ class Comparison:
         for name in given if self.partial else ():
             if name not in known:
                 raise DriverError(str(unknown(kind, str(name), map(str, known), f"observe(): {path}".rstrip(": "))))
-
-    def _is_equal(self, specified: Any, real: Any, hint: Any) -> bool:
-        if isinstance(specified, AbstractSet) and isinstance(real, AbstractSet):
-            members = set(specified)
-            if (kind := next(iter(typing.get_args(hint)), None)) in self.fresh_ids:
-                members = {real_id(self.pairs, kind, member) for member in members}
-            return members == set(real)
-        if isinstance(specified, enum.Enum):
-            return real in (specified, specified.value, specified.name)
-        if isinstance(specified, Timer):
-            return real in (specified, specified.seconds)
-        return bool(specified == real)
 
     def _pair(self, kind: Any, specified: Any, real: Any) -> Iterator[str]:
         """Note that two ids belong together, or say why they cannot."""

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from attrs import field
 
-from clusterproof.checker.conformance.comparison import Comparison, FreshIds, IdPair, real_id, without_id
+from clusterproof.checker.conformance.comparison import Comparison, FreshIds, IdPair, real_id, without_id, without_none
 from clusterproof.checker.conformance.driver import DriverError
 from clusterproof.checker.conformance.moves import Move
 from clusterproof.checker.conformance.session import Answer
@@ -89,8 +89,8 @@ class Judge:
         if move.call is None or move.call.action is None:
             return [move.seconds] if move.seconds else []
         arguments = list(move.call.args.values())
-        for number, kind in enumerate(move.call.action.parameters.values() if self.fresh_ids else ()):
-            if kind in self.fresh_ids:
+        for number, kind in enumerate(map(without_none, move.call.action.parameters.values())):
+            if kind in self.fresh_ids and arguments[number] is not None:
                 real = {real_id(each.ids, kind, arguments[number]) for each in now}
                 if len(real) > 1 or None in real:
                     return None

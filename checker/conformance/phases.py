@@ -131,7 +131,8 @@ def _written(tester: Tester, texts: Iterable[str]) -> list[Move]:
 
 
 def _pinned(tester: Tester, calls: Sequence[str]) -> Mismatch | None:
-    moves = _written(tester, calls)
+    if not (moves := _written(tester, calls)):
+        raise DriverError("calls is empty, so nothing was tested.\n  list some calls, or leave it out")
     with tester.run() as run:
         for move in moves:
             if run.failure is None and not tester.judge.can_judge(run.now, move):

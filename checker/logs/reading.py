@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import difflib
 import enum
 import io
@@ -10,6 +11,7 @@ import json
 import math
 import re
 import sys
+from collections import deque
 from collections.abc import Callable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from datetime import UTC, datetime
@@ -101,9 +103,11 @@ def plain(value: Any) -> Any:
         return value
     if attrs.has(type(value)):
         value = attrs.asdict(value, recurse=False)
+    elif dataclasses.is_dataclass(type(value)):
+        value = {each.name: getattr(value, each.name) for each in dataclasses.fields(value)}
     if isinstance(value, Mapping):
         return {text_of(key): plain(inner) for key, inner in value.items()}
-    return [plain(each) for each in value] if isinstance(value, list | tuple | AbstractSet) else str(value)
+    return [plain(each) for each in value] if isinstance(value, list | tuple | deque | AbstractSet) else str(value)
 
 
 @define(eq=False)
@@ -131,15 +135,17 @@ class Reader:
             part = args[self.split_by]
             if not self.names.takes(action, self.split_by, place):
                 args = {name: value for name, value in args.items() if name != self.split_by}
-        start, end = _times(record, place)
-        is_open = "start" in record and end is None and not {"result", "after"} & record.keys()
-        ok = record.get("ok", None if is_open else True)
+        is_open = record.get("start") is not None and record.get("end") is None
+        ok = record.get("ok", None if is_open and not {"result", "after"} & record.keys() else True)
+        if ok is None and (record.get("result") is not None or record.get("after")):
+            raise UsageError(f"{place}: ok is null, which means no answer, but the line has one; write true or false")
+        start, end = _times(record, place, is_answered=ok is not None)
         event = Event(
             line=line,
             action=action,
             args=args,
             result=record.get("result", NOT_LOGGED) if ok else NOT_LOGGED,
-            after=(record.get("after") or {}) if ok is not None else {},
+            after=record.get("after") or {},
             ok=ok,
             start=start,
             end=end,
@@ -162,9 +168,13 @@ class Reader:
                 self.ignored += [key][: MAX_IGNORED - len(self.ignored)]
 
 
-def _times(record: Mapping[str, Any], place: str) -> tuple[float | None, float | None]:
-    """The start and the end. A single time is an instant, which has no end."""
+def _times(record: Mapping[str, Any], place: str, *, is_answered: bool) -> tuple[float | None, float | None]:
+    """The start and the end. A single time is an instant, which has no end. `time` stands in for a missing one."""
     time, start, end = (_seconds(record.get(key), f"{place}: {key}") for key in _TIMES)
+    if time is not None and start is None and end is not None and time < end:
+        start = time
+    if time is not None and end is None and start is not None and start < time and is_answered:
+        end = time
     if start is None:
         return time if end is None else end, None
     if end is not None and end < start:

@@ -1,10 +1,14 @@
-"""Compares the values of a specification with what a log says about them, which is JSON and may be partial."""
+"""Compares the values of a specification with what a log says about them, which is JSON and may be partial.
+
+`conforms` has the same rules for single values and for the members of sets.
+"""
 
 from __future__ import annotations
 
 import enum
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
+from numbers import Number
 from typing import Any
 
 import attrs
@@ -12,8 +16,6 @@ import attrs
 from clusterproof.containers import Table
 from clusterproof.instances import text_of
 from clusterproof.values import Timer
-
-_SCALARS = (str, int, float, bool, type(None))
 
 
 def fits(value: Any, logged: Any) -> bool:
@@ -35,7 +37,7 @@ def differences(value: Any, logged: Any, path: str) -> Iterator[tuple[str, Any, 
                 yield from differences(parts[name], inner, below)
             else:
                 yield path, value, logged
-    elif not _is_equal(value, logged):
+    elif not _fits_whole(value, logged):
         yield path, value, logged
 
 
@@ -54,31 +56,41 @@ def _parts(value: Any) -> Mapping[str, Any] | None:
     return value._asdict() if hasattr(value, "_asdict") else None
 
 
-def _is_equal(value: Any, logged: Any) -> bool:
-    if isinstance(value, enum.Enum):
-        return logged is value or logged in (value.name, text_of(value)) or fits(value.value, logged)
-    if isinstance(value, Timer):
-        return value == logged if isinstance(logged, Timer) else fits(value.seconds, logged)
-    if isinstance(value, _SCALARS):
-        return isinstance(value, bool) == isinstance(logged, bool) and bool(logged == value)
+def _fits_whole(value: Any, logged: Any) -> bool:
     if isinstance(value, AbstractSet) and isinstance(logged, list | tuple | AbstractSet):
-        return len(value) == len(logged) and _can_be_paired(value, list(logged))
-    if isinstance(value, Sequence) and isinstance(logged, list | tuple):
+        return can_be_paired(list(value), list(logged), fits)
+    if isinstance(value, tuple | list) and isinstance(logged, list | tuple):
         return len(value) == len(logged) and all(map(fits, value, logged))
-    return type(value) is type(logged) and bool(value == logged)
+    return is_same(value, logged)
 
 
-def _can_be_paired(members: AbstractSet[Any], logged: Sequence[Any]) -> bool:
-    """Whether each member fits another item. A partial record may fit several, so this looks for augmenting paths."""
+def is_same(value: Any, real: Any) -> bool:
+    """Whether a single value of a specification is what the real system says. A truth value is no number.
+
+    >>> is_same(1, 1.0), is_same(1, True), is_same(Timer(5), 5)
+    (True, False, True)
+    """
+    if isinstance(value, enum.Enum):
+        name = real.name if isinstance(real, enum.Enum) else real
+        return name in (value.name, text_of(value)) or fits(value.value, real)
+    if isinstance(value, Timer) and not isinstance(real, Timer):
+        return is_same(value.seconds, real)
+    if isinstance(value, Number) and isinstance(real, Number) and isinstance(value, bool) != isinstance(real, bool):
+        return False
+    return bool(value == real)
+
+
+def can_be_paired(members: Sequence[Any], items: Sequence[Any], fit: Callable[[Any, Any], bool]) -> bool:
+    """Whether members and items fit one to one. One may fit several, so this looks for augmenting paths."""
     paired: dict[int, Any] = {}
 
     def pair(member: Any, tried: set[int]) -> bool:
-        for place, item in enumerate(logged):
-            if place not in tried and fits(member, item):
+        for place, item in enumerate(items):
+            if place not in tried and fit(member, item):
                 tried.add(place)
                 if place not in paired or pair(paired[place], tried):
                     paired[place] = member
                     return True
         return False
 
-    return all(pair(member, set()) for member in members)
+    return len(members) == len(items) and all(pair(member, set()) for member in members)

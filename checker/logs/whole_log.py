@@ -112,15 +112,19 @@ def _gravity(failure: tuple[str | None, Validation]) -> tuple[int, int]:
 
 def _events(reader: Reader, records: Iterable[tuple[int, Any]]) -> Iterator[tuple[str | None, Event]]:
     """The events. A log that says nothing would be explained by anything, so it is refused."""
-    says_something = False
+    says_something = has_answer = False
     for line, record in records:
         part, event = reader.event(line, record)
         says_something = says_something or bool(event.action or event.args or event.after)
         says_something = says_something or event.result is not NOT_LOGGED
+        has_answer = has_answer or event.ok is not None
         yield part, event
     if not says_something:
         others = f", only {', '.join(reader.ignored)}; translate the lines with --parse" if reader.ignored else ""
         raise UsageError(f"{reader.log}: nothing to validate: no event has action, args, result or after{others}")
+    if not has_answer:
+        advice = "give finished calls an end or a result, or write time in place of start"
+        raise UsageError(f"{reader.log}: nothing to validate: no call has an answer, so none must happen; {advice}")
 
 
 def _order_of(store: Store, log: str) -> Order:

@@ -276,6 +276,18 @@ def test_made_up_ids_are_translated() -> None:
     assert "was another Ticket before" in failure(lambda: Cloakrooms(ticket=lambda: "same"), CLOAKROOM, **IDS)
 
 
+def test_a_table_is_observed_by_the_ids_of_the_code() -> None:
+    """The code's own keys are translated, and a lost object is noticed."""
+
+    def seeing(coats: Any) -> type:
+        return type("Seeing", (Cloakrooms,), {"observe": lambda self: {"coats": coats(self)}})
+
+    right = seeing(lambda self: {ticket: {"left": left} for ticket, left in self.coats.items()})
+
+    assert conforms(CLOAKROOM, right, steps=200, **IDS).accepted["fetch"] > 0
+    assert "observed coats is {}" in failure(seeing(lambda _: {}), CLOAKROOM, **IDS)
+
+
 @pytest.mark.parametrize("seconds", [4, 7])
 def test_hidden_steps_happen_in_time(seconds: int) -> None:
     """A coat that is cleared too early or too late is noticed."""
@@ -312,6 +324,7 @@ MISTAKES: dict[str, tuple[Any, dict[str, Any]]] = {
     "dict is no Driver": (dict, {}),
     "nothing was tested": (Jars, {"skip": [add]}),
     "calls: there is no call 'add(1)'": (Jars, {"calls": ["add(1)"]}),
+    "calls is empty": (Jars, {"calls": []}),
     "cannot judge take() here": (Jars, {"calls": ["take()"], "preconditions": [take]}),
     "write a number from 1 to 8": (Jars, {"threads": 0}),
     "Timeless has no method wait": (Timeless, {"system": CLOAKROOM, **IDS}),
