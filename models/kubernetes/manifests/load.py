@@ -56,6 +56,8 @@ from clusterproof.models.kubernetes.objects.other import OtherObject, Secret
 from clusterproof.models.kubernetes.objects.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
 
 KIND_CONFIG = ("kind.x-k8s.io", "Cluster")
+_VARIABLE = re.compile(r"\$[{(A-Z]|{{|\(\(\w+\)\)|__[A-Z]\w*__|%[A-Z_]+%|\"[^\" ]*<\w[\w -]*>[^\" ]*\"")
+"""What a script, a pipeline or the reader of a manual fills in, as a message quotes it."""
 
 Key = tuple[str, str, str, str]
 """The group, kind, namespace and name of an object."""
@@ -161,7 +163,7 @@ class _Loader:
         """What has a variable is not deployed as it is, so Kubernetes never sees the mistake."""
         if not self.keep_going:
             raise error
-        reason = Reason.VARIABLE if re.search(r"\$[{(]|{{", error.message) else Reason.REFUSED
+        reason = Reason.VARIABLE if _VARIABLE.search(error.message) else Reason.REFUSED
         source = Source(error.file, error.line)
         self.omitted.append(Omission(kind=kind, name=name, reason=reason, detail=str(error), source=source))
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from repositories import omitted, read, replicas, workload
+from repositories import chart, needs_helm, omitted, read, replicas, workload
 
 
 @pytest.mark.parametrize(
@@ -91,3 +91,28 @@ def test_one_bad_file_costs_only_itself():
         ("c.yaml:1", "variable"),
         ("d.yaml:6", "variable"),
     ]
+
+
+@pytest.mark.parametrize("name", ["a-((NAME))", "<your name>", "__NAME__", "a-%NAME%", "$NAME", "#@ data.values.name"])
+def test_placeholders_are_no_mistakes(name):
+    """An object that something fills in before Kubernetes sees it is named, but not as refused."""
+    found = read({"a.yaml": workload("a").replace("name: a", f"name: {name}", 1), "web.yaml": workload("web")})
+
+    assert (replicas(found), [each.reason.value for each in found.omitted]) == ({"web": 1}, ["variable"])
+
+
+def test_a_template_as_data():
+    """A file is no template because one of its ConfigMaps has one."""
+    data = "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  a: |\n    name: #@ data.values.name\n"
+
+    assert replicas(read({"web.yaml": workload("web") + data})) == {"web": 1}
+
+
+@needs_helm
+def test_a_chart_with_values_for_each_installation():
+    """Beside many files for stages every file is an environment, and `prod` may end a word."""
+    names = ("eksprod", "eksnonprod", "dev", "qa", "summit")
+    values = {f"shop/values-{name}.yaml": f"web: {{replicas: {count}}}" for count, name in enumerate(names, 2)}
+
+    assert replicas(read({**chart("shop"), **values})) == {"shop-shop": 2}
+    assert replicas(read({}, environment="summit")) == {"shop-shop": 6}

@@ -326,3 +326,40 @@ def test_a_set_that_is_not_evaluated_may_deploy_any_folder(namespace):
     found = read({**go_template(namespace), "c.yaml": argo("c", "apps/c")})
 
     assert (sorted(replicas(found)), omitted(found)) == (["a", "b", "c/c"], [("ApplicationSet", "all", "generator")])
+
+
+@needs_helm
+def test_overrides_in_the_folder_of_an_application():
+    """The file for all Applications and then that for one change the source, and the report names their lines."""
+    helm = {"releaseName": "x", "valuesObject": {"web": {"replicas": 2}}}
+    files = {
+        "charts/shop/.argocd-source.yaml": "path: other\nhelm:\n  valuesObject:\n    web:\n      replicas: 3\n",
+        "charts/shop/.argocd-source-b.yaml": "helm: {releaseName: null, parameters: [{name: web.replicas, value: 4}]}",
+        "argo.yaml": argo("a", "charts/shop", helm=helm) + argo("b", "charts/shop", helm=helm),
+    }
+    found = read({**chart("charts/shop"), **files})
+
+    assert replicas(found) == {"a/x-shop": 3, "b/b-shop": 4}
+    assert place(found, "x-shop", replicas=2) == "web.replicas charts/shop/.argocd-source.yaml:5"
+
+
+@needs_helm
+def test_file_parameters(repository):
+    """A parameter gets the text of its file, which has to be there, and in the repository."""
+    (repository.parent / "private").write_text("3")
+    paths = {"a": "/count", "b": "gone", "c": "../../../private"}
+    helm = {name: {"fileParameters": [{"name": "web.replicas", "path": path}]} for name, path in paths.items()}
+    applications = "".join(argo(name, "charts/shop", helm=each) for name, each in helm.items())
+    found = read({**chart("charts/shop"), "count": "7", "argo.yaml": applications})
+
+    assert replicas(found) == {"a/a-shop": 7}
+    assert omitted(found) == [("Application", name, "rendering failed") for name in "bc"]
+
+
+@pytest.mark.parametrize(("branch", "reason"), [("main", "rendering failed"), ("team", "remote")])
+def test_a_folder_on_another_branch(branch, reason):
+    """A folder that the user's files lack may be on the other branch that its source names."""
+    source = custom(SOURCE, "GitRepository", "team", url=URL, ref={"branch": branch})
+    found = read({"flux.yaml": source + flux("a", "./team", sourceRef={"kind": "GitRepository", "name": "team"})})
+
+    assert omitted(found) == [("Kustomization", "a", reason)]

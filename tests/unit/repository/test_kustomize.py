@@ -141,3 +141,13 @@ def test_charts_in_a_kustomization():
     assert (replicas(found), omitted(found)) == ({"x-a-shop": 3}, [("chart", "db", "remote")])
     assert place(found, "x-a-shop", replicas=2) == "web.replicas app/kustomization.yaml:3"
     assert sorted(each.name for each in Path("app").iterdir()) == ["charts", "kustomization.yaml"]
+
+
+def test_replicas_of_a_workload_in_a_remote_base(server):
+    """An entry of replicas whose workload is not fetched costs nothing, and the others still count."""
+    counts = "replicas: [{name: db, count: 3}, {name: web, count: 5}]\n"
+    overlay = f"resources: [../base, '{server.url}/db.yaml']\nnamePrefix: x-\n{counts}"
+    found = read({**BASE, "prod/kustomization.yaml": overlay})
+
+    assert (replicas(found), omitted(found)) == ({"x-web": 5}, [("base", f"{server.url}/db.yaml", "remote")])
+    assert place(found, "x-web", replicas=2) == "prod/kustomization.yaml:3"

@@ -16,7 +16,7 @@ from typing import Any, cast
 
 from attrs import evolve
 
-from clusterproof.models.kubernetes.manifests.repository.argo import Argo
+from clusterproof.models.kubernetes.manifests.repository.argo import Argo, merged
 from clusterproof.models.kubernetes.manifests.repository.go_templates import evaluated, first_action
 from clusterproof.models.kubernetes.manifests.repository.units import NotRenderedError
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_lines_of, with_scalars, with_text
@@ -74,17 +74,9 @@ def _patched(application: Resource, patch: str) -> Resource:
     """An Application with the result of a `templatePatch`."""
     value = application.value()
     for each in Resource.of_value(patch, application.source).embedded():
-        value = _merged(value, each.value() or {})
+        value = merged(value, each.value() or {})
     node = Resource.of_value(value, application.source).node
     return evolve(application, node=with_lines_of(node, application.node, node.line))
-
-
-def _merged(below: Any, above: Any) -> Any:
-    """Mappings are merged, and all else is replaced."""
-    if not (isinstance(below, dict) and isinstance(above, dict)):
-        return above
-    first, second = cast("Parameters", below), cast("Parameters", above)
-    return {**first, **{key: _merged(first.get(key), each) for key, each in second.items()}}
 
 
 def _parameters(argo: Argo, generator: Resource) -> Iterator[Parameters]:
@@ -95,7 +87,7 @@ def _parameters(argo: Argo, generator: Resource) -> Iterator[Parameters]:
 
     def with_values(parameters: Parameters) -> Parameters:
         values = _mapping(_filled(generator.part(kind, "values"), parameters))
-        return {**parameters, "values": _merged(parameters.get("values"), values)} if values else parameters
+        return {**parameters, "values": merged(parameters.get("values"), values)} if values else parameters
 
     if kind == "list" and not generator.text("list", "elementsYaml"):
         yield from map(_mapping, generator.items("list", "elements"))
@@ -105,7 +97,7 @@ def _parameters(argo: Argo, generator: Resource) -> Iterator[Parameters]:
         yield with_values(_THIS_CLUSTER)
     elif kind == "matrix" and len(both := generator.items("matrix", "generators")) == 2:
         for first in _parameters(argo, both[0]):
-            yield from (_merged(second, first) for second in _parameters(argo, _filled(both[1], first)))
+            yield from (merged(second, first) for second in _parameters(argo, _filled(both[1], first)))
     else:
         raise NotRenderedError(Reason.GENERATOR, kind)
 

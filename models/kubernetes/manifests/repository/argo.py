@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from pathlib import Path
+from typing import Any, cast
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.repository.charts import CHART_FILE, RemoteChart, pulled
@@ -17,12 +18,14 @@ from clusterproof.models.kubernetes.manifests.repository.kustomizations import K
 from clusterproof.models.kubernetes.manifests.repository.kustomize import render_kustomization
 from clusterproof.models.kubernetes.manifests.repository.overlays import overlay
 from clusterproof.models.kubernetes.manifests.repository.units import NotRenderedError, Rendered
-from clusterproof.models.kubernetes.manifests.resources import Resource, in_default_namespace
+from clusterproof.models.kubernetes.manifests.resources import Resource, in_default_namespace, leaves, with_lines_of
+from clusterproof.models.kubernetes.objects import Source
 from clusterproof.models.kubernetes.objects.omissions import Reason
 
 APPLICATION = ("argoproj.io", "Application")
 
 _OVERLAY = {name: name for name in ("commonLabels", "namePrefix", "nameSuffix", "namespace", "patches", "replicas")}
+_TOOLS = ("directory", "helm", "kustomize", "plugin")
 
 
 def sources_of(application: Resource) -> list[Resource]:
@@ -63,11 +66,14 @@ class Argo:
         into.resources = [in_default_namespace(each, namespace) for each in into.resources]
 
     def _render_source(self, application: Resource, source: Resource, into: Rendered) -> None:
-        if "plugin" in source.keys():  # noqa: SIM118  (no dict)
-            raise NotRenderedError(Reason.PLUGIN, f"the plugin {source.text('plugin', 'name')}".strip())
         folder, workspace = self.folder(source), self.kustomizations.workspace
         if not folder.is_dir():
             raise NotRenderedError(Reason.FAILED, f"{source.text('path')} is no folder")
+        for name in ("", f"-{application.name}", f"-{application.namespace}_{application.name}"):
+            if (file := folder / f".argocd-source{name}.yaml").is_file():
+                source = _overridden(source, workspace.document(workspace.inside(file)))
+        if "plugin" in source.keys():  # noqa: SIM118  (no dict)
+            raise NotRenderedError(Reason.PLUGIN, f"the plugin {source.text('plugin', 'name')}".strip())
         is_kustomized = source.keys("kustomize") or (kustomization_in(folder) and not source.keys("helm"))
         if (folder / CHART_FILE).is_file() and (source.text("chart") or not is_kustomized):
             into.folders.add(folder)
@@ -93,30 +99,58 @@ class Argo:
             f"--set{'-string' if each.value('forceString') else ''}={each.text('name')}={_escaped(each.text('value'))}"
             for each in helm.items("parameters")
         )
+        files = (
+            f"--set-file={each.text('name')}={_escaped(str(self._file(application, source, chart, each.text('path'))))}"
+            for each in helm.items("fileParameters")
+        )
         return Release(
             chart=chart,
             name=helm.text("releaseName") or application.name,
             namespace=helm.text("namespace") or application.text("spec", "destination", "namespace"),
             values=(*self._values_files(application, source, chart), *inline),
-            options=tuple(options),
+            options=(*options, *files),
             declared=application.source,
         )
 
     def _values_files(self, application: Resource, source: Resource, chart: Path) -> Iterator[Resource]:
-        workspace = self.kustomizations.workspace
-        references = {f"${each.text('ref')}": each for each in sources_of(application)}
-        for entry in source.items("helm", "valueFiles"):
-            first, _, rest = (text := entry.text()).partition("/")
-            if "://" in text:
-                raise NotRenderedError(Reason.FAILED, f"{text}: values are not downloaded")
-            if first in references:
-                file = self.root(references[first], rest) / rest
-            else:
-                file = self.root(source, source.text("path")) / rest if text.startswith("/") else chart / text
+        for text in (each.text() for each in source.items("helm", "valueFiles")):
+            file = self._file(application, source, chart, text)
             if file.is_file():
-                yield workspace.document(workspace.inside(file))
+                yield self.kustomizations.workspace.document(file)
             elif source.value("helm", "ignoreMissingValueFiles") is not True:
                 raise NotRenderedError(Reason.FAILED, f"there is no file {text}")
+
+    def _file(self, application: Resource, source: Resource, chart: Path, text: str) -> Path:
+        """A file that is named from the chart, from the root of its repository, or from that of another source."""
+        references = {f"${each.text('ref')}": each for each in sources_of(application)}
+        first, _, rest = text.partition("/")
+        if "://" in text:
+            raise NotRenderedError(Reason.FAILED, f"{text}: values are not downloaded")
+        if first in references:
+            file = self.root(references[first], rest) / rest
+        else:
+            file = self.root(source, source.text("path")) / rest if text.startswith("/") else chart / text
+        return self.kustomizations.workspace.inside(file) if file.exists() else file
+
+
+def _overridden(source: Resource, overrides: Resource) -> Resource:
+    """A source with the settings of a file in its folder, which cannot move it.
+
+    Source: https://argo-cd.readthedocs.io/en/stable/user-guide/parameters/#store-overrides-in-git
+    """
+    patch = {key: overrides.value(key) for key in overrides.keys() if key in _TOOLS}  # noqa: SIM118  (no dict)
+    node = Resource.of_value(merged(source.value(), patch), source.source).node
+    places = {path: Source(overrides.file, line) for path, _, line in leaves(overrides.node)}
+    return Resource(with_lines_of(node, source.node, source.node.line), source.file, {**source.setters, **places})
+
+
+def merged(below: Any, above: Any) -> Any:
+    """Mappings are merged, null removes a key that is there, and all else is replaced."""
+    if not (isinstance(below, dict) and isinstance(above, dict)):
+        return above
+    first, second = cast("dict[str, Any]", below), cast("dict[str, Any]", above)
+    both = {**first, **{key: merged(first.get(key), each) for key, each in second.items()}}
+    return {key: each for key, each in both.items() if each is not None or key not in first or key not in second}
 
 
 def _matches(name: str, pattern: str) -> bool:

@@ -25,10 +25,12 @@ from clusterproof.models.kubernetes.manifests.repository.units import CHART, FIL
 
 MIN_ASSEMBLED = 3
 """An example that includes so many kustomizations from outside the examples is how the repository is installed."""
+MIN_STAGED = 4
+"""So many files of values for stages show that a chart has one for each of its installations."""
 
 _EXAMPLES = {"example", "examples", "sample", "samples"}
 _TESTS = {"e2e", "fixtures", "test", "test-data", "testdata", "testing", "tests", "__tests__"}
-_SET_ASIDE = {"archive", "archived", "cue.mod", "deprecated", "experimental", "third_party", "vendor"}
+_SET_ASIDE = {"archive", "archived", "cue.mod", "deprecated", "experimental", "starters", "third_party", "vendor"}
 _FIXTURES = _EXAMPLES | _TESTS | _SET_ASIDE
 _FIXTURES_AT_THE_TOP = {
     "benchmarks",
@@ -175,15 +177,19 @@ class Candidates:
 
 
 def values_of(chart: Path) -> dict[Member, Path]:
-    """The files of values of a chart whose names speak of a stage: values-prod.yaml, values/prod.yaml."""
+    """The files of values of a chart whose names speak of a stage: values-prod.yaml, values/prod.yaml.
+
+    Beside many of these, the other files are environments, too.
+    """
     found: dict[Member, Path] = {}
     for file in sorted((*chart.glob("*.y*ml"), *chart.glob("*/*.y*ml"), *chart.glob("*/*/values.y*ml"))):
         *folders, _ = file.relative_to(chart).parts
         if folders[:1] in ([], ["values"], ["env"], ["envs"], ["environments"]):
             name = re.sub(r"^values[-._]?|[-._]values$", "", file.stem) or "".join(folders[-1:])
-            if stage_of(name) and (folders or name != file.stem):
+            if name and (folders or name != file.stem):
                 found.setdefault(Member(chart, name, optional=True), file)
-    return found
+    staged = {member: file for member, file in found.items() if stage_of(member.name)}
+    return found if len(staged) >= MIN_STAGED else staged
 
 
 def _has_whole_workload(text: str) -> bool:

@@ -31,10 +31,11 @@ _SHARED = {"base", "bases", "common", "components", "shared", "flux-system"}
 def stage_of(name: str) -> str:
     """The stage that a name speaks of, in its usual spelling; empty if none.
 
-    >>> stage_of("eu-prod2"), stage_of("values.pre-prod.yaml"), stage_of("products")
-    ('production', 'preproduction', '')
+    >>> stage_of("eu-prod2"), stage_of("values.pre-prod.yaml"), stage_of("eksprod"), stage_of("products")
+    ('production', 'preproduction', 'production', '')
     """
-    words = re.findall(r"[a-z]+", re.sub(r"\b(pre|non)[-_]", r"\1", name.lower()))
+    joined = re.sub(r"\b(pre|non)[-_]", r"\1", name.lower())
+    words = re.findall(r"[a-z]+", re.sub(r"(?<=[a-z]{2})((?:pre|non)prod|(?<!pre|non)(?<!no)prod)\b", r" \1", joined))
     stages = [_STAGES[word] for word in words if word in _STAGES]
     return next((each for each in stages if each != PRODUCTION), stages[0] if stages else "")
 

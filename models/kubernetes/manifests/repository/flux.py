@@ -141,7 +141,7 @@ class Flux:
         url, ref = (source.text("spec", "url"), source.part("spec", "ref")) if source else ("", reference.part("ref"))
         revision = next(filter(None, map(ref.text, ("commit", "name", "tag", "branch"))), "")
         try:
-            return checkout(self.kustomizations.workspace, url, revision, path)
+            return checkout(self.kustomizations.workspace, url, revision, path, needs_path=True)
         except NotRenderedError:
             if source is None and reference.text("name") not in ("", "flux-system") and "${" not in path:
                 raise self._no_source(reference) from None

@@ -13,13 +13,15 @@ from clusterproof.models.kubernetes.objects.omissions import Reason
 _URL = re.compile(r"^\s*url\s*=\s*(\S+)", re.MULTILINE)
 
 
-def checkout(workspace: Workspace, url: str, revision: str, path: str) -> Path:
+def checkout(workspace: Workspace, url: str, revision: str, path: str, *, needs_path: bool = False) -> Path:
     """The root of the repository in which a path is meant. Raises NotRenderedError.
 
     The user's own repository is read as it is now, whichever revision is named. url: may be empty if it is unknown.
+    needs_path: take another branch for another repository if the path is not in the user's files.
     """
     local = _local_root(workspace, url, path)
-    if local is not None:
+    is_elsewhere = needs_path and url and revision not in ("", "main", "master") and "${" not in path
+    if local is not None and not (is_elsewhere and not (local / path.lstrip("/")).exists()):
         return local
     if not url:
         raise NotRenderedError(Reason.FAILED, f"there is no folder {path}")

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 from collections.abc import Iterator
 from pathlib import Path
@@ -126,6 +127,8 @@ class _Build:
         fields["resources"] += self._charts(kustomization)
         if not self.workspace.settings.fetch and any(map(_takes_from_elsewhere, kustomization.tree())):
             fields["patchesStrategicMerge"], fields["patches"] = [], [*self._optional_patches(kustomization)]
+            counts = map(_optional_replicas, kustomization.written.items("replicas"))
+            fields["replicas"], fields["patchesJson6902"] = [], [*(fields.get("patchesJson6902") or ()), *counts]
         fields = {k: v for k, v in fields.items() if (v != [] or k == "resources") and not k.startswith("helm")}
         if is_top:
             fields["buildMetadata"] = ["originAnnotations"]
@@ -236,6 +239,13 @@ class _Build:
 
 def _takes_from_elsewhere(kustomization: Kustomization) -> bool:
     return bool(kustomization.remote or kustomization.written.items("helmCharts"))
+
+
+def _optional_replicas(entry: Resource) -> object:
+    """An entry of `replicas` as a patch that is applied at the same point, and whose workload may be missing."""
+    patch = [{"op": "add", "path": "/spec/replicas", "value": entry.value("count") or 0}]
+    target = {"kind": "Deployment|ReplicaSet|ReplicationController|StatefulSet", "name": re.escape(entry.text("name"))}
+    return {"patch": json.dumps(patch), "target": target}
 
 
 def _last_cause(message: str, workspace: Workspace) -> str:

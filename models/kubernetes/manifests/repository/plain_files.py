@@ -14,7 +14,7 @@ from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.kinds import is_known_group
 from clusterproof.models.kubernetes.manifests.repository.units import Rendered, listed
 from clusterproof.models.kubernetes.manifests.repository.workspace import Workspace
-from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
 from clusterproof.models.kubernetes.objects import Source
 from clusterproof.models.kubernetes.objects.omissions import Omission, Reason
 
@@ -30,6 +30,8 @@ _TYPE_OF_ALL = re.compile(r"^(?:- )?[\"'{]*(?:apiVersion|kind)\b", re.MULTILINE)
 WORKLOAD = re.compile(
     r"\bkind\"?: *[\"']?(Application|DaemonSet|Deployment|HelmRelease|Kustomization|Rollout|StatefulSet)"
 )
+_YTT = re.compile(r"""^#@ *load\("|^#@overlay/|^[^#"'\n]*: +#@ """, re.MULTILINE)
+"""The templates of ytt are valid YAML, because their code stands in comments."""
 _BEGINNING_BYTES = 4096
 
 
@@ -70,6 +72,7 @@ class PlainFiles:
         try:
             found = self.workspace.resources(file, text)
             is_template = any("{{" in each.name or each.keys("metadata", "name") for each in found)
+            is_template = is_template or (bool(_YTT.search(text)) and not any(map(_has_data, found)))
         except ManifestError:
             found, is_template = [], bool(TEMPLATE.search(text))
             if not is_template and _TYPE_OF_ALL.search(text):
@@ -113,6 +116,11 @@ def _beginning(file: Path) -> bytes:
             return stream.read(_BEGINNING_BYTES)
     except OSError:
         return b"apiVersion"  # it may be a manifest, so the user has to know
+
+
+def _has_data(document: Resource) -> bool:
+    """Whether a document carries templates as its data."""
+    return any("#@" in scalar.text for _, scalar, _ in leaves(document.node))
 
 
 def _is_object(document: Resource) -> bool:
