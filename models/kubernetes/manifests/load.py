@@ -56,7 +56,11 @@ from clusterproof.models.kubernetes.objects.other import OtherObject, Secret
 from clusterproof.models.kubernetes.objects.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
 
 KIND_CONFIG = ("kind.x-k8s.io", "Cluster")
-_VARIABLE = re.compile(r"\$[{(A-Z]|{{|\(\(\w+\)\)|__[A-Z]\w*__|%[A-Z_]+%|\"[^\" ]*<\w[\w -]*>[^\" ]*\"")
+_VARIABLE = re.compile(
+    r"\$[{(A-Z]|{{|\(\(\w+\)\)|__[A-Z]\w*__|%[A-Z_]+%"
+    r'|"[^" ]*<(?!nil>|no value>)\w[\w -]*>[^" ]*"'  # Go prints these two for a value that is missing
+    r'|number, not the string "[A-Z]+_[A-Z_]+"'
+)
 """What a script, a pipeline or the reader of a manual fills in, as a message quotes it."""
 
 Key = tuple[str, str, str, str]
@@ -125,6 +129,7 @@ class _Loader:
     warnings: list[str] = Factory(list)
     misspelt: list[str] = Factory(list)
     omitted: list[Omission] = Factory(list)
+    placeholders: set[str] = Factory(set)
     node_ports: dict[tuple[int, str], Service] = Factory(dict)
 
     def add_documents(self, documents: Iterable[Node], file: str) -> None:
@@ -136,6 +141,7 @@ class _Loader:
         self.warnings += deployed.warnings
         for unit in deployed.units:
             self.omitted += unit.omitted
+            self.placeholders.add(unit.placeholders)
             for error in unit.errors:
                 self._refuse(error, "file", error.file)
         resources = deployed.resources
@@ -160,10 +166,11 @@ class _Loader:
                 self._refuse(moved or error, resource.kind or "object", resource.name)
 
     def _refuse(self, error: ManifestError, kind: str, name: str) -> None:
-        """What has a variable is not deployed as it is, so Kubernetes never sees the mistake."""
+        """What has a variable or a placeholder is not deployed as it is, so Kubernetes never sees the mistake."""
         if not self.keep_going:
             raise error
         reason = Reason.VARIABLE if _VARIABLE.search(error.message) else Reason.REFUSED
+        reason = Reason.VALUES if error.file in self.placeholders else reason
         source = Source(error.file, error.line)
         self.omitted.append(Omission(kind=kind, name=name, reason=reason, detail=str(error), source=source))
 

@@ -116,3 +116,17 @@ def test_a_chart_with_values_for_each_installation():
 
     assert replicas(read({**chart("shop"), **values})) == {"shop-shop": 2}
     assert replicas(read({}, environment="summit")) == {"shop-shop": 6}
+
+
+def test_tests_beside_a_demo_are_no_environment():
+    """The folders `test` and `demo` alone are no stages, so their files are not read."""
+    files = {"test/a.yaml": workload("a"), "demo/b.yaml": workload("b"), "k8s/web.yaml": workload("web")}
+
+    assert replicas(read(files)) == {"web": 1}
+
+
+def test_a_placeholder_for_a_number():
+    """A name in capitals where a number belongs is a variable, and a missing value of a template is a mistake."""
+    found = read({"a.yaml": workload("a", "NUM_NODES"), "b.yaml": workload("b", "<nil>")})
+
+    assert omitted(found) == [("Deployment", "a", "variable"), ("Deployment", "b", "refused")]

@@ -21,7 +21,14 @@ from clusterproof.models.kubernetes.manifests.repository.kustomizations import (
     kustomization_in,
 )
 from clusterproof.models.kubernetes.manifests.repository.plain_files import CHECK_FILE, TEMPLATE, WORKLOAD, text_of
-from clusterproof.models.kubernetes.manifests.repository.units import CHART, FILES, KUSTOMIZATION, UNREADABLE, Unit
+from clusterproof.models.kubernetes.manifests.repository.units import (
+    CHART,
+    FILES,
+    KUSTOMIZATION,
+    UNREADABLE,
+    Skipped,
+    Unit,
+)
 
 MIN_ASSEMBLED = 3
 """An example that includes so many kustomizations from outside the examples is how the repository is installed."""
@@ -48,6 +55,7 @@ _FIXTURES_AT_THE_TOP = {
 """Further down, these may be names of applications."""
 _IN_A_CHART = {"charts", "ci", "crds", "files", "templates", "values"}
 _FLUX, _ARGO = "kustomize.toolkit.fluxcd.io/v", "argoproj.io/v1alpha1"
+_APPLIED = re.compile(r"\b(?:kubectl +apply +-k|kubectl +kustomize|kustomize +build) +[\"']?([\w./:-]+)")
 _APPLICATION = re.compile(r"^kind: *[\"']?Application(Set)?\b", re.MULTILINE)
 
 
@@ -63,11 +71,11 @@ class Candidate:
 
 @define(eq=False)
 class Candidates:
-    """The candidates of a folder. unused: the manifests beside a kustomization that does not include them."""
+    """The candidates of a folder. skipped: the units that are ruled out before anything is rendered."""
 
     kustomizations: Kustomizations
     found: list[Candidate] = Factory(list)
-    unused: list[Unit] = Factory(list)
+    skipped: dict[Unit, Skipped] = Factory(dict)
     assembling: list[Candidate] = Factory(list)
     _deploys: dict[Path, bool] = Factory(dict)
 
@@ -138,6 +146,12 @@ class Candidates:
         """An example may show how to use a kustomization, which is still a unit; an overlay replaces its base."""
         included = {one for each in written if not self.is_fixture(each.folder) for one in each.below.values()}
         in_fixtures = {one for each in written for one in each.below.values() if self.is_fixture(one.folder)}
+        if variants := self._documented_variants([each for each in written if each not in included]):
+            wanted = Path(self.kustomizations.workspace.settings.environment).resolve()
+            chosen = next((each for each in variants if each.folder == wanted), variants[0])
+            others = [each for each in variants if each is not chosen]
+            self.skipped |= {self._unit(KUSTOMIZATION, each.folder): Skipped.VARIANT for each in others}
+            included = {*included, *others} - {chosen}
         for each in written:
             if each in included or each in in_fixtures or each.is_component:
                 continue
@@ -146,6 +160,18 @@ class Candidates:
             assembled = [one for one in each.below.values() if not self.is_fixture(one.folder)]
             if _EXAMPLES.intersection(self._parts(each.folder)[-1:]) and len(assembled) >= MIN_ASSEMBLED:
                 self.assembling.append(self.found[-1])
+
+    def _documented_variants(self, tops: list[Kustomization]) -> list[Kustomization]:
+        """The base that the README applies first, and its neighbours that only change it, if there are several."""
+        folder = self.kustomizations.workspace.folder
+        found = _APPLIED.search(text_of(folder / "README.md"))
+        named = Path(found[1] if found else "").parts
+        bases = {one for each in tops for one in each.below.values() if folder in one.folder.parents}
+        for base in (one for one in bases if named[-len(parts := one.folder.relative_to(folder).parts) :] == parts):
+            overlays = [each for each in tops if base in each.below.values() and not self.is_fixture(each.folder)]
+            if len(overlays) > 1 and all(_only_changes(each, base) for each in overlays):
+                return [base, *overlays]
+        return []
 
     def _is_chart(self, folder: Path, templates: list[Path]) -> bool:
         """A chart without any braces and dependencies consists of plain manifests."""
@@ -172,7 +198,7 @@ class Candidates:
                 is_apart = stage_of(file.stem) and WORKLOAD.search(text_of(file))
                 folders.setdefault(file if is_apart else file.parent, []).append(file)
             elif not self.is_fixture(file) and _has_whole_workload(text_of(file)):
-                self.unused.append(self._unit(FILES, file))
+                self.skipped[self._unit(FILES, file)] = Skipped.UNUSED
         self.found += (Candidate(self._unit(FILES, path), path, inside) for path, inside in folders.items())
 
 
@@ -190,6 +216,13 @@ def values_of(chart: Path) -> dict[Member, Path]:
                 found.setdefault(Member(chart, name, optional=True), file)
     staged = {member: file for member, file in found.items() if stage_of(member.name)}
     return found if len(staged) >= MIN_STAGED else staged
+
+
+def _only_changes(overlay: Kustomization, base: Kustomization) -> bool:
+    """Whether an overlay stands beside its only base, is no environment, and makes no copy under other names."""
+    is_copy = any(map(overlay.written.text, ("namespace", "namePrefix", "nameSuffix")))
+    is_neighbour = overlay.folder.parent == base.folder.parent and len(overlay.below) == 1
+    return is_neighbour and not (is_copy or stage_of(overlay.folder.name))
 
 
 def _has_whole_workload(text: str) -> bool:

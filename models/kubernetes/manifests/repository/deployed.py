@@ -167,7 +167,7 @@ class _Search:
         for each in candidates.found:
             if each not in chosen and candidates.runs_pods(each):
                 self.deployment.skipped[each.unit] = Skipped.ENVIRONMENT if each in real else Skipped.FIXTURE
-        self.deployment.skipped |= dict.fromkeys(candidates.unused, Skipped.UNUSED)
+        self.deployment.skipped |= candidates.skipped
         return sorted(chosen, key=self._preference)
 
     @property

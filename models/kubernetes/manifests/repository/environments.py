@@ -165,6 +165,8 @@ def _among_stages(path: Path, neighbours: list[Path]) -> Member | None:
     """dev beside prod, or eu-dev among folders of which most speak of stages."""
     names = [each.stem for each in neighbours if each.name not in _SHARED]
     staged = [each for each in names if stage_of(each)]
+    if {each.lower() for each in staged} <= {"demo", "test", "testing"}:  # as in any source tree
+        return None
     if path.stem.lower() in _STAGES and any(each.lower() in _STAGES for each in staged if each != path.stem):
         return Member(path.parent, path.stem)
     if path.is_dir() and len(staged) > len(names) / 2 and len({*map(stage_of, staged)}) > 1:

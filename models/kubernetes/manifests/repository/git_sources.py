@@ -49,11 +49,15 @@ def folder_in(workspace: Workspace, root: Path, path: str) -> Path:
     raise NotRenderedError(Reason.VARIABLE if "${" in path else Reason.FAILED, f"there is no folder {path}")
 
 
+def own_names(workspace: Workspace) -> set[str]:
+    """The names of the user's repository in lower case: those of its remotes, else that of its folder."""
+    return {*map(_name, _remotes(workspace.root))} or {workspace.root.name.lower()}
+
+
 def _local_root(workspace: Workspace, url: str, path: str) -> Path | None:
     """An address means the user's repository if a remote has the same name; without remotes, if the path is there."""
-    own = {_name(each) for each in _remotes(workspace.root)}
-    is_own = _name(url) in (own or {workspace.root.name.lower()})
-    if url and not is_own and (own or not path.strip("./")):
+    is_own = _name(url) in own_names(workspace)
+    if url and not is_own and (_remotes(workspace.root) or not path.strip("./")):
         return None
     folder = workspace.folder if workspace.folder.is_dir() else workspace.folder.parent
     roots = (workspace.root, folder, *folder.parents) if path.strip("./") else (workspace.root,)

@@ -18,6 +18,7 @@ from clusterproof.models.kubernetes.manifests.repository.environments import Env
 from clusterproof.models.kubernetes.manifests.repository.flux import HELM_RELEASE, KUSTOMIZATION, Flux, artifacts_of
 from clusterproof.models.kubernetes.manifests.repository.kustomizations import Kustomizations
 from clusterproof.models.kubernetes.manifests.repository.units import (
+    CHART,
     FILES,
     UNREADABLE,
     NotRenderedError,
@@ -76,7 +77,11 @@ class Deployment:
     _followed: dict[Key, Rendered] = field(init=False, factory=dict)
 
     def add(self, new: Rendered, parent: Rendered | None = None) -> None:
-        """Accept a unit, unless it is a variant of an earlier one."""
+        """Accept a unit, unless it is a variant of an earlier one. Loose Services yield to a chart with workloads."""
+        is_product = new.unit.kind == CHART and any(each.kind in WORKLOADS for each in new.resources)
+        while is_product and (loose := self._variant_of(new)) and _has_only_services(loose):
+            self._remove(loose)
+            self.skipped[loose.unit] = Skipped.VARIANT
         other = self._variant_of(new) or (None if parent else repeated_by(new, self.parents))
         if other is not None:
             self._skip_variant(new, other)
@@ -206,6 +211,10 @@ class Deployment:
                 if each.unit.path and self.environments.excludes(each.unit.path):
                     self._remove(each)
                     self.skipped[each.unit] = Skipped.VARIANT
+
+
+def _has_only_services(unit: Rendered) -> bool:
+    return unit.unit.kind == FILES and all(each.kind == "Service" for each in unit.resources)
 
 
 def _is_patch(deployer: Resource) -> bool:

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.repository.charts import CHART_FILE
+from clusterproof.models.kubernetes.manifests.repository.git_sources import own_names
 from clusterproof.models.kubernetes.manifests.repository.helm import Release, render_release
 from clusterproof.models.kubernetes.manifests.repository.units import NotRenderedError, Rendered
 from clusterproof.models.kubernetes.manifests.repository.workspace import Workspace
@@ -39,6 +40,8 @@ def render_chart(
         )
         render_release(workspace, release, into)
         into.values = [*map(workspace.shown, (*examples, *files))]
+        into.project = name if name in own_names(workspace) else ""
+        into.placeholders = workspace.shown(chart / "values.yaml") if own_namespace and not files else ""
 
     given = [Path(each).resolve() for each in workspace.settings.values]
     try:

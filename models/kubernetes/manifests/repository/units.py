@@ -53,6 +53,8 @@ class Rendered:
 
     omitted: the parts of it that are missing. errors: why some of its files cannot be read. values: the files of values
     that were chosen for a chart. folders: those of the kustomizations, charts and manifests that it has read.
+    For a chart that nothing deploys, project: its name, if that is the repository's, too; placeholders: its
+    values.yaml, if it is one of several units and nobody gives it values.
     """
 
     unit: Unit
@@ -62,6 +64,8 @@ class Rendered:
     warnings: list[str] = Factory(list)
     values: list[str] = Factory(list)
     folders: set[Path] = Factory(set)
+    project: str = ""
+    placeholders: str = ""
 
     def is_in(self, other: Rendered) -> bool:
         """Whether another unit has read the same files."""
