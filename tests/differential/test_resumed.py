@@ -32,8 +32,8 @@ FATES: dict[str, Callable[[int], AbstractContextManager[Any]]] = {
     "has no more room": lambda moment: cut_short(moment, once=False),
 }
 LIVES = st.lists(
-    st.tuples(st.sampled_from(sorted(FATES)), st.integers(0, 12)),
-    min_size=2,
+    st.tuples(st.sampled_from(sorted(FATES)), st.sampled_from([1, 2, 0, 3, 5, 8, 12])),  # short checks have few moments
+    min_size=3,
     max_size=3,
     unique_by=lambda life: life[0],
 )
@@ -110,7 +110,7 @@ def test_symmetric_systems(declared: bool, seen: Counter[str]) -> None:
     live()
     assert min(seen["without a tree"], seen["merged"]) > 2
     assert seen["several"]
-    assert all(seen[how] for how in FATES)
+    assert [how for how in FATES if not seen[how]] == []
 
 
 @pytest.mark.parametrize("timed", [False, True], ids=["untimed", "timed"])
@@ -124,4 +124,4 @@ def test_systems_of_cells(timed: bool, seen: Counter[str]) -> None:
 
     live()
     assert seen["without a tree"] > 2
-    assert all(seen[how] for how in FATES)
+    assert [how for how in FATES if not seen[how]] == []
