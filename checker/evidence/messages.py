@@ -47,12 +47,12 @@ def _operations(compiled: Compiled, path: Path, number: int) -> list[Operation]:
         compiled.evaluator.run_action(instance.action, instance.arguments, path.rows[number - 1], str(instance))
     branches: dict[int, list[Operation]] = {}
     for operation in operations:
-        if ", ".join(operation.choices) == label:
+        if ", ".join(operation.choices) in (label, label.rpartition(" #")[0] or label):  # see told_apart
             branches.setdefault(id(operation.choices), []).append(operation)
     if not branches:
         return []
     after = compiled.schema.state(path.rows[number])
-    # Equal messages in different places of a queue have the same label.
+    # Equal messages in different places of a queue have the same choices.
     fitting = (each for each in branches.values() if each[-1].held == getattr(after, each[-1].network.field))
     return next(fitting, next(iter(branches.values())))
 

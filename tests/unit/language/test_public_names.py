@@ -68,10 +68,11 @@ def test_public_methods_are_explained(modules: dict[str, ast.Module]):
 
 
 def test_the_language_knows_no_engine(modules: dict[str, ast.Module]):
-    """No module of the language imports the checker, a model or a property."""
+    """No module of the language imports the checker, a model or a property, but the one that exports `conforms`."""
     imported = {
         f"{name}: {node.module}"
         for name, tree in modules.items()
+        if name != "conformance"
         for node in ast.walk(tree)
         if isinstance(node, ast.ImportFrom) and node.module
         if node.module.startswith(("clusterproof.checker", "clusterproof.models", "clusterproof.properties"))
