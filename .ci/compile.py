@@ -26,7 +26,7 @@ from typing import Any
 from unittest import mock
 
 ROOT = Path(__file__).resolve().parents[1]
-FOLDER = ROOT / "checker" / "engines" / "learned" / "machine_code"
+FOLDER = ROOT / "checker" / "search" / "engines" / "learned" / "machine_code"
 TRIPLES = {"linux-x86_64": "x86_64-unknown-linux-gnu", "linux-aarch64": "aarch64-unknown-linux-gnu"}
 """LLVM's names of the kinds of machines."""
 
@@ -68,7 +68,7 @@ def used() -> dict[str, tuple[Any, Any]]:
     """What the loops are called with: functions and arguments, by the name of the machine code."""
     from support.systems.all_loops import run_all_loops
 
-    from clusterproof.checker.engines.learned.machine_code.machine_code import MachineCode
+    from clusterproof.checker.search.engines.learned.machine_code.machine_code import MachineCode
 
     found: dict[str, tuple[Any, Any]] = {}
     entry = MachineCode._entry
@@ -97,7 +97,7 @@ def link(objects: dict[str, bytes]) -> bytes:
 
 def libraries() -> dict[Path, bytes]:
     """The content of each library, by its file."""
-    from clusterproof.checker.engines.learned.machine_code import code_store
+    from clusterproof.checker.search.engines.learned.machine_code import code_store
 
     pieces = used()
     with mock.patch.object(code_store, "cached", lambda _, make: make()):  # no cached object file takes part

@@ -14,8 +14,8 @@ import attrs
 from clusterproof import Bounds, System
 from clusterproof.checker.explore import explore_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.compiled import Compiled
 from clusterproof.models import mini_cluster
+from clusterproof.runtime.compiled import Compiled
 
 WALKING_SECONDS = 10.0
 FINDING_SECONDS = 30.0

@@ -18,18 +18,18 @@ import attrs
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
-from clusterproof.checker.checking.selection import instances_of, out_of_scope, selected
-from clusterproof.checker.evidence.building import build_trace
-from clusterproof.checker.evidence.replay import ReplayError, step_text
+from clusterproof.checker.check.selection import instances_of, out_of_scope, selected
 from clusterproof.checker.render.text import trace_text
-from clusterproof.checker.searching.answers import Counterexample
-from clusterproof.checker.searching.memo import Memo
-from clusterproof.checker.searching.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
-from clusterproof.checker.searching.search import Path
+from clusterproof.checker.search.replay.building import build_trace
+from clusterproof.checker.search.replay.replay import ReplayError, step_text
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.shared.memo import Memo
+from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
 from clusterproof.checker.testing import WIDTH, PropertyFailed
-from clusterproof.compiled import Compiled
 from clusterproof.errors import SpecError
-from clusterproof.instances import PropertyInstance, Step, Steps
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance, Step, Steps
 from clusterproof.system import System
 
 CHECKED = ("always", "step")

@@ -17,9 +17,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from os import PathLike
 from typing import Any
 
-from clusterproof.checker.check import AUTO_ORDERS, check_system
-from clusterproof.checker.evidence.pinned import broken_along, properties_named
-from clusterproof.checker.evidence.replay import (
+from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
+from clusterproof.checker.render.text import trace_text
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.replay.pinned import broken_along, properties_named
+from clusterproof.checker.search.replay.replay import (
     START_SEED,
     ReplayError,
     replay_steps,
@@ -27,12 +31,8 @@ from clusterproof.checker.evidence.replay import (
     step_text,
     steps_written,
 )
-from clusterproof.checker.render.text import trace_text
-from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.symmetry.exchanged import with_exchanged_states
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds, System
 
 WIDTH = 100

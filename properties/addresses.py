@@ -9,7 +9,7 @@ from clusterproof import Claims, StepInfo, always, always_eventually, claim, ste
 from clusterproof.models.kubernetes.components.addresses import address_availability, has_answered
 from clusterproof.models.kubernetes.components.endpoints import Availability
 from clusterproof.models.kubernetes.components.wanted_pods import is_wanted
-from clusterproof.models.kubernetes.initial.settled_services import is_settled
+from clusterproof.models.kubernetes.setup.initial.settled_services import is_settled
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import AddressId, TargetGroupId
 from clusterproof.properties.services import REPAIRS

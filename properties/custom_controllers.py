@@ -9,10 +9,10 @@ from __future__ import annotations
 from typing import Any
 
 from clusterproof import Claims, Property, StepInfo, always, claim, eventually_always, step
-from clusterproof.external_inputs import calls_user_code
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod
 from clusterproof.models.kubernetes.state.names import CustomObjectId, PodId
+from clusterproof.runtime.external_inputs import calls_user_code
 
 _PODS = "exactly the pods that the object asks for are there"
 

@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.components.endpoints import (
 )
 from clusterproof.models.kubernetes.components.wanted_pods import is_wanted
 from clusterproof.models.kubernetes.decisions.service_ports import Target
-from clusterproof.models.kubernetes.initial.settled_services import is_settled
+from clusterproof.models.kubernetes.setup.initial.settled_services import is_settled
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, EndpointCondition
 from clusterproof.models.kubernetes.state.names import EntryServiceId, PodId, ServiceId
 

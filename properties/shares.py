@@ -1,6 +1,6 @@
 """The share of a node's resources that a workload may use when groups of workloads are checked separately.
 
-Source: the project's own; see models/kubernetes/initial/groups.py for what follows from it.
+Source: the project's own; see models/kubernetes/setup/initial/groups.py for what follows from it.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from clusterproof import Claims, Property, always, claim
-from clusterproof.models.kubernetes.initial.groups import ObjectName, Share
+from clusterproof.models.kubernetes.setup.initial.groups import ObjectName, Share
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import EntryServiceId, NodeId, ServiceId
 

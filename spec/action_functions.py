@@ -9,10 +9,10 @@ from collections.abc import Iterable
 from typing import Any, TypeVar, overload
 
 from clusterproof.errors import SpecError
-from clusterproof.optional_arguments import is_optional
-from clusterproof.ordered_sets import OrderedSet, has_no_order, ordered
-from clusterproof.recorder import FUNCTIONS_AND_ITERATORS, Disabled, current_recorder
-from clusterproof.serial_numbers import SerialNumber
+from clusterproof.runtime.optional_arguments import is_optional
+from clusterproof.runtime.ordered_sets import OrderedSet, has_no_order, ordered
+from clusterproof.runtime.recorder import FUNCTIONS_AND_ITERATORS, Disabled, current_recorder
+from clusterproof.runtime.serial_numbers import SerialNumber
 
 T = TypeVar("T")
 

@@ -12,10 +12,10 @@ from attrs import field
 
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import DroppedClaimError, SpecError
-from clusterproof.ordered_sets import ordered
-from clusterproof.recorder import current_recorder
-from clusterproof.records import SIMPLE
-from clusterproof.source_lines import at, current_line
+from clusterproof.runtime.ordered_sets import ordered
+from clusterproof.runtime.recorder import current_recorder
+from clusterproof.runtime.records import SIMPLE
+from clusterproof.runtime.source_lines import at, current_line
 
 S = TypeVar("S")
 S_contra = TypeVar("S_contra", contravariant=True)

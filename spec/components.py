@@ -11,11 +11,11 @@ from typing import Any, Concatenate, Generic, ParamSpec, TypeVar, overload
 
 from attrs import Factory, field
 
-from clusterproof.action_outcomes import outcomes_of
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.fairness import Fairness
-from clusterproof.recorder import current_recorder
+from clusterproof.runtime.action_outcomes import outcomes_of
+from clusterproof.runtime.recorder import current_recorder
 
 S = TypeVar("S")
 P = ParamSpec("P")

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, NoReturn, TypeVar
 
 from clusterproof.counting import Arguments, Countable
 from clusterproof.errors import SpecError
-from clusterproof.ordered_sets import ordered
-from clusterproof.recorder import current_recorder, refuse_comparison
-from clusterproof.set_algebra import SetAlgebra, refuse_in_place
+from clusterproof.runtime.ordered_sets import ordered
+from clusterproof.runtime.recorder import current_recorder, refuse_comparison
+from clusterproof.runtime.set_algebra import SetAlgebra, refuse_in_place
 from clusterproof.state_class import is_state_class
 
 K = TypeVar("K")

@@ -19,16 +19,16 @@ from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar, TypeVarTuple
 
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
-from clusterproof.external_inputs import is_built_in
-from clusterproof.fold_cache import FoldCache
-from clusterproof.folds import Fold, FoldPart, code_key
-from clusterproof.ordered_sets import has_no_order
-from clusterproof.recorder import Reader, Recorder, current_recorder
-from clusterproof.records import parts_of
+from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.fold_cache import FoldCache
+from clusterproof.runtime.folds import Fold, FoldPart, code_key
+from clusterproof.runtime.ordered_sets import has_no_order
+from clusterproof.runtime.recorder import Reader, Recorder, current_recorder
+from clusterproof.runtime.records import parts_of
 from clusterproof.state_class import is_state_class
 
 if TYPE_CHECKING:
-    from clusterproof.shapes import Shape
+    from clusterproof.runtime.shapes import Shape
 
 K = TypeVar("K")
 Arguments = TypeVarTuple("Arguments")

@@ -7,7 +7,7 @@ from typing import Any, TypeVar
 
 from clusterproof.claims import Property
 from clusterproof.components import Action
-from clusterproof.external_inputs import is_built_in
+from clusterproof.runtime.external_inputs import is_built_in
 
 F = TypeVar("F", bound=Callable[..., Any])
 

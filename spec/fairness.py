@@ -11,7 +11,7 @@ from clusterproof.errors import SpecError
 
 if TYPE_CHECKING:
     from clusterproof.components import Action, Component
-    from clusterproof.instances import Instance
+    from clusterproof.runtime.instances import Instance
 
 
 class Fairness(enum.Enum):

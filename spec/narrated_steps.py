@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 
 from clusterproof.data_classes import frozen
-from clusterproof.recorder import current_recorder
+from clusterproof.runtime.recorder import current_recorder
 
 
 @frozen

@@ -26,9 +26,9 @@ from typing import Any, Literal, NamedTuple, TypeVar, get_args, get_origin
 from clusterproof.action_functions import choose, require
 from clusterproof.components import Action, Component
 from clusterproof.errors import SpecError
-from clusterproof.pushdown import among
-from clusterproof.recorder import current_recorder
-from clusterproof.records import hints_of_fields, without_views
+from clusterproof.runtime.pushdown import among
+from clusterproof.runtime.recorder import current_recorder
+from clusterproof.runtime.records import hints_of_fields, without_views
 
 M = TypeVar("M")
 

@@ -18,13 +18,13 @@ import attrs
 from attrs import field
 
 from clusterproof.claims import Claims, Property, claim
-from clusterproof.compiled import Compiled
 from clusterproof.components import unbounded
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError, impure
-from clusterproof.external_inputs import calls_user_code, external_inputs_of, function_behind
 from clusterproof.fairness import Fairness, FairnessGroup
-from clusterproof.instances import Instance
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.external_inputs import calls_user_code, external_inputs_of, function_behind
+from clusterproof.runtime.instances import Instance
 from clusterproof.system import System
 
 S = TypeVar("S")

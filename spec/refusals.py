@@ -8,11 +8,11 @@ from pathlib import Path
 from typing import Literal
 
 from clusterproof.data_classes import frozen
-from clusterproof.recorder import PoolExhausted
+from clusterproof.runtime.recorder import PoolExhausted
 
 Cause = Literal["require", "component", "budget", "pool", "last", "constraint"]
 
-_LANGUAGE = Path(__file__).parent
+_LANGUAGE = (Path(__file__).parent, Path(__file__).with_name("runtime"))
 
 
 @frozen(kw_only=True)
@@ -43,6 +43,6 @@ def refusal_of(stop: BaseException) -> Refusal:
     if isinstance(stop, PoolExhausted):
         return Refusal(cause="pool", says=f"{stop.pool} has no free id")
     lines = [(frame.f_code.co_filename, line) for frame, line in traceback.walk_tb(stop.__traceback__)]
-    file, line = next((each for each in reversed(lines) if Path(each[0]).parent != _LANGUAGE), lines[-1])
+    file, line = next((each for each in reversed(lines) if Path(each[0]).parent not in _LANGUAGE), lines[-1])
     source = linecache.getline(file, line).strip()
     return Refusal(cause="require", says="a requirement is false", place=f"{Path(file).name}:{line}", source=source)

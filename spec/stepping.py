@@ -9,14 +9,14 @@ from typing import Any, Generic, TypeVar
 from attrs import evolve, field
 
 from clusterproof.claims import StepInfo
-from clusterproof.compiled import Compiled
 from clusterproof.components import Action, unbounded
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
-from clusterproof.instances import Instance, PropertyInstance
-from clusterproof.machine_states import State, ValueTables
-from clusterproof.outcomes import Outcome
 from clusterproof.refusals import Refusal, refusal_of
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance, PropertyInstance
+from clusterproof.runtime.machine_states import State, ValueTables
+from clusterproof.runtime.outcomes import Outcome
 from clusterproof.system import BrokenClaim, System
 
 __all__ = ["BrokenClaim", "Call", "Machine", "Refusal", "State", "Step"]

@@ -9,7 +9,7 @@ from clusterproof.claims import Property
 from clusterproof.components import Action, Component, unbounded
 from clusterproof.errors import SpecError
 from clusterproof.fairness import Promise
-from clusterproof.ordered_sets import ordered
+from clusterproof.runtime.ordered_sets import ordered
 
 if TYPE_CHECKING:
     from clusterproof.system import System

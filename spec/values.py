@@ -6,7 +6,7 @@ from typing import Annotated, Final, NoReturn
 
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
-from clusterproof.recorder import current_recorder, refuse_comparison
+from clusterproof.runtime.recorder import current_recorder, refuse_comparison
 
 
 @frozen(eq=False)

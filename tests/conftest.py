@@ -63,7 +63,7 @@ def _short_audit(request: pytest.FixtureRequest) -> Iterator[None]:
     is_whole = is_thorough() or bool(ABOUT_AUDITS & {request.path.name, request.path.parent.name})
     with pytest.MonkeyPatch.context() as patch:
         if not is_whole:
-            patch.setattr("clusterproof.checker.audit.steps_for", lambda _: 1)
+            patch.setattr("clusterproof.checker.check.audit.steps_for", lambda _: 1)
         yield
 
 

@@ -23,10 +23,10 @@ from clusterproof.checker.cli.input_options import add_input_options, input_fiel
 from clusterproof.checker.cli.part_option import add_part_option
 from clusterproof.checker.cli.ray_option import add_ray_option
 from clusterproof.checker.cli.validate_options import VALIDATE_HELP, add_validate_options
+from clusterproof.checker.inputs.targets import request as requests
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.request import DRAIN, ActionChoice, Request
 from clusterproof.checker.reports.finding_options import add_finding_options
-from clusterproof.checker.targets import request as requests
-from clusterproof.checker.targets.errors import UsageError, unknown
-from clusterproof.checker.targets.request import DRAIN, ActionChoice, Request
 
 TARGET_HELP = "a built-in system, a check file, a folder of manifests, or FILE.py:system"
 

@@ -10,10 +10,10 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from clusterproof.checker.cli.arguments import COMMANDS, parse
+from clusterproof.checker.inputs.targets.errors import UsageError, one_line, shown
 from clusterproof.checker.reports.output import NOT_WRITTEN, standard_output
 from clusterproof.checker.reports.workflow_log import guarded_log, is_github, send_command
 from clusterproof.checker.running.errors import USAGE_ERROR, message_and_code
-from clusterproof.checker.targets.errors import UsageError, one_line, shown
 
 INTERRUPTED = 3
 BROKEN_PIPE = 141  # the exit code of a program that this signal ends: 128 + SIGPIPE

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import argparse
 
-from clusterproof.checker.processes import cores
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import is_number
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import is_number
+from clusterproof.checker.search.processes.tasks import cores
 
 
 def add_cores_option(parser: argparse._ActionsContainer) -> None:

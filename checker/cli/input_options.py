@@ -8,10 +8,10 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from clusterproof.checker.inputs.targets.errors import UsageError, dashed
+from clusterproof.checker.inputs.targets.live import CONTEXT, LIVE, LIVE_NODES, LiveCluster, read_cluster
+from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, piped_texts, refuse_unused_options, render, texts_of
 from clusterproof.checker.stages import stage
-from clusterproof.checker.targets.errors import UsageError, dashed
-from clusterproof.checker.targets.live import CONTEXT, LIVE, LIVE_NODES, LiveCluster, read_cluster
-from clusterproof.checker.targets.programs import KUSTOMIZE, piped_texts, refuse_unused_options, render, texts_of
 
 
 def add_input_options(parser: argparse._ActionsContainer) -> None:
@@ -86,15 +86,15 @@ def input_fields(options: argparse.Namespace) -> dict[str, Any]:
 
 def _rendering(options: argparse.Namespace, manifests: Sequence[str]) -> dict[str, Any]:
     """The fields of a Request for the inputs that programs may render. A folder may also be given as the target."""
-    from clusterproof.checker.targets import builtins
+    from clusterproof.checker.inputs.targets import builtins
 
     target = getattr(options, "target", "")
     is_folder = target and dashed(target) not in builtins.names() and os.path.isdir(target)  # noqa: PTH112 (never raises)
     names = [*([target] if is_folder else []), *manifests]
     if not (names or options.values or options.environment):
         return {}
+    from clusterproof.checker.inputs.repository.workspace import Settings
     from clusterproof.models.kubernetes.manifests.files import read_text
-    from clusterproof.models.kubernetes.manifests.repository.workspace import Settings
 
     for file in options.values:
         read_text(Path(file))

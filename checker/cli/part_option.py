@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import argparse
 
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import is_number
-from clusterproof.checker.targets.subject import Part
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import is_number
+from clusterproof.checker.inputs.targets.subject import Part
 
 
 def add_part_option(parser: argparse._ActionsContainer) -> None:

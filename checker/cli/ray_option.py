@@ -9,11 +9,11 @@ from contextlib import contextmanager
 from importlib.util import find_spec
 from typing import TYPE_CHECKING
 
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.reports.words import counted
-from clusterproof.checker.targets.errors import UsageError
 
 if TYPE_CHECKING:
-    from clusterproof.checker.searching.machines import Machines
+    from clusterproof.checker.search.shared.machines import Machines
 
 ADDRESS = r"auto|(ray://)?([\w.-]+|\[[0-9a-fA-F:]+\]):(?P<port>[0-9]{1,5})"
 """The addresses of running clusters. For some others, such as `local`, Ray would start a new one."""
@@ -49,7 +49,7 @@ def machines_at(address: str | None, say: Callable[[str], None]) -> Iterator[Mac
     if address is None:
         yield None
         return
-    from clusterproof.checker.remote.cluster import ConnectError, connected
+    from clusterproof.checker.search.ray.cluster import ConnectError, connected
 
     said: set[str] = set()
 

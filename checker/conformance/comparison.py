@@ -12,13 +12,13 @@ from typing import Any, Literal
 import attrs
 
 from clusterproof.checker.conformance.driver import DriverError
+from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.logs.values import can_be_paired, is_same, key_names
-from clusterproof.checker.targets.errors import unknown
 from clusterproof.containers import Map, Table
 from clusterproof.data_classes import define, frozen
-from clusterproof.instances import text_of
-from clusterproof.records import hints_of_fields, is_named_tuple
-from clusterproof.serial_numbers import SerialNumber
+from clusterproof.runtime.instances import text_of
+from clusterproof.runtime.records import hints_of_fields, is_named_tuple
+from clusterproof.runtime.serial_numbers import SerialNumber
 from clusterproof.state_class import is_state_class
 from clusterproof.values import HeldSerial, Serial, is_fresh
 

@@ -9,10 +9,10 @@ from collections.abc import Collection, Iterable
 from typing import Any, TypeVar
 
 from clusterproof.checker.conformance.driver import HOOKS, INVISIBLE, Driver, DriverError
-from clusterproof.checker.targets.errors import unknown
+from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.components import Action
 from clusterproof.data_classes import frozen
-from clusterproof.instances import text_of
+from clusterproof.runtime.instances import text_of
 from clusterproof.stepping import Call, Machine
 from clusterproof.system import System
 

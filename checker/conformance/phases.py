@@ -31,8 +31,8 @@ from clusterproof.checker.conformance.random_runs import can_shorten, shortened,
 from clusterproof.checker.conformance.reports import Failure, Mismatch, Reached
 from clusterproof.checker.conformance.runs import Tester
 from clusterproof.checker.conformance.session import Session
-from clusterproof.checker.searching.answers import has_clock
-from clusterproof.checker.searching.marks import marks_named_by
+from clusterproof.checker.search.shared.answers import has_clock
+from clusterproof.checker.search.shared.marks import marks_named_by
 from clusterproof.stepping import Machine
 from clusterproof.system import System
 

@@ -12,9 +12,9 @@ from clusterproof.checker.conformance.comparison import without_none
 from clusterproof.checker.conformance.moves import Move
 from clusterproof.checker.conformance.oracle import Explanations, Oracle, Outcome, result_type
 from clusterproof.checker.conformance.session import Answer, own_line
+from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import counted
-from clusterproof.checker.targets.errors import shown
 from clusterproof.components import Action
 from clusterproof.data_classes import define, frozen
 

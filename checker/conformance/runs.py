@@ -13,7 +13,7 @@ from clusterproof.checker.conformance.oracle import Explanations, Oracle, Outcom
 from clusterproof.checker.conformance.reports import Failure, Reached, Row, answered, listed, state_rows, why_wrong
 from clusterproof.checker.conformance.session import Answer, Session
 from clusterproof.data_classes import define
-from clusterproof.instances import text_of
+from clusterproof.runtime.instances import text_of
 
 
 @define(eq=False, kw_only=True)

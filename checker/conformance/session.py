@@ -18,7 +18,7 @@ from attrs import field
 
 from clusterproof.checker.conformance.driver import Driver, DriverError
 from clusterproof.data_classes import define, frozen
-from clusterproof.source_lines import at
+from clusterproof.runtime.source_lines import at
 
 _SHORT = reprlib.Repr()
 _SHORT.maxstring = _SHORT.maxother = 80

@@ -7,7 +7,6 @@ from collections.abc import Iterable, Mapping
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.clusters.workloads import full_name, replicas_of
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.second_pods import Evidence, may_run_twice
 from clusterproof.checker.drill.fixes.fix import Yaml
@@ -16,8 +15,9 @@ from clusterproof.checker.drill.fixes.search import Effect
 from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.simulation.timeline import FOREVER
 from clusterproof.checker.drill.warnings.slow_starts import killed_while_starting
+from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.system import Diagnosis
 
 

@@ -6,7 +6,6 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import bare_name
 from clusterproof.checker.drill.application_drill import ApplicationResult, ProposedFix
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.independence import are_independent
@@ -19,6 +18,7 @@ from clusterproof.checker.drill.parallel import Runner
 from clusterproof.checker.drill.report.words import length
 from clusterproof.checker.drill.simulation.cluster import DrilledCluster
 from clusterproof.checker.drill.simulation.room import with_unlimited_room
+from clusterproof.checker.inputs.clusters.workloads import bare_name
 
 MAX_ROUNDS = 5
 """The limit on drills of the whole cluster. If they do not confirm the fixes, all of them become questions."""

@@ -7,16 +7,16 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import workloads_of
 from clusterproof.checker.drill.applications.grouping import Application
+from clusterproof.checker.inputs.clusters.workloads import workloads_of
+from clusterproof.checker.inputs.repository.deployed import Deployed
+from clusterproof.checker.inputs.repository.units import listed
+from clusterproof.checker.inputs.targets.omissions import choices, fixtures, sentence, summary
 from clusterproof.checker.reports.words import counted
-from clusterproof.checker.targets.omissions import choices, fixtures, sentence, summary
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.manifests.repository.deployed import Deployed
-from clusterproof.models.kubernetes.manifests.repository.units import listed
-from clusterproof.models.kubernetes.objects import Manifests
-from clusterproof.models.kubernetes.objects.omissions import Omission, Reason
-from clusterproof.models.kubernetes.objects.operators import makes_pods
+from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.api.operators import makes_pods
 
 MAX_DETAILS = 3
 WITHOUT_PODS = {

@@ -8,14 +8,14 @@ from typing import Literal
 
 import attrs
 
-from clusterproof.checker.clusters.workers import zones_of
-from clusterproof.checker.clusters.workloads import Workload
 from clusterproof.checker.drill.script import EventStep, Script, Site
 from clusterproof.checker.drill.scripts import workloads
 from clusterproof.checker.drill.scripts.nodes import REBOOT, START, replacement, upgrade
+from clusterproof.checker.inputs.clusters.workers import zones_of
+from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.components import faults
-from clusterproof.models.kubernetes.objects import NodeSpec
 
 CONTROL_PLANE_SECONDS = 600
 """The time for which a stopped control plane is away."""

@@ -6,14 +6,14 @@ from collections.abc import Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.clusters.dependencies.dependency import Dependency, Purpose, service_name
-from clusterproof.checker.clusters.dependencies.discovery import Dependencies, find_dependencies
-from clusterproof.checker.clusters.dependencies.modelled import needs_of
-from clusterproof.checker.clusters.workloads import full_name
 from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.checker.targets.request import Request
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.objects.needs import Need
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose, service_name
+from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies, find_dependencies
+from clusterproof.checker.inputs.clusters.dependencies.modelled import needs_of
+from clusterproof.checker.inputs.clusters.workloads import full_name
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.needs import Need
 
 
 def drilled_dependencies(

@@ -6,9 +6,9 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TypeVar
 
-from clusterproof.checker.processes import Processes, processes_for
-from clusterproof.checker.searching.machines import Machines, Share, ShowProgress
-from clusterproof.checker.searching.time_left import TimeLeft
+from clusterproof.checker.search.processes.tasks import Processes, processes_for
+from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
+from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define
 from clusterproof.system import Bounds
 

@@ -6,14 +6,6 @@ from collections.abc import Sequence
 
 import attrs
 
-from clusterproof.checker.clusters.assumed_size import workers_and_zones
-from clusterproof.checker.clusters.dependencies.discovery import Dependencies
-from clusterproof.checker.clusters.inputs import Inputs, read_inputs, read_topology
-from clusterproof.checker.clusters.node_pools import pools_of
-from clusterproof.checker.clusters.parameters import SIZES
-from clusterproof.checker.clusters.room import shortage
-from clusterproof.checker.clusters.traffic import traffic_of
-from clusterproof.checker.clusters.workloads import full_name, workloads_of
 from clusterproof.checker.drill.application_drill import (
     Setting,
 )
@@ -48,21 +40,29 @@ from clusterproof.checker.drill.warnings.notes import (
 from clusterproof.checker.drill.warnings.placement import together_now
 from clusterproof.checker.drill.warnings.resources import assumed_disks, assumed_scale
 from clusterproof.checker.drill.warnings.wrong_selectors import never_answering
+from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
+from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
+from clusterproof.checker.inputs.clusters.node_pools import pools_of
+from clusterproof.checker.inputs.clusters.parameters import SIZES
+from clusterproof.checker.inputs.clusters.room import shortage
+from clusterproof.checker.inputs.clusters.traffic import traffic_of
+from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_of
+from clusterproof.checker.inputs.targets.builtins import built_in_request
+from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.object_names import the_object
+from clusterproof.checker.inputs.targets.omissions import sentence, summary
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
+from clusterproof.checker.inputs.targets.resolving import is_cluster
+from clusterproof.checker.inputs.targets.startup import DEFAULT as DEFAULT_STARTUP
+from clusterproof.checker.inputs.targets.startup import startup_seconds
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.acceptance import accepted_by
 from clusterproof.checker.reports.findings import listed
 from clusterproof.checker.reports.words import counted
 from clusterproof.checker.stages import stage
-from clusterproof.checker.targets.builtins import built_in_request
-from clusterproof.checker.targets.errors import UsageError, dashed, unknown
-from clusterproof.checker.targets.object_names import the_object
-from clusterproof.checker.targets.omissions import sentence, summary
-from clusterproof.checker.targets.request import DrillChoice, Request
-from clusterproof.checker.targets.resolving import is_cluster
-from clusterproof.checker.targets.startup import DEFAULT as DEFAULT_STARTUP
-from clusterproof.checker.targets.startup import startup_seconds
+from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
-from clusterproof.models.kubernetes.objects import Manifests
 
 EXAMPLE = "shop"
 """The built-in application that is drilled by default."""

@@ -6,7 +6,6 @@ from collections.abc import Mapping, Sequence
 
 from attrs import Factory
 
-from clusterproof.checker.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.drill.application_drill import (
     ApplicationResult,
 )
@@ -14,8 +13,9 @@ from clusterproof.checker.drill.coverage import Coverage
 from clusterproof.checker.drill.events import Event
 from clusterproof.checker.drill.fixes.pause_fixes import MissingPause
 from clusterproof.checker.drill.outcomes.outcome import ServiceResult
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.answers import Answer, findings
-from clusterproof.checker.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
 

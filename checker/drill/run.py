@@ -8,7 +8,6 @@ from typing import Any
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.drill.application_drill import (
     ApplicationResult,
     Setting,
@@ -46,9 +45,10 @@ from clusterproof.checker.drill.warnings.notes import (
 )
 from clusterproof.checker.drill.warnings.placement import crowded_together, fewer_workers
 from clusterproof.checker.drill.warnings.traffic import traffic_notes
-from clusterproof.checker.processes import cores
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.acceptance import Accepted, unknown_object_warnings, with_accepted
-from clusterproof.checker.targets.request import Request
+from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
 

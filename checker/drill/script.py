@@ -8,11 +8,11 @@ import attrs
 from attrs import Factory
 
 from clusterproof import Action
-from clusterproof.checker.clusters.node_pools import Pools
-from clusterproof.checker.clusters.workloads import Workload
 from clusterproof.checker.drill.applications.scalers import Scaler
+from clusterproof.checker.inputs.clusters.node_pools import Pools
+from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId
 

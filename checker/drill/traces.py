@@ -18,17 +18,17 @@ from clusterproof.checker.drill.simulation.cluster import DrilledCluster
 from clusterproof.checker.drill.simulation.placements import Placement, Source
 from clusterproof.checker.drill.simulation.player import Player
 from clusterproof.checker.drill.simulation.world import why_unanswered
-from clusterproof.checker.evidence.building import build_run, shown_steps
-from clusterproof.checker.evidence.replay import ReplayError
-from clusterproof.checker.evidence.whole_run import Run
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import TraceFileError, write_trace
 from clusterproof.checker.reports.shared_traces import as_file, with_relative_paths
 from clusterproof.checker.results.trace import DRILL, Trace
-from clusterproof.checker.simulator import LimitError
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.resolving import expanded
+from clusterproof.checker.search.replay.building import build_run, shown_steps
+from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.replay.whole_run import Run
+from clusterproof.checker.search.simulator import LimitError
 
 MAX_SIZE = 60
 """Pods times nodes. A trace has whole states, which grow with this product."""

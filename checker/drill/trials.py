@@ -10,7 +10,6 @@ from functools import lru_cache
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import full_name, replicas_of
 from clusterproof.checker.drill.application_drill import ApplicationResult, application_result
 from clusterproof.checker.drill.applications.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.applications.grouping import Application, parts_of
@@ -27,9 +26,10 @@ from clusterproof.checker.drill.simulation.placements import Placement, Source
 from clusterproof.checker.drill.simulation.player import Player
 from clusterproof.checker.drill.simulation.room import with_unlimited_room
 from clusterproof.checker.drill.simulation.timeline import FOREVER
-from clusterproof.checker.simulator import LimitError
+from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of
+from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 
 SMALL_CLUSTER = 12
 """Up to this many nodes, a trial always includes the neighbours if room is short. In larger clusters that is slow."""

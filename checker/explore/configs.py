@@ -14,7 +14,7 @@ from hypothesis import HealthCheck, Phase, Verbosity, given, settings
 from hypothesis import seed as seeded
 from hypothesis import strategies as st
 
-from clusterproof.checker.walks.swarm import STRATEGIES, SwarmConfig
+from clusterproof.checker.search.walks.swarm import STRATEGIES, SwarmConfig
 
 T = TypeVar("T")
 

@@ -12,8 +12,8 @@ from typing import Any
 
 from hypothesis.database import ExampleDatabase
 
-from clusterproof.checker.searching.answers import Counterexample
-from clusterproof.checker.walks.candidates import stem_of
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.walks.candidates import stem_of
 from clusterproof.data_classes import define, frozen
 
 VERSION = 1

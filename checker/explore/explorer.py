@@ -13,7 +13,7 @@ from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.profiles import PROFILES, Profile
 from clusterproof.checker.explore.scopes import ScopeChoice
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.searching.options import Progress
+from clusterproof.checker.search.shared.options import Progress
 from clusterproof.errors import SpecError
 from clusterproof.system import Bounds, System
 

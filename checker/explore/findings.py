@@ -6,12 +6,12 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from attrs import field
 
-from clusterproof.checker.searching.answers import Counterexample
-from clusterproof.checker.searching.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
-from clusterproof.checker.walks.context import WalkContext
-from clusterproof.checker.walks.monitor import PropertyStatus
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
+from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.monitor import PropertyStatus
 from clusterproof.data_classes import define
-from clusterproof.instances import PropertyInstance
+from clusterproof.runtime.instances import PropertyInstance
 
 Key = tuple[str, str, str, str]
 """Identifies a property and its object in all scopes: name, object, kind, and description."""

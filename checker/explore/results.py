@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 
 import attrs
 
-from clusterproof.checker.checking.assumptions import assumptions_of, declared_marks
-from clusterproof.checker.checking.selection import (
+from clusterproof.checker.check.assumptions import assumptions_of, declared_marks
+from clusterproof.checker.check.selection import (
     instances_of,
     out_of_scope,
     result_for,
@@ -18,8 +18,6 @@ from clusterproof.checker.checking.selection import (
     undetermined_if_unchecked,
     with_traces,
 )
-from clusterproof.checker.evidence.building import build_run
-from clusterproof.checker.evidence.replay import ReplayError, steps_named
 from clusterproof.checker.explore.database import StoredCounterexample
 from clusterproof.checker.explore.findings import Finding, Key, key_of
 from clusterproof.checker.explore.tally import Tally
@@ -29,14 +27,16 @@ from clusterproof.checker.results.result import Exploration as Explored
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.answers import Answer, Counterexample
-from clusterproof.checker.searching.fixed_claims import MAY_CLAIM_MORE, may_claim_more
-from clusterproof.checker.searching.memory import peak_mib
-from clusterproof.checker.searching.search import Path, StepName
-from clusterproof.checker.walks.candidates import stem_of, try_steps
-from clusterproof.checker.walks.context import WalkContext
-from clusterproof.checker.walks.monitor import PropertyStatus
-from clusterproof.instances import PropertyInstance
+from clusterproof.checker.search.replay.building import build_run
+from clusterproof.checker.search.replay.replay import ReplayError, steps_named
+from clusterproof.checker.search.shared.answers import Answer, Counterexample
+from clusterproof.checker.search.shared.breadth_first import Path, StepName
+from clusterproof.checker.search.shared.fixed_claims import MAY_CLAIM_MORE, may_claim_more
+from clusterproof.checker.search.shared.memory import peak_mib
+from clusterproof.checker.search.walks.candidates import stem_of, try_steps
+from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.monitor import PropertyStatus
+from clusterproof.runtime.instances import PropertyInstance
 
 if TYPE_CHECKING:
     from clusterproof.checker.explore.exploration import Exploration

@@ -16,19 +16,19 @@ from attrs import field
 from clusterproof.checker.explore.configs import drawn_configs
 from clusterproof.checker.explore.profiles import Profile
 from clusterproof.checker.explore.scopes import ScopeContexts
-from clusterproof.checker.graphs.liveness import Starved
-from clusterproof.checker.searching.answers import Counterexample, located
-from clusterproof.checker.searching.monitor import LIVENESS
-from clusterproof.checker.searching.search import Path
-from clusterproof.checker.walks.context import WalkContext
-from clusterproof.checker.walks.fair_suffix import fair_suffix, liveness_violations
-from clusterproof.checker.walks.swarm import SwarmConfig
-from clusterproof.checker.walks.walk import Walk, Walker
+from clusterproof.checker.search.graphs.liveness import Starved
+from clusterproof.checker.search.shared.answers import Counterexample, located
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.shared.monitor import LIVENESS
+from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.fair_suffix import fair_suffix, liveness_violations
+from clusterproof.checker.search.walks.swarm import SwarmConfig
+from clusterproof.checker.search.walks.walk import Walk, Walker
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError, impure
-from clusterproof.plain_values import plain_identity
-from clusterproof.records import identity_of
-from clusterproof.schema import differing_slots
+from clusterproof.runtime.plain_values import plain_identity
+from clusterproof.runtime.records import identity_of
+from clusterproof.runtime.schema import differing_slots
 
 FIRST_ROUND, LONGEST_ROUND = 4, 256
 """The number of configurations in a round. The upper limit bounds the memory."""

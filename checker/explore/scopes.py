@@ -8,12 +8,12 @@ from typing import Any
 
 from attrs import Factory
 
-from clusterproof.checker.checking.selection import instances_of, out_of_scope, selected
-from clusterproof.checker.symmetry.declared import check_symmetry
-from clusterproof.checker.walks.context import WalkContext
-from clusterproof.compiled import Compiled
+from clusterproof.checker.check.selection import instances_of, out_of_scope, selected
+from clusterproof.checker.search.symmetry.declared import check_symmetry
+from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import UserCodeError
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import System
 
 MANY_VALUES = 100_000

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from clusterproof.checker.explore import results
 from clusterproof.checker.explore.findings import Finding, key_of
-from clusterproof.checker.walks.shrink import for_any_object, shrunk
+from clusterproof.checker.search.walks.shrink import for_any_object, shrunk
 
 if TYPE_CHECKING:
     from clusterproof.checker.explore.exploration import Exploration

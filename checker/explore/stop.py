@@ -18,7 +18,7 @@ from clusterproof.checker.results.stop_reason import (
     seconds_bound,
     states_bound,
 )
-from clusterproof.checker.searching.memory import resident_bytes, size_text
+from clusterproof.checker.search.shared.memory import resident_bytes, size_text
 from clusterproof.data_classes import define
 
 SHARE_OF_SHRINKING = 0.3

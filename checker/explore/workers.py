@@ -20,10 +20,10 @@ from typing import NoReturn
 
 from attrs import field
 
-from clusterproof.checker.child_processes import ignore_ctrl_c
 from clusterproof.checker.explore.rounds import Rounds, WalkReport
-from clusterproof.checker.processes import processes_for, start_method
-from clusterproof.checker.searching.memory import free_bytes, resident_bytes
+from clusterproof.checker.search.processes.children import ignore_ctrl_c
+from clusterproof.checker.search.processes.tasks import processes_for, start_method
+from clusterproof.checker.search.shared.memory import free_bytes, resident_bytes
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 

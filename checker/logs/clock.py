@@ -16,8 +16,8 @@ from attrs import evolve
 from clusterproof.checker.logs.events import Event
 from clusterproof.checker.logs.nodes import Guesses, Node
 from clusterproof.checker.logs.orders import Entry, Order
-from clusterproof.checker.searching.answers import has_clock
-from clusterproof.schema import patch
+from clusterproof.checker.search.shared.answers import has_clock
+from clusterproof.runtime.schema import patch
 from clusterproof.stepping import Machine, State, Step
 from clusterproof.values import Timer
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.logs.events import NOT_LOGGED, Event
 from clusterproof.checker.logs.values import fits, key_names
-from clusterproof.checker.targets.errors import UsageError, unknown
 from clusterproof.components import Action
-from clusterproof.instances import text_of
-from clusterproof.shapes import Shape, ids_text
+from clusterproof.runtime.instances import text_of
+from clusterproof.runtime.shapes import Shape, ids_text
 from clusterproof.stepping import Call, Machine
 
 MAX_REMEMBERED = 10_000

@@ -6,12 +6,12 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.evidence.building import build_run
-from clusterproof.checker.evidence.replay import ReplayError
 from clusterproof.checker.logs.nodes import Node
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.searching.search import Path, StepName
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.replay.building import build_run
+from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.shared.breadth_first import Path, StepName
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.stepping import State, Step
 from clusterproof.system import System
 

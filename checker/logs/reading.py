@@ -21,14 +21,14 @@ from typing import Any
 import attrs
 from attrs import field
 
+from clusterproof.checker.inputs.targets.errors import MAX_WORD_LENGTH, UsageError, one_line
 from clusterproof.checker.logs.events import NOT_LOGGED, Event
 from clusterproof.checker.logs.names import Names
-from clusterproof.checker.targets.errors import MAX_WORD_LENGTH, UsageError, one_line
 from clusterproof.data_classes import define
 from clusterproof.errors import UserCodeError
-from clusterproof.instances import text_of
-from clusterproof.shapes import short_text
-from clusterproof.source_lines import at, line_of
+from clusterproof.runtime.instances import text_of
+from clusterproof.runtime.shapes import short_text
+from clusterproof.runtime.source_lines import at, line_of
 
 Parse = Callable[[str], Mapping[str, Any] | None]
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from clusterproof.checker.evidence.differences import HIDDEN, state_values
 from clusterproof.checker.logs.events import Event
 from clusterproof.checker.logs.nodes import Node
 from clusterproof.checker.logs.successors import Successors, differing_fields, has_result
+from clusterproof.checker.search.replay.differences import HIDDEN, state_values
 from clusterproof.data_classes import frozen
 from clusterproof.stepping import Call, State
 

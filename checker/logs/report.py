@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.logs.nodes import Guesses
 from clusterproof.checker.logs.reasons import Nearest
 from clusterproof.checker.logs.validation import Answer, Validation
 from clusterproof.checker.logs.whole_log import LogResult
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.targets.errors import shown
-from clusterproof.instances import text_of
+from clusterproof.runtime.instances import text_of
 
 Row = tuple[str, str]
 """A heading and its text. The heading of an answer is its name; the others are indented."""

@@ -13,7 +13,7 @@ from clusterproof.checker.logs.names import Names
 from clusterproof.checker.logs.nodes import Guesses, Node
 from clusterproof.checker.logs.values import differences, fits
 from clusterproof.data_classes import define
-from clusterproof.evaluation import Evaluation
+from clusterproof.runtime.evaluation import Evaluation
 from clusterproof.stepping import Call, Machine, State, Step
 
 

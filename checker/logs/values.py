@@ -14,7 +14,7 @@ from typing import Any
 import attrs
 
 from clusterproof.containers import Table
-from clusterproof.instances import text_of
+from clusterproof.runtime.instances import text_of
 from clusterproof.values import Timer
 
 

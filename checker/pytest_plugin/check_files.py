@@ -11,8 +11,11 @@ from typing import Any
 
 import pytest
 
-from clusterproof.checker.checking.selection import instances_of, selected
-from clusterproof.checker.processes import cores
+from clusterproof.checker.check.selection import instances_of, selected
+from clusterproof.checker.inputs.targets.division import with_only_properties
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import expanded
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.pytest_plugin.gaps import gap_items
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.render.text import trace_text
@@ -30,12 +33,9 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.checking import check_subject, prepare_subject
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.one_check import OneCheck
-from clusterproof.checker.targets.division import with_only_properties
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.resolving import expanded
-from clusterproof.checker.targets.subject import Subject
+from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.checker.testing import WIDTH, PropertyFailed
-from clusterproof.compiled import Compiled
+from clusterproof.runtime.compiled import Compiled
 
 Key = tuple[str, str]
 """The name of a property, and the object that it is about."""

@@ -16,12 +16,12 @@ from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.words import cell, circumstances, duration
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
-from clusterproof.checker.processes import cores
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.pytest_plugin.gaps import gap_items
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.gaps import omission_gaps
 from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.targets.request import Request
+from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.checker.testing import PropertyFailed
 from clusterproof.data_classes import define
 

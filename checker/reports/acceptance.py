@@ -13,11 +13,11 @@ from typing import Any
 
 from attrs import evolve
 
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.object_names import objects_called
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.checker.reports.answers import Answer, name_of
-from clusterproof.checker.targets.errors import UsageError, unknown
-from clusterproof.checker.targets.object_names import objects_called
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.startup import duration_seconds
 from clusterproof.data_classes import frozen
 
 ANNOTATION = "clusterproof/accept"

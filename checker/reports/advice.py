@@ -7,15 +7,15 @@ from itertools import chain
 
 import attrs
 
+from clusterproof.checker.inputs.targets.builtins import DEFAULT
+from clusterproof.checker.inputs.targets.request import DEFAULT_SECONDS, FaultChoice, Request
+from clusterproof.checker.inputs.targets.resolving import is_python
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.evidence_files import Evidence
 from clusterproof.checker.reports.words import MANAGED, command_of, file_command
 from clusterproof.checker.results.result import NO_MACHINE_CODE, CheckResult
 from clusterproof.checker.results.stop_reason import GROWS, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.targets.builtins import DEFAULT
-from clusterproof.checker.targets.request import DEFAULT_SECONDS, FaultChoice, Request
-from clusterproof.checker.targets.resolving import is_python
-from clusterproof.checker.targets.subject import Subject
 from clusterproof.suggested_changes import SuggestedChange
 
 MAX_COMMANDS = 4
@@ -79,7 +79,7 @@ def _with_more_workers(
     missing = any(SuggestedChange.of(line).adds_nodes for why in reasons if why for line in why.change)
     if not missing or asked.nodes or asked.cluster or "workers" in asked.settings:
         return
-    from clusterproof.checker.clusters.assumed_size import workers_and_zones
+    from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 
     workers = max(MORE_WORKERS, *workers_and_zones(subject.applied[0]))
     larger = {**asked.settings, "control_plane": "managed", "workers": str(workers)}

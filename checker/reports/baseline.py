@@ -9,12 +9,12 @@ from pathlib import Path
 
 from attrs import evolve
 
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.reports.answers import Answer, alerts, findings
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import counted
-from clusterproof.checker.targets.errors import UsageError
 
 COLUMN = 10
 

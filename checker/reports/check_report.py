@@ -11,6 +11,7 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import is_expected
 from clusterproof.checker.reports.destinations import destinations_of, inputs_of
 from clusterproof.checker.reports.details import details
@@ -28,7 +29,6 @@ from clusterproof.checker.reports.words import counted
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import NOTHING_CHECKED, FailOn, Verdict, exit_code
-from clusterproof.checker.targets.subject import Subject
 
 
 def check_report(

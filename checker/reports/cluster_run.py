@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import Any
 
-from clusterproof.checker.evidence.building import seconds_of
-from clusterproof.checker.evidence.whole_run import Run
-from clusterproof.checker.searching.search import StepName
+from clusterproof.checker.search.replay.building import seconds_of
+from clusterproof.checker.search.replay.whole_run import Run
+from clusterproof.checker.search.shared.breadth_first import StepName
 from clusterproof.data_classes import frozen
-from clusterproof.instances import text_of
+from clusterproof.runtime.instances import text_of
 
 
 @frozen
@@ -21,7 +21,7 @@ class ClusterRun:
 
     def instant(self, number: int) -> Any:
         """The moment after this many steps of the trace."""
-        from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
+        from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 
         taken = self.run.shown[number]
         jumps = [seconds_of(each) for each in self.run.steps[:taken] if self._is_clock(each)]
@@ -36,7 +36,7 @@ class ClusterRun:
         return [self.run.compiled.schema.state(row) for row in self.run.rows]
 
     def _past(self, taken: int) -> Iterator[Any]:
-        from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import PastStep
+        from clusterproof.models.kubernetes.kubectl.api_objects.instant import PastStep
 
         timed, seconds = self._is_timed(), 0
         states = self._states[: taken + 1]

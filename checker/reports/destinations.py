@@ -8,10 +8,10 @@ import os
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.report_files import REPORT_FILES
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.programs import KUSTOMIZE
-from clusterproof.checker.targets.request import Request
 
 STANDARD_OUTPUT = "-"
 FOLDER_OPTIONS = ("out", "write_fixes", "checkpoint", "resume")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.acceptance import accepted_lines
@@ -20,7 +21,6 @@ from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import statistics_rows
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.targets.subject import Subject
 from clusterproof.data_classes import frozen
 
 FACTS_COLUMN = 16

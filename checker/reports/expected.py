@@ -5,12 +5,12 @@ from __future__ import annotations
 import argparse
 from collections.abc import Iterable, Sequence
 
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.acceptance import Accepted, accepted_by, with_accepted
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.baseline import EarlierFindings, changes, read_baseline, with_known
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.verdict_answers import objects_of
-from clusterproof.checker.targets.subject import Subject
 from clusterproof.data_classes import frozen
 
 

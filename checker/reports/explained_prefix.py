@@ -8,6 +8,7 @@ from pathlib import Path
 import attrs
 
 from clusterproof.checker.atomic_files import write_atomically
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.logs.prefix_trace import trace_of
 from clusterproof.checker.logs.report import Row, rows_of
 from clusterproof.checker.logs.whole_log import LogResult
@@ -17,7 +18,6 @@ from clusterproof.checker.render.itf import write_trace
 from clusterproof.checker.reports.shared_traces import as_file, trace_with_request
 from clusterproof.checker.reports.trace_story import trace_story
 from clusterproof.checker.reports.words import counted, file_command
-from clusterproof.checker.targets.subject import Subject
 
 STEM = "explained-beginning"
 

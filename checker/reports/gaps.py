@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Literal
 
+from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.reports.repository import in_repository
-from clusterproof.checker.targets.omissions import sentence
 from clusterproof.data_classes import frozen
 
 if TYPE_CHECKING:
-    from clusterproof.models.kubernetes.objects.omissions import Omission
+    from clusterproof.models.kubernetes.api.omissions import Omission
 
 
 @frozen(kw_only=True)
@@ -41,7 +41,7 @@ def omission_gaps(omitted: Iterable[Omission], *, is_strict: bool = False) -> li
 
 
 def _gap(omission: Omission, is_strict: bool) -> Gap:
-    from clusterproof.models.kubernetes.objects.omissions import Reason
+    from clusterproof.models.kubernetes.api.omissions import Reason
 
     is_refused = omission.reason is Reason.REFUSED
     file, line = in_repository(omission.source.file, omission.source.line) if omission.source else ("", 0)

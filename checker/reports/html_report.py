@@ -9,6 +9,8 @@ import attrs
 from attrs import field
 
 from clusterproof.assumption_kinds import BudgetAssumption
+from clusterproof.checker.inputs.targets.resolving import resolve
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.render.html.document import Card, Cell, Document, Facts, Grade, Story, Table
 from clusterproof.checker.render.html.page import page
 from clusterproof.checker.render.phrases import reasons
@@ -24,10 +26,8 @@ from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.targets.resolving import resolve
-from clusterproof.checker.targets.subject import Preparation, Subject
-from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds, System
 
 MAX_OBJECTS = 4

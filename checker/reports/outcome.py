@@ -8,6 +8,8 @@ from pathlib import Path
 import attrs
 
 from clusterproof.assumption_kinds import BudgetAssumption, UnmodelledObject
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.evidence_files import Evidence, trace_names
 from clusterproof.checker.reports.terminal import Terminal
@@ -16,8 +18,6 @@ from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import ALL_DECIDED
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.subject import Subject
 from clusterproof.data_classes import frozen
 from clusterproof.errors import UnsupportedStep
 

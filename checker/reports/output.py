@@ -10,7 +10,7 @@ from typing import Any, TextIO, cast
 
 from attrs import field
 
-from clusterproof.checker.targets.errors import shown
+from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.data_classes import define
 
 NOT_WRITTEN = 2

@@ -12,12 +12,12 @@ from typing import TextIO
 
 from attrs import field
 
-from clusterproof.checker.checking.selection import OnRefuted
+from clusterproof.checker.check.selection import OnRefuted
+from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.result import PropertyResult
-from clusterproof.checker.searching.options import Progress
+from clusterproof.checker.search.shared.options import Progress
 from clusterproof.checker.stages import listening
-from clusterproof.checker.targets.errors import shown
 from clusterproof.data_classes import define
 
 QUIET_SECONDS = 60.0

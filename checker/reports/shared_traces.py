@@ -10,12 +10,12 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.inputs.targets.manifest_changes import recorded_fields
+from clusterproof.checker.inputs.targets.request import Request, paths_in, with_paths
+from clusterproof.checker.inputs.targets.resolving import with_startup
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.targets.manifest_changes import recorded_fields
-from clusterproof.checker.targets.request import Request, paths_in, with_paths
-from clusterproof.checker.targets.resolving import with_startup
-from clusterproof.checker.targets.subject import Subject
 
 
 def with_origin(result: CheckResult, request: Request, subject: Subject) -> CheckResult:

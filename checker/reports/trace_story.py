@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from clusterproof.checker.evidence.differences import HIDDEN
-from clusterproof.checker.evidence.replay import ReplayError
-from clusterproof.checker.evidence.whole_run import run_of
 from clusterproof.checker.render.html.document import Facts, Frame, Story
 from clusterproof.checker.render.phrases import RUN_KIND, WITNESS_KINDS, change_cells, ending, reasons, starved_text
 from clusterproof.checker.render.sequence import diagram_of, drawing
 from clusterproof.checker.reports.cluster_run import ClusterRun
 from clusterproof.checker.reports.picture_state import picture_state
 from clusterproof.checker.results.trace import Trace, TraceStep
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.replay.differences import HIDDEN
+from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.replay.whole_run import run_of
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import System
 
 BEFORE, TIME_PASSES = "start", "Time passes."
@@ -87,7 +87,7 @@ def visible_fields(states: States, whole: Compiled) -> States:
 
 def _pictures(trace: Trace, whole: Compiled) -> States | None:
     """The pictures of a cluster, or None for other systems."""
-    from clusterproof.models.kubernetes.report.picture import picture
+    from clusterproof.models.kubernetes.explain.picture import picture
 
     if not is_cluster(whole.system):
         return None

@@ -6,13 +6,13 @@ import inspect
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.phrases import ending, step_text
 from clusterproof.checker.reports.answers import Answer, State, name_of
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import FailOn, Verdict, exit_code
-from clusterproof.checker.targets.subject import Subject
 from clusterproof.suggested_changes import SuggestedChange
 
 

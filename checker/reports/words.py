@@ -7,10 +7,10 @@ import shlex
 from collections.abc import Iterator
 from pathlib import Path
 
-from clusterproof.checker.searching.memory import size_text
-from clusterproof.checker.targets.programs import typed
-from clusterproof.checker.targets.request import DRAIN, Request
-from clusterproof.checker.targets.resolving import is_python
+from clusterproof.checker.inputs.targets.programs import typed
+from clusterproof.checker.inputs.targets.request import DRAIN, Request
+from clusterproof.checker.inputs.targets.resolving import is_python
+from clusterproof.checker.search.shared.memory import size_text
 
 MANAGED = frozenset({"workers", "zones"})
 """Settings with an option of their own, which describes a managed cluster unless a file has the nodes."""

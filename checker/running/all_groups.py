@@ -11,6 +11,8 @@ from collections.abc import Collection, Sequence
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.checker.inputs.targets.division import with_only_properties
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import StoppedBy
@@ -18,9 +20,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.joined_groups import GroupResult
 from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
-from clusterproof.checker.searching.stopping import deferred_interrupts
-from clusterproof.checker.targets.division import with_only_properties
-from clusterproof.checker.targets.subject import Preparation, Subject
+from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.system import Bounds
 
 MAX_PLACEMENTS, MAX_STATES_IN_GROUPS = 64, 20_000

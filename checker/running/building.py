@@ -10,14 +10,14 @@ from weakref import WeakKeyDictionary
 
 import attrs
 
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import Request, with_paths
+from clusterproof.checker.inputs.targets.resolving import resolve
+from clusterproof.checker.inputs.targets.startup import WHEN_READY
+from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation
 from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.running.errors import message_and_code
-from clusterproof.checker.symmetry.exchanged import with_every_place_of
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import Request, with_paths
-from clusterproof.checker.targets.resolving import resolve
-from clusterproof.checker.targets.startup import WHEN_READY
-from clusterproof.checker.targets.subject import SHARE_OF_SECONDS, Preparation
+from clusterproof.checker.search.symmetry.exchanged import with_every_place_of
 from clusterproof.system import Bounds, Representatives, System
 
 _WITHOUT_STARTUP: WeakKeyDictionary[System[Any], tuple[Mapping[str, Any], float, str]] = WeakKeyDictionary()

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import attrs
 
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import resolve
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.joined_properties import joined, with_whole_bound
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
-from clusterproof.checker.searching.machines import Machines
-from clusterproof.checker.searching.stopping import deferred_interrupts
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.resolving import resolve
-from clusterproof.checker.targets.subject import Preparation, Subject
+from clusterproof.checker.search.shared.machines import Machines
+from clusterproof.checker.search.shared.stopping import deferred_interrupts
 
 
 def prepare_subject(asked: Request, request: Request, progress: ProgressLine) -> Subject:

@@ -6,9 +6,9 @@ import os
 import sys
 import traceback
 
+from clusterproof.checker.inputs.targets.errors import UsageError, one_line
 from clusterproof.checker.results.verdict import exit_code_of_error
-from clusterproof.checker.searching.memory import address_limit, no_memory
-from clusterproof.checker.targets.errors import UsageError, one_line
+from clusterproof.checker.search.shared.memory import address_limit, no_memory
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
 
 USAGE_ERROR = 2
@@ -19,8 +19,8 @@ FILE_ERRORS = {
     "clusterproof.models.kubernetes.manifests.errors": "ManifestError",
     "clusterproof.checker.render.itf_reading": "TraceFileError",
     "clusterproof.checker.render.dot": "GraphTooLarge",
-    "clusterproof.checker.evidence.replay": "ReplayError",
-    "clusterproof.checker.searching.checkpoints": "CheckpointError",
+    "clusterproof.checker.search.replay.replay": "ReplayError",
+    "clusterproof.checker.search.shared.checkpoints": "CheckpointError",
 }
 """The errors that reading a file can raise, by their modules, which take too long to import for every command."""
 

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 import attrs
 
-from clusterproof.checker.checking.assumptions import assumptions_of
-from clusterproof.checker.checking.selection import (
+from clusterproof.checker.check.assumptions import assumptions_of
+from clusterproof.checker.check.selection import (
     instances_of,
     out_of_scope,
     result_for,
     selected,
     undetermined_if_unchecked,
 )
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.targets.subject import Subject
-from clusterproof.compiled import Compiled
+from clusterproof.runtime.compiled import Compiled
 
 
 def without_proofs(result: CheckResult, why: str) -> CheckResult:

@@ -7,8 +7,9 @@ from typing import Self
 
 import attrs
 
-from clusterproof.checker.checking.selection import undetermined_if_unchecked
-from clusterproof.checker.clusters.cluster_facts import start_text
+from clusterproof.checker.check.selection import undetermined_if_unchecked
+from clusterproof.checker.inputs.clusters.cluster_facts import start_text
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult, Exploration
@@ -17,7 +18,6 @@ from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stop
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.incomplete import without_proofs
 from clusterproof.checker.running.joined_properties import joined, with_bound
-from clusterproof.checker.targets.subject import Subject
 from clusterproof.data_classes import frozen
 
 NOT_INDEPENDENT = (

@@ -6,15 +6,15 @@ from collections.abc import Callable
 
 import attrs
 
-from clusterproof.checker.check import AUTO_ORDERS, check_system
-from clusterproof.checker.checking.selection import OnRefuted
+from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
+from clusterproof.checker.check.selection import OnRefuted
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.shared_traces import with_origin
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.running.incomplete import unexplored, without_proofs
-from clusterproof.checker.searching.checkpoints import Checkpoints
-from clusterproof.checker.searching.options import Progress
-from clusterproof.checker.targets.subject import Preparation, Subject
+from clusterproof.checker.search.shared.checkpoints import Checkpoints
+from clusterproof.checker.search.shared.options import Progress
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
 

@@ -9,27 +9,27 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.evidence.building import RUN, as_run, build_trace
-from clusterproof.checker.evidence.differences import state_values
-from clusterproof.checker.evidence.pinned import found_along
-from clusterproof.checker.evidence.replay import START_SEED, ReplayError, replay_steps, start_of, steps_named
-from clusterproof.checker.evidence.violation import claims_at_the_end, require_violation
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.manifest_changes import changes_since
+from clusterproof.checker.inputs.targets.request import Request, paths_in, with_paths
+from clusterproof.checker.inputs.targets.resolving import is_python, python_refusal, resolve, with_startup
+from clusterproof.checker.inputs.targets.startup import WHEN_READY
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.render.itf import TraceFileError, read_trace
 from clusterproof.checker.render.phrases import RUN_KIND
 from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.results.trace import DRILL, Trace, Why
-from clusterproof.checker.searching.answers import Counterexample
-from clusterproof.checker.searching.monitor import LIVENESS, NO_DEADLOCK
-from clusterproof.checker.searching.search import Path as Execution
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.manifest_changes import changes_since
-from clusterproof.checker.targets.request import Request, paths_in, with_paths
-from clusterproof.checker.targets.resolving import is_python, python_refusal, resolve, with_startup
-from clusterproof.checker.targets.startup import WHEN_READY
-from clusterproof.checker.targets.subject import Preparation, Subject
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.replay.building import RUN, as_run, build_trace
+from clusterproof.checker.search.replay.differences import state_values
+from clusterproof.checker.search.replay.pinned import found_along
+from clusterproof.checker.search.replay.replay import START_SEED, ReplayError, replay_steps, start_of, steps_named
+from clusterproof.checker.search.replay.violation import claims_at_the_end, require_violation
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.breadth_first import Path as Execution
+from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.data_classes import frozen
-from clusterproof.instances import PropertyInstance
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.system import Bounds
 
 _KEY = re.compile(r"\[[^\]]*\]")
@@ -106,7 +106,7 @@ def _subject_of(request: Request, *, is_drawn: bool) -> Subject:
 
     is_drawn: the trace begins in a random initial state, so there is no need to search for the others.
     """
-    from clusterproof.models.kubernetes.initial.groups import names_in
+    from clusterproof.models.kubernetes.setup.initial.groups import names_in
 
     preparation = Preparation(bounds=Bounds(states=0) if is_drawn else request.all_bounds())
     try:

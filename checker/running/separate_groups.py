@@ -8,19 +8,19 @@ from functools import partial
 
 import attrs
 
-from clusterproof.checker.check import with_audit
-from clusterproof.checker.checking.selection import report_refuted
+from clusterproof.checker.check.complete import with_audit
+from clusterproof.checker.check.selection import report_refuted
+from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_origin, with_relative_paths
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.all_groups import with_groups_together
 from clusterproof.checker.running.joined_groups import GroupResult, joined_groups, stopped
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
-from clusterproof.checker.searching.machines import Machines, Share, ShowProgress
-from clusterproof.checker.searching.parallel import ParallelSearches
-from clusterproof.checker.searching.stopping import deferred_interrupts
-from clusterproof.checker.searching.time_left import TimeLeft
-from clusterproof.checker.targets.subject import Group, Preparation, Subject
+from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
+from clusterproof.checker.search.shared.parallel import ParallelSearches
+from clusterproof.checker.search.shared.stopping import deferred_interrupts
+from clusterproof.checker.search.shared.time_left import TimeLeft
 
 
 def check_groups(

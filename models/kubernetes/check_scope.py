@@ -9,10 +9,10 @@ from attrs import Factory
 
 from clusterproof import Action, unbounded
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.building.user_actions import UserActions
+from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.components import autoscaler_controller, faults, kubelet, lost_disks
 from clusterproof.models.kubernetes.components.user_commands import STEPS
-from clusterproof.models.kubernetes.objects.traffic import Traffic
+from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state.scope import SchedulerChoice
 from clusterproof.system import Timing
 

@@ -13,13 +13,7 @@ from typing import Any
 import attrs
 
 from clusterproof import Action, Component, System, unbounded
-from clusterproof.compiled import Compiled
-from clusterproof.external_inputs import is_built_in
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.cluster_scope import CustomParts, build_scope
-from clusterproof.models.kubernetes.building.documents import deployed_order, document_count
-from clusterproof.models.kubernetes.building.domains import domains_of
-from clusterproof.models.kubernetes.building.traffic import with_traffic
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, USER_ACTIONS, Budget, FaultBudget, Scope
 from clusterproof.models.kubernetes.components import (
     application,
@@ -50,28 +44,34 @@ from clusterproof.models.kubernetes.components import (
     volume_controllers,
 )
 from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
-from clusterproof.models.kubernetes.initial.applying import (
+from clusterproof.models.kubernetes.explain.assumptions import assumptions
+from clusterproof.models.kubernetes.explain.narration import NARRATION
+from clusterproof.models.kubernetes.late_termination import LATE_TERMINATION
+from clusterproof.models.kubernetes.setup.constants.cluster_scope import CustomParts, build_scope
+from clusterproof.models.kubernetes.setup.constants.documents import deployed_order, document_count
+from clusterproof.models.kubernetes.setup.constants.domains import domains_of
+from clusterproof.models.kubernetes.setup.constants.traffic import with_traffic
+from clusterproof.models.kubernetes.setup.initial.applying import (
     about_to_apply,
     any_state_after_apply,
     counted_as_reachable,
     states_after_apply,
     without_assumed_needs,
 )
-from clusterproof.models.kubernetes.initial.deployed import (
+from clusterproof.models.kubernetes.setup.initial.deployed import (
     StableStates,
     deployed_states,
     first_deployed_state,
     sampled_states,
 )
-from clusterproof.models.kubernetes.initial.empty_cluster import empty_cluster
-from clusterproof.models.kubernetes.initial.equal_nodes import equal_nodes, reducible_node_classes
-from clusterproof.models.kubernetes.initial.equal_pods import equal_pods
-from clusterproof.models.kubernetes.late_termination import LATE_TERMINATION
-from clusterproof.models.kubernetes.report.assumptions import assumptions
-from clusterproof.models.kubernetes.report.narration import NARRATION
+from clusterproof.models.kubernetes.setup.initial.empty_cluster import empty_cluster
+from clusterproof.models.kubernetes.setup.initial.equal_nodes import equal_nodes, reducible_node_classes
+from clusterproof.models.kubernetes.setup.initial.equal_pods import equal_pods
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.system import Representatives
 
 COMPONENTS: tuple[Component, ...] = (

@@ -10,7 +10,6 @@ from collections.abc import Collection, Iterator
 from typing import Any
 
 from clusterproof import Action, Property, System
-from clusterproof.external_inputs import is_built_in
 from clusterproof.models.kubernetes.components import (
     application,
     control_plane,
@@ -31,6 +30,7 @@ from clusterproof.models.kubernetes.components import (
 from clusterproof.models.kubernetes.decisions.taint_eviction import get_no_execute_taints
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, Machine, StaticPod
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.system import LastInProofs
 
 TERMINATION = (kubelet.hear_deletion, kubelet.stop_container, kubelet.report_status, kubelet.finish_deletion)

@@ -17,7 +17,7 @@ from clusterproof.models.operators.steps.move import Lost, Move
 from clusterproof.models.operators.steps.workloads import unready
 from clusterproof.models.operators.world import CannotFollowError, World
 from clusterproof.narrated_steps import is_narration_collected
-from clusterproof.recorder import current_recorder
+from clusterproof.runtime.recorder import current_recorder
 
 Resource = NewType("Resource", str)
 Turn = Literal["first", "other"]

@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from clusterproof import System
-from clusterproof.compiled import Compiled
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.actions import Stepper
 from clusterproof.models.operators.api_server import Objects
@@ -15,6 +14,7 @@ from clusterproof.models.operators.narration import line_of
 from clusterproof.models.operators.steps.move import Actor, Exchange, Move
 from clusterproof.models.operators.system import STEPPERS
 from clusterproof.models.operators.world import World
+from clusterproof.runtime.compiled import Compiled
 
 
 class RecordedStep(NamedTuple):

@@ -8,8 +8,8 @@ from functools import partial
 import pytest
 
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.choice import ENGINES
 from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.search.engines.choice import ENGINES
 
 Check = Callable[..., CheckResult]
 

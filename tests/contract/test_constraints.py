@@ -28,7 +28,7 @@ from clusterproof import (
 )
 from clusterproof.checker.explore.explorer import explore_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.checkpoints import Checkpoints
+from clusterproof.checker.search.shared.checkpoints import Checkpoints
 
 PROVED, REFUTED = Verdict.PROVED, Verdict.REFUTED
 Site = NewType("Site", str)

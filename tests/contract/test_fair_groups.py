@@ -24,7 +24,7 @@ from clusterproof import (
     weak,
 )
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.compiled import Compiled
+from clusterproof.runtime.compiled import Compiled
 
 PROVED, REFUTED = Verdict.PROVED, Verdict.REFUTED
 Node = NewType("Node", int)

@@ -33,12 +33,12 @@ from support.systems.small import (
 )
 
 from clusterproof import Bounds, SpecError, unbounded
-from clusterproof.checker.checking.selection import instances_of, selected
-from clusterproof.checker.engines.reference.engine import run as run_reference
+from clusterproof.checker.check.selection import instances_of, selected
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching import stopping
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.reference.engine import run as run_reference
+from clusterproof.checker.search.shared import stopping
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.runtime.compiled import Compiled
 
 PROVED, REFUTED, UNDETERMINED, ERROR = Verdict.PROVED, Verdict.REFUTED, Verdict.UNDETERMINED, Verdict.ERROR
 SHOP = (nothing_is_lost, done_is_done, all_is_done, the_machine_is_up, a_job_may_be_lost)

@@ -10,9 +10,9 @@ import pytest
 
 from clusterproof import Component, SpecError, System, Table, Timer, require, state, strong, weak
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.compiled import Compiled
 from clusterproof.errors import ImpureError
 from clusterproof.refinement import implements
+from clusterproof.runtime.compiled import Compiled
 
 PROVED, REFUTED = Verdict.PROVED, Verdict.REFUTED
 

@@ -10,7 +10,7 @@ import clusterproof
 from clusterproof import Claims, Component, Property, System, claim, reachable, require, state
 from clusterproof.checker.explore.explorer import explore_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.fixed_claims import makes_fixed_claims
+from clusterproof.checker.search.shared.fixed_claims import makes_fixed_claims
 
 PROVED, REFUTED, UNDETERMINED = Verdict.PROVED, Verdict.REFUTED, Verdict.UNDETERMINED
 

@@ -8,20 +8,20 @@ from typing import Any
 import attrs
 
 from clusterproof import weak
-from clusterproof.checker.engines.postponed import proving
-from clusterproof.checker.engines.postponed.comparing import ReportComparisons
-from clusterproof.checker.engines.postponed.fresh_ids import FreshIds
-from clusterproof.checker.engines.postponed.merged_ids import MergedIds
-from clusterproof.checker.engines.postponed.proofs import Proofs
-from clusterproof.checker.engines.postponed.reduced_system import ReducedSystem
-from clusterproof.checker.engines.postponed.settling import Settling
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.answers import Answer
-from clusterproof.checker.searching.rows import ListedRows
-from clusterproof.compiled import Compiled
-from clusterproof.evaluation import Evaluation
-from clusterproof.instances import Instance
-from clusterproof.recorder import Recorder
+from clusterproof.checker.search.engines.partial_order import proving
+from clusterproof.checker.search.engines.partial_order.comparing import ReportComparisons
+from clusterproof.checker.search.engines.partial_order.fresh_ids import FreshIds
+from clusterproof.checker.search.engines.partial_order.merged_ids import MergedIds
+from clusterproof.checker.search.engines.partial_order.proofs import Proofs
+from clusterproof.checker.search.engines.partial_order.reduced_system import ReducedSystem
+from clusterproof.checker.search.engines.partial_order.settling import Settling
+from clusterproof.checker.search.shared.answers import Answer
+from clusterproof.checker.search.shared.rows import ListedRows
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.evaluation import Evaluation
+from clusterproof.runtime.instances import Instance
+from clusterproof.runtime.recorder import Recorder
 
 
 def without_reads(note: Callable[..., None]) -> Callable[..., None]:

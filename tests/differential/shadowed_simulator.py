@@ -6,9 +6,9 @@ import random
 from typing import Any
 
 from clusterproof import System
-from clusterproof.checker.searching.memo import remember
-from clusterproof.checker.simulator import LimitError, Simulator
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.shared.memo import remember
+from clusterproof.checker.search.simulator import LimitError, Simulator
+from clusterproof.runtime.compiled import Compiled
 
 
 def is_state_of(compiled: Compiled, row: str, state: Any) -> bool:

@@ -9,8 +9,8 @@ from support.harness.effort import scaled
 from support.strategies.table_systems import Table, properties_of, system_of, tables
 
 from clusterproof import Bounds
-from clusterproof.checker.audit import audited
 from clusterproof.checker.check import check_system
+from clusterproof.checker.check.audit import audited
 from clusterproof.checker.results.reductions import Reduction
 
 

@@ -14,15 +14,15 @@ from support.kubernetes.clusters import (
     stateful_set,
 )
 
-from clusterproof.checker.searching.memo import remember
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS
-from clusterproof.models.kubernetes.initial.deployed import (
+from clusterproof.models.kubernetes.setup.initial.deployed import (
     deployed_states,
     first_deployed_state,
     sampled_states,
 )
-from clusterproof.models.kubernetes.initial.placements import why_in_any_placement
+from clusterproof.models.kubernetes.setup.initial.placements import why_in_any_placement
+from clusterproof.runtime.compiled import Compiled
 
 HOSTNAME = "topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: web}}"
 LARGE_POD = "overhead: {cpu: 3, memory: 1Gi}"

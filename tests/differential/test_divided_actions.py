@@ -14,13 +14,13 @@ from support.systems.mail import mail_system
 
 from clusterproof import Claims, Component, SetOf, System, Table, always, choose, claim, require, state, weak
 from clusterproof.checker.check import check_system
-from clusterproof.checker.checking.selection import instances_of, selected
-from clusterproof.checker.engines.choice import ENGINES
-from clusterproof.checker.engines.learned import splitting
-from clusterproof.checker.engines.learned.learning.division import Division
+from clusterproof.checker.check.selection import instances_of, selected
 from clusterproof.checker.results.statistics import statistics_rows
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.choice import ENGINES
+from clusterproof.checker.search.engines.learned import splitting
+from clusterproof.checker.search.engines.learned.learning.division import Division
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.runtime.compiled import Compiled
 
 Key = NewType("Key", int)
 Name = NewType("Name", str)

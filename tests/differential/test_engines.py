@@ -15,16 +15,16 @@ from support.strategies.world_properties import PROPERTIES
 from support.strategies.worlds import system_of, worlds
 
 from clusterproof import Bounds, System
-from clusterproof.checker.checking.selection import instances_of, selected
-from clusterproof.checker.engines.choice import ENGINES, Engine
-from clusterproof.checker.engines.reference.engine import run as run_reference
-from clusterproof.checker.evidence.replay import replay_steps
-from clusterproof.checker.searching.answers import Answer, EngineRun
-from clusterproof.checker.searching.monitor import LIVENESS
-from clusterproof.checker.searching.options import Options
+from clusterproof.checker.check.selection import instances_of, selected
+from clusterproof.checker.search.engines.choice import ENGINES, Engine
+from clusterproof.checker.search.engines.reference.engine import run as run_reference
+from clusterproof.checker.search.replay.replay import replay_steps
+from clusterproof.checker.search.shared.answers import Answer, EngineRun
+from clusterproof.checker.search.shared.monitor import LIVENESS
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.claims import Claims, always, claim
-from clusterproof.compiled import Compiled
-from clusterproof.radix_trees import insert
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.radix_trees import insert
 
 MAX_STATES = 150
 """Larger systems are not compared, because each engine may stop at a different state."""
@@ -165,7 +165,7 @@ def one_read_short(root: Any, reads: Any, row: str, leaf: Any, who: str) -> Any:
 
 def test_a_wrong_engine_is_found_out(monkeypatch):
     """An engine that forgets one slot that was read gives a different result on some of these systems."""
-    monkeypatch.setattr("clusterproof.checker.searching.memo.insert", one_read_short)
+    monkeypatch.setattr("clusterproof.checker.search.shared.memo.insert", one_read_short)
 
     @repeated(60, phases=[Phase.generate])
     @given(worlds(PROPERTIES))

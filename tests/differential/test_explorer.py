@@ -18,18 +18,18 @@ from support.systems.small import at_most_one_thing, box, lease, nobody_notices,
 
 from clusterproof import Claims, Property, System, claim, reachable
 from clusterproof.checker.check import check_system
-from clusterproof.checker.checking.selection import instances_of
+from clusterproof.checker.check.selection import instances_of
 from clusterproof.checker.explore import explore_system
 from clusterproof.checker.explore.configs import swarm_configs
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.walks.context import WalkContext
-from clusterproof.checker.walks.schedule import Schedule, Weights
-from clusterproof.checker.walks.swarm import SwarmConfig
-from clusterproof.checker.walks.walk import Walk, Walker
-from clusterproof.compiled import Compiled
-from clusterproof.instances import PropertyInstance, Step
+from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.schedule import Schedule, Weights
+from clusterproof.checker.search.walks.swarm import SwarmConfig
+from clusterproof.checker.search.walks.walk import Walk, Walker
 from clusterproof.models import mini_cluster
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance, Step
 from clusterproof.system import Bounds
 
 BOUND = Bounds(states=2_000)

@@ -12,9 +12,9 @@ import pytest
 from support.harness.effort import scaled
 from support.kubernetes.variety import SYSTEMS
 
-from clusterproof.checker.symmetry.declared import sampled_rows
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.symmetry.declared import sampled_rows
 from clusterproof.models import mini_cluster
+from clusterproof.runtime.compiled import Compiled
 
 ROWS = scaled(10)
 

@@ -15,11 +15,11 @@ from support.traps.recomputing_traps import copying
 
 from clusterproof import Claims, Component, always, claim, require, weak
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines import choice, single_orders
-from clusterproof.checker.engines.postponed import proving, refutations
-from clusterproof.checker.engines.searches import CONTRADICTION
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION, more_seconds_over
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines import choice, single_orders
+from clusterproof.checker.search.engines.partial_order import proving, refutations
+from clusterproof.checker.search.engines.searches import CONTRADICTION
 
 TURNS = 12
 
@@ -139,7 +139,7 @@ def test_a_proof_against_a_counterexample(monkeypatch):
 
     system = attrs.evolve(plant(c), properties=[never_copied, no_alarm])
     monkeypatch.setattr(
-        "clusterproof.checker.engines.postponed.reduced_system.ReducedSystem.observed", lambda *_: set()
+        "clusterproof.checker.search.engines.partial_order.reduced_system.ReducedSystem.observed", lambda *_: set()
     )
     result = check_system(system)
 

@@ -23,11 +23,11 @@ from support.kubernetes.variety import PROBE
 
 from clusterproof import Bounds
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines import choice
-from clusterproof.checker.engines.postponed import refutations
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.memory import no_memory
+from clusterproof.checker.search.engines import choice
+from clusterproof.checker.search.engines.partial_order import refutations
+from clusterproof.checker.search.shared.memory import no_memory
 from clusterproof.models.kubernetes.check_scope import FaultBudget
 
 STARTUP = "startupProbe: {tcpSocket: {port: 80}, initialDelaySeconds: 5}"

@@ -17,12 +17,12 @@ from support.harness.fair_runs import check_is_fair_run
 from support.strategies.compressed_graphs import compress, compressed_graphs, edges_of, flags, plain_graph, random_steps
 from support.strategies.graphs import state_sets
 
-from clusterproof.checker.engines.learned.graphs import compiled_liveness, compiled_loops
-from clusterproof.checker.engines.learned.graphs.compressed_graph import CompressedGraph
-from clusterproof.checker.engines.learned.graphs.distances import depths
-from clusterproof.checker.graphs import liveness as in_python
-from clusterproof.checker.graphs.fairness import Fairness
-from clusterproof.checker.graphs.liveness import FairLoop
+from clusterproof.checker.search.engines.learned.graphs import compiled_liveness, compiled_loops
+from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
+from clusterproof.checker.search.engines.learned.graphs.distances import depths
+from clusterproof.checker.search.graphs import liveness as in_python
+from clusterproof.checker.search.graphs.fairness import Fairness
+from clusterproof.checker.search.graphs.liveness import FairLoop
 
 Promises = Mapping[int, Fairness]
 Flags = NDArray[np.uint8]

@@ -15,9 +15,9 @@ from support.harness.effort import scaled
 from support.harness.fair_runs import Edge, Promises, check_is_fair_run, is_fair
 from support.strategies.graphs import explore, graphs, promises, state_sets
 
-from clusterproof.checker.graphs.fairness import Fairness
-from clusterproof.checker.graphs.graph import Graph
-from clusterproof.checker.graphs.liveness import (
+from clusterproof.checker.search.graphs.fairness import Fairness
+from clusterproof.checker.search.graphs.graph import Graph
+from clusterproof.checker.search.graphs.liveness import (
     FairLoop,
     find_again_and_again_violation,
     find_always_eventually_violation,

@@ -21,7 +21,7 @@ from support.systems.from_actions import Id, Plant, Thing, planted
 from support.systems.small import box, shop
 
 from clusterproof import Claims, SetOf, Table, always, claim
-from clusterproof.checker.engines.learned.orbits import (
+from clusterproof.checker.search.engines.learned.orbits import (
     OrbitKeys,
     SymmetryCheck,
     families,
@@ -30,8 +30,8 @@ from clusterproof.checker.engines.learned.orbits import (
     merging_of,
     without_ids_of,
 )
-from clusterproof.compiled import Compiled
 from clusterproof.models import mini_cluster, philosophers, two_phase_commit
+from clusterproof.runtime.compiled import Compiled
 
 
 def compare(system, *, most=100_000, explored=True):

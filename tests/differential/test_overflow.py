@@ -10,7 +10,7 @@ from support.harness.little_memory import BOUND, little_memory
 from support.harness.threaded_searches import found, threads_for_everything
 
 from clusterproof import Bounds, System
-from clusterproof.checker.searching.options import Options
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.models import mini_cluster, philosophers
 
 

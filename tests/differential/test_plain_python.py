@@ -17,15 +17,16 @@ from hypothesis import strategies as st
 from support.harness.effort import scaled
 
 import clusterproof
-from clusterproof import Claims, Component, Map, SetOf, SpecError, System, Table, always, claim, state, views
+from clusterproof import Claims, Component, Map, SetOf, SpecError, System, Table, always, claim, state
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.choice import ENGINES
-from clusterproof.checker.engines.learned import splitting
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.compiled import Compiled
-from clusterproof.drafts import Drafts
+from clusterproof.checker.search.engines.choice import ENGINES
+from clusterproof.checker.search.engines.learned import splitting
 from clusterproof.errors import UserCodeError
-from clusterproof.set_algebra import SetAlgebra
+from clusterproof.runtime import views
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.drafts import Drafts
+from clusterproof.runtime.set_algebra import SetAlgebra
 
 ACTIONS = ("one", "other")
 

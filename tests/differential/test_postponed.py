@@ -62,19 +62,19 @@ from support.traps.postponed import (
 
 from clusterproof import Bounds, System
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines import choice
-from clusterproof.checker.engines.choice import run_learned
-from clusterproof.checker.engines.postponed import proofs
-from clusterproof.checker.engines.postponed.proving import prove
-from clusterproof.checker.engines.reference.engine import run as run_reference
-from clusterproof.checker.evidence.replay import replay_steps
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.answers import Answer, EngineRun
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines import choice
+from clusterproof.checker.search.engines.choice import run_learned
+from clusterproof.checker.search.engines.partial_order import proofs
+from clusterproof.checker.search.engines.partial_order.proving import prove
+from clusterproof.checker.search.engines.reference.engine import run as run_reference
+from clusterproof.checker.search.replay.replay import replay_steps
+from clusterproof.checker.search.shared.answers import Answer, EngineRun
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.errors import UserCodeError
-from clusterproof.instances import PropertyInstance
 from clusterproof.properties.catalogue import CATALOGUE
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
 
 MAX_STATES = 300
 """Larger random systems are left out, because searching them in all orders takes too long."""

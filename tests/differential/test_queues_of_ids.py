@@ -8,8 +8,8 @@ import pytest
 
 from clusterproof import Claims, Component, SetOf, System, always, claim, require, state
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines import choice
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines import choice
 
 Actor = NewType("Actor", int)
 ACTORS = tuple(map(Actor, range(4)))

@@ -12,12 +12,12 @@ from support.strategies.compressed_graphs import flags
 from support.strategies.graphs import explore
 from support.strategies.process_tables import Quotient, SymmetricSystem, about_all, about_one, renamings_of
 
-from clusterproof.checker.engines.learned.graphs import quotient_liveness
-from clusterproof.checker.engines.learned.graphs.compressed_graph import CompressedGraph
-from clusterproof.checker.engines.learned.graphs.quotient_liveness import FullRun, UnreachedLoopError
-from clusterproof.checker.graphs import liveness as full_liveness
-from clusterproof.checker.graphs.graph import Graph
-from clusterproof.checker.graphs.liveness import FairLoop
+from clusterproof.checker.search.engines.learned.graphs import quotient_liveness
+from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
+from clusterproof.checker.search.engines.learned.graphs.quotient_liveness import FullRun, UnreachedLoopError
+from clusterproof.checker.search.graphs import liveness as full_liveness
+from clusterproof.checker.search.graphs.graph import Graph
+from clusterproof.checker.search.graphs.liveness import FairLoop
 
 KINDS = ("eventually_always", "always_eventually", "leads_to")
 UNDETERMINED = "undetermined"

@@ -31,13 +31,13 @@ from support.kubernetes.clusters import (
 from clusterproof import System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.memo import remember
-from clusterproof.checker.symmetry.exchanged import with_exchanged_states
+from clusterproof.checker.search.shared.memo import remember
+from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
 from clusterproof.checker.testing import system_from
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
-from clusterproof.models.kubernetes.initial import deployed
-from clusterproof.models.kubernetes.initial.deployed import StableStates
+from clusterproof.models.kubernetes.setup.initial import deployed
+from clusterproof.models.kubernetes.setup.initial.deployed import StableStates
 from clusterproof.models.kubernetes.state import Cluster
 
 NAMED = "nodeName: kind-worker"

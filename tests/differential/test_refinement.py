@@ -12,8 +12,8 @@ from support.harness.fair_runs import is_fair
 
 from clusterproof import Component, System, choose, require, state, strong, weak
 from clusterproof.checker.check import check_system
-from clusterproof.checker.graphs.fairness import Fairness
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.refinement import implements
 
 KINDS = {weak: Fairness.WEAK, strong: Fairness.STRONG}

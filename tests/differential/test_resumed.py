@@ -22,10 +22,10 @@ from support.strategies.table_systems import properties_of, system_of, tables
 
 from clusterproof import Bounds, System
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.learned.learning import journal, learner
-from clusterproof.checker.engines.learned.search.breadth_first import LearnedSearch
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.searching.checkpoints import Checkpoints
+from clusterproof.checker.search.engines.learned.learning import journal, learner
+from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
+from clusterproof.checker.search.shared.checkpoints import Checkpoints
 
 FATES: dict[str, Callable[[int], AbstractContextManager[Any]]] = {
     "dies": dying,

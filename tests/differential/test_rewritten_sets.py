@@ -9,15 +9,16 @@ from typing import Any
 import pytest
 from support.systems.language import system_of
 
-from clusterproof import Claims, always, choose, claim, pushdown, state
+from clusterproof import Claims, always, choose, claim, state
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.learned import splitting
-from clusterproof.checker.evidence.replay import step_text
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.search.engines.learned import splitting
+from clusterproof.checker.search.replay.replay import step_text
 from clusterproof.checker.testing import replay
-from clusterproof.compiled import Compiled
-from clusterproof.split_system import SplitSystem
+from clusterproof.runtime import pushdown
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.split_system import SplitSystem
 
 
 @state

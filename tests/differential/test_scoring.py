@@ -9,10 +9,10 @@ import pytest
 from support.kubernetes.clusters import WORKER, deployment, pod, small_system, stateful_set
 
 from clusterproof import System, evolve
-from clusterproof.checker.searching.memo import remember
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes.components import scheduler
 from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.runtime.compiled import Compiled
 
 Edge = tuple[Cluster, str, str, Cluster]
 

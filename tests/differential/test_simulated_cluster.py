@@ -15,16 +15,16 @@ from support.harness.effort import scaled
 from support.kubernetes import dependencies as needing
 from support.kubernetes.clusters import CLAIMED, daemon_set, job, manifests, quota, stateful_set
 
-from clusterproof.checker.clusters import proxy_representatives, scheduler_index
-from clusterproof.checker.clusters.simulated_cluster import SimulatedCluster
-from clusterproof.checker.evidence.replay import replay_steps
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.user_actions import UserActions
+from clusterproof.checker.search.cluster_simulator import proxy_representatives, scheduler_index
+from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
+from clusterproof.checker.search.replay.replay import replay_steps
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.cluster import Scope
 from clusterproof.models.kubernetes.components import kube_proxy
 from clusterproof.models.kubernetes.components.endpoints import availability
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 
 APPS = ("a", "b", "c", "d")
 LOCAL = """{apiVersion: v1, kind: Service, metadata: {name: agent},

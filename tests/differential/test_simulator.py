@@ -16,8 +16,8 @@ from support.kubernetes.variety import SYSTEMS
 from support.strategies import worlds
 
 from clusterproof import Component, Map, SpecError, System, Table, Timer, require, state
-from clusterproof.checker.simulator import live, memory
-from clusterproof.checker.simulator.unknown import UnknownId
+from clusterproof.checker.search.simulator import live, memory
+from clusterproof.checker.search.simulator.unknown import UnknownId
 from clusterproof.errors import UserCodeError
 
 CLUSTERS = (

@@ -10,17 +10,17 @@ from support.strategies import phased_systems, reporting_systems
 
 from clusterproof import Bounds
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines import choice
-from clusterproof.checker.engines.choice import run_learned
-from clusterproof.checker.engines.postponed import refutations
-from clusterproof.checker.engines.reference.engine import run as run_reference
-from clusterproof.checker.engines.single_orders import refute
-from clusterproof.checker.evidence.replay import replay_steps
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines import choice
+from clusterproof.checker.search.engines.choice import run_learned
+from clusterproof.checker.search.engines.partial_order import refutations
+from clusterproof.checker.search.engines.reference.engine import run as run_reference
+from clusterproof.checker.search.engines.single_orders import refute
+from clusterproof.checker.search.replay.replay import replay_steps
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.properties.catalogue import CATALOGUE
+from clusterproof.runtime.compiled import Compiled
 
 PROPERTIES = [judged for parts in CATALOGUE.values() for judged in parts]
 

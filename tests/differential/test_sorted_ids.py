@@ -16,7 +16,12 @@ from support.harness.effort import scaled
 
 from clusterproof import Component, Map, SetOf, System, state
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.learned.loops.kernel_orbits import Orbits, for_parts, full_states, orbits_of_rows
+from clusterproof.checker.search.engines.learned.loops.kernel_orbits import (
+    Orbits,
+    for_parts,
+    full_states,
+    orbits_of_rows,
+)
 
 VALUES = 3
 

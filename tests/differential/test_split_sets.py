@@ -34,14 +34,14 @@ from clusterproof import (
     step,
     weak,
 )
-from clusterproof.checker.checking.selection import instances_of, selected
-from clusterproof.checker.engines.learned import splitting
-from clusterproof.checker.engines.learned.engine import run as run_learned
-from clusterproof.checker.engines.reference.engine import run as run_reference
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.check.selection import instances_of, selected
+from clusterproof.checker.search.engines.learned import splitting
+from clusterproof.checker.search.engines.learned.engine import run as run_learned
+from clusterproof.checker.search.engines.reference.engine import run as run_reference
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.networks import Bag, Fifo, Network
-from clusterproof.split_system import SplitSystem
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.split_system import SplitSystem
 
 Plan = NewType("Plan", tuple[int, int, int])
 Box = NewType("Box", str)

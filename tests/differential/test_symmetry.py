@@ -36,17 +36,17 @@ from support.systems.small import (
 
 from clusterproof import Bounds, SpecError, System, strong, weak
 from clusterproof.checker.check import check_system
-from clusterproof.checker.checking.selection import instances_of, out_of_scope, selected
-from clusterproof.checker.engines.choice import run_learned
-from clusterproof.checker.engines.reference.engine import run as run_reference
-from clusterproof.checker.evidence.replay import replay_steps
-from clusterproof.checker.graphs.fairness import Fairness
+from clusterproof.checker.check.selection import instances_of, out_of_scope, selected
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.answers import Answer, Counterexample, EngineRun, fairness_of
-from clusterproof.checker.searching.monitor import LIVENESS
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.choice import run_learned
+from clusterproof.checker.search.engines.reference.engine import run as run_reference
+from clusterproof.checker.search.graphs.fairness import Fairness
+from clusterproof.checker.search.replay.replay import replay_steps
+from clusterproof.checker.search.shared.answers import Answer, Counterexample, EngineRun, fairness_of
+from clusterproof.checker.search.shared.monitor import LIVENESS
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.models import mini_cluster, philosophers, two_phase_commit
+from clusterproof.runtime.compiled import Compiled
 
 MAX_STATES = 600
 OPTIONS = Options(bounds=Bounds(states=MAX_STATES), more_seconds=600.0)

@@ -21,7 +21,7 @@ from support.strategies.table_systems import properties_of, system_of, tables
 from support.systems.builtin import example
 
 from clusterproof import Bounds, System
-from clusterproof.checker.searching.options import Options
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.models import mini_cluster, philosophers
 
 THREADS = (2, 7, 16)

@@ -8,15 +8,15 @@ from typing import Any
 import attrs
 from observed.recording import Counts, Recording
 
-from clusterproof.checker.clusters.simulated_cluster import SimulatedCluster
-from clusterproof.checker.clusters.workloads import FIELDS, template_of, with_template
 from clusterproof.checker.drill.script import EventStep
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.user_actions import UserActions
+from clusterproof.checker.inputs.clusters.workloads import FIELDS, template_of, with_template
+from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import COMPONENTS
 from clusterproof.models.kubernetes.manifests.load import load_manifests
-from clusterproof.models.kubernetes.objects.topology import NodeSpec, Topology
+from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, ServiceId
 

@@ -10,8 +10,8 @@ import pytest
 from observed.control_plane import GUEST, ControlPlane
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.targets.live import LIVE, LIVE_NODES, read_cluster
-from clusterproof.models.kubernetes.objects.omissions import Reason
+from clusterproof.checker.inputs.targets.live import LIVE, LIVE_NODES, read_cluster
+from clusterproof.models.kubernetes.api.omissions import Reason
 
 pytestmark = pytest.mark.slow
 

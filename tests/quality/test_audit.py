@@ -30,19 +30,19 @@ from clusterproof import (
 )
 from clusterproof.checker.check import check_system
 from clusterproof.checker.cli import main
-from clusterproof.checker.engines.learned.orbits import classes
-from clusterproof.checker.engines.learned.orbits.symmetry_check import SymmetryCheck
-from clusterproof.checker.engines.postponed.proofs import Proofs
-from clusterproof.checker.evidence.replay import step_text
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines.learned.orbits import classes
+from clusterproof.checker.search.engines.learned.orbits.symmetry_check import SymmetryCheck
+from clusterproof.checker.search.engines.partial_order.proofs import Proofs
+from clusterproof.checker.search.replay.replay import step_text
 from clusterproof.checker.testing import replay
-from clusterproof.compiled import Compiled
-from clusterproof.member_sets import MemberSet
-from clusterproof.models.kubernetes.initial import deployed, groups
-from clusterproof.models.kubernetes.initial.races import Races
+from clusterproof.models.kubernetes.setup.initial import deployed, groups
+from clusterproof.models.kubernetes.setup.initial.races import Races
 from clusterproof.models.kubernetes.state.names import NodeId
-from clusterproof.split_system import SplitSystem
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.member_sets import MemberSet
+from clusterproof.runtime.split_system import SplitSystem
 from clusterproof.system import LastInProofs
 
 pytestmark = pytest.mark.slow
@@ -100,7 +100,7 @@ def partial_order(patch: pytest.MonkeyPatch) -> System[Any]:
 
 def stale_reports(patch: pytest.MonkeyPatch) -> System[Any]:
     """An action that never rests after one stale report is trusted like a built-in one."""
-    patch.setattr("clusterproof.checker.engines.postponed.proofs.is_built_in", lambda _: True)
+    patch.setattr("clusterproof.checker.search.engines.partial_order.proofs.is_built_in", lambda _: True)
     staff, display = Component("staff", fair=weak, runs_when=lambda s: not s.closed), Component("display", fair=weak)
     staff.action(writes=("reported",), recomputes=True)(report.function)
 
@@ -168,7 +168,7 @@ def symmetry(patch: pytest.MonkeyPatch) -> System[Any]:
 
 def declared_symmetry(patch: pytest.MonkeyPatch) -> System[Any]:
     """A false promise goes unnoticed."""
-    patch.setattr("clusterproof.checker.checking.run.check_symmetry", lambda *_, **__: None)
+    patch.setattr("clusterproof.checker.check.run.check_symmetry", lambda *_, **__: None)
     return _unwatched(patch, symmetric=[Runner])
 
 

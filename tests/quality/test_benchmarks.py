@@ -16,8 +16,8 @@ from support.harness.checkout import Checkout
 from support.harness.effort import only_if_thorough
 
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.choice import UNMERGED_STATES
-from clusterproof.checker.engines.learned import splitting
+from clusterproof.checker.search.engines.choice import UNMERGED_STATES
+from clusterproof.checker.search.engines.learned import splitting
 
 TINY = ("2PC3", "XXS", "Phil4")
 

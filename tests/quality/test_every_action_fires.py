@@ -15,14 +15,14 @@ from support.harness.effort import scaled
 from support.kubernetes.variety import SYSTEMS
 
 from clusterproof import Bounds
-from clusterproof.checker.checking.assumptions import declared_marks
-from clusterproof.checker.engines.reference import engine as reference
-from clusterproof.checker.searching.memo import Memo
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
-from clusterproof.instances import Instance
+from clusterproof.checker.check.assumptions import declared_marks
+from clusterproof.checker.search.engines.reference import engine as reference
+from clusterproof.checker.search.shared.memo import Memo
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS
 from clusterproof.models.kubernetes.cluster import COMPONENTS
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance
 
 MAX_STATES = 5_000
 PLACES_PER_ACTION = scaled(1)

@@ -40,9 +40,9 @@ from clusterproof import (
     weak,
 )
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.choice import ENGINES
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines.choice import ENGINES
 
 PROVED, REFUTED, UNDETERMINED, ERROR = Verdict.PROVED, Verdict.REFUTED, Verdict.UNDETERMINED, Verdict.ERROR
 Check = Callable[..., CheckResult]

@@ -12,13 +12,13 @@ import pytest
 from support.kubernetes.variety import SYSTEMS
 
 from clusterproof import Bounds
-from clusterproof.checker.engines.learned import engine
-from clusterproof.checker.engines.learned.orbits import symmetry_check
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.learned import engine
+from clusterproof.checker.search.engines.learned.orbits import symmetry_check
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.equal_names import ignores_names, is_declared_to_ignore_names
 from clusterproof.models.kubernetes.cluster import COMPONENTS
 from clusterproof.properties.catalogue import CATALOGUE
+from clusterproof.runtime.compiled import Compiled
 
 MAX_STATES = 10_000
 

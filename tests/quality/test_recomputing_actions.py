@@ -12,11 +12,11 @@ from functools import cache
 import pytest
 from support.kubernetes.variety import SYSTEMS
 
-from clusterproof.checker.searching.memo import remember
-from clusterproof.compiled import Compiled
-from clusterproof.instances import Instance
+from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes.cluster import COMPONENTS
-from clusterproof.schema import patch
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance
+from clusterproof.runtime.schema import patch
 
 STATES = 150
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from support.harness.checkout import Checkout
 
 from clusterproof.models.kubernetes.cluster import COMPONENTS
-from clusterproof.models.kubernetes.report.assumptions import ALWAYS
+from clusterproof.models.kubernetes.explain.assumptions import ALWAYS
 
 BEGIN, END = "<!-- assumptions -->\n", "<!-- /assumptions -->"
 

@@ -30,20 +30,25 @@ MAY_IMPORT_LAZILY = {
     "checker/cli": {"models", "properties"},
     "checker/reports": {"models", "properties"},
     "checker/running": {"models"},
-    "checker/targets": {"models", "properties"},  # finds built-in systems and properties by name
+    "checker/inputs/targets": {"models", "properties"},  # finds built-in systems and properties by name
 }
 # These are loaded only for clusters, so they import the model at the top of a file.
-ABOUT_CLUSTERS = ("checker/clusters/", "checker/drill/")
+ABOUT_CLUSTERS = (
+    "checker/inputs/clusters/",
+    "checker/inputs/repository/",
+    "checker/search/cluster_simulator/",
+    "checker/drill/",
+)
 # Folders from bottom to top: each folder or file in them imports only from the lines before it.
 LAYERS = {
     "models/kubernetes": """
-        objects
+        api
         decisions
         manifests state
         components
-        building
-        check_scope initial kubectl_view late_termination
-        moments report
+        setup
+        check_scope kubectl late_termination
+        moments explain
         cluster
         custom
         builtin examples topology
@@ -63,31 +68,34 @@ LAYERS = {
         confirming examples
     """,
     "checker": """
-        child_processes
-        atomic_files graphs processes results stages symmetry
-        process_pool render searching
-        walks
-        evidence remote
-        simulator
-        engines
-        checking
-        audit
+        atomic_files results stages
+        render
+        search
         check
-        explore targets testing
-        clusters logs
+        explore testing
+        inputs
+        logs
         reports
         drill running
         cli conformance state_machine
         pytest_plugin
     """,
-    "checker/engines": """
+    "checker/search": """
+        graphs processes symmetry
+        shared
+        walks
+        replay ray
+        simulator
+        cluster_simulator engines
+    """,
+    "checker/search/engines": """
         reference searches
         learned
         single_orders
-        postponed choice
+        partial_order choice
         verification
     """,
-    "checker/engines/learned": """
+    "checker/search/engines/learned": """
         array_files machine_code trees
         graphs
         loops

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from clusterproof.checker.cli import main
-from clusterproof.models.kubernetes.kubectl_view.client.messages import connection_refused
+from clusterproof.models.kubernetes.kubectl.client.messages import connection_refused
 
 AROUND_IT = """\
 ---

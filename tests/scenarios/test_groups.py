@@ -11,8 +11,8 @@ import pytest
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.searching import parallel
-from clusterproof.checker.targets import request
+from clusterproof.checker.inputs.targets import request
+from clusterproof.checker.search.shared import parallel
 
 QUIET = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0", "--set", "workers=2")
 CANNOT = workload("cannot", replicas=3, spec=AWAY_FROM.format("cannot"))

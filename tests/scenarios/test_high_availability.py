@@ -14,7 +14,7 @@ from support.systems.builtin import check, verdicts
 
 from clusterproof import Claims, Property, StepInfo, System, claim, reachable, step
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.memo import remember
+from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes import builtin
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system

@@ -14,8 +14,8 @@ import pytest
 from clusterproof.checker.cli import main
 from clusterproof.checker.cli.explorer.server import Explorer
 from clusterproof.checker.cli.explorer.session import Session
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.resolving import resolve
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import resolve
 
 CHROMIUM = next(filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))), None)
 QUIET = (

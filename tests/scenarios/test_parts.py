@@ -11,12 +11,12 @@ import pytest
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.inputs.targets.division import divided
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import expanded
+from clusterproof.checker.inputs.targets.subject import Part
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.running.checking import prepare_subject
-from clusterproof.checker.targets.division import divided
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.resolving import expanded
-from clusterproof.checker.targets.subject import Part
 
 QUIET = ("--fault=stop-control-plane=0", "--fault=crash-container=0", "--cores=1")
 GRAVEST_LAST = ("PROVED", "UNDETERMINED", "REFUTED")

@@ -18,10 +18,10 @@ from support.systems.small import nothing_is_lost, shop
 from clusterproof.checker.check import check_system
 from clusterproof.checker.cli import main
 from clusterproof.checker.cli.commands.pin import pinned_test
+from clusterproof.checker.inputs.targets.request import ActionChoice, Request
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.running.reexecution import Reexecuted
-from clusterproof.checker.targets.request import ActionChoice, Request
-from clusterproof.checker.targets.subject import Subject
-from clusterproof.compiled import Compiled
+from clusterproof.runtime.compiled import Compiled
 
 TRACE = "traces/replicas-converge-Deployment-web.json"
 TEST = Path("tests/test_replicas_converge_deployment_web.py")

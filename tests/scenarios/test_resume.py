@@ -15,7 +15,7 @@ from support.harness.resuming import facts_in
 from support.kubernetes.group_manifests import workload
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.searching.checkpoints import CHECK_FILE
+from clusterproof.checker.search.shared.checkpoints import CHECK_FILE
 
 CLUSTER = """
 from clusterproof import Whenever, leads_to

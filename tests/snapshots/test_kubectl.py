@@ -12,12 +12,12 @@ from support.kubernetes.runs import Run
 
 from clusterproof import Timer
 from clusterproof.checker.cli.clusters.instants import instant_of_target
-from clusterproof.checker.targets.request import Request
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes.components import faults, node_lifecycle, replicaset_controller, scheduler
 from clusterproof.models.kubernetes.components import taint_eviction as eviction
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl_view.client.get import get
-from clusterproof.models.kubernetes.kubectl_view.client.request import request
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.client.get import get
+from clusterproof.models.kubernetes.kubectl.client.request import request
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, ReplicaSetId
 
 WORKER, WORKER2 = NodeId("multinode-nodeport-worker"), NodeId("multinode-nodeport-worker2")

@@ -31,8 +31,8 @@ from clusterproof import (
     state,
     step,
 )
-from clusterproof.compiled import Compiled
 from clusterproof.errors import UserCodeError
+from clusterproof.runtime.compiled import Compiled
 
 Colour = NewType("Colour", str)
 

@@ -23,13 +23,13 @@ from clusterproof import (
     step,
     weak,
 )
-from clusterproof.checker.check import check_system, with_audit
-from clusterproof.checker.checking.selection import instances_of, result_for, selected
+from clusterproof.checker.check.complete import check_system, with_audit
+from clusterproof.checker.check.selection import instances_of, result_for, selected
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.compiled import Compiled
+from clusterproof.runtime.compiled import Compiled
 
 
 @state

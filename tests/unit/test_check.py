@@ -22,8 +22,8 @@ from support.systems.small import (
 
 from clusterproof import Bounds, SpecError, require
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines import choice
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines import choice
 from clusterproof.models import two_phase_commit
 
 

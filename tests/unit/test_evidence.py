@@ -25,11 +25,11 @@ from support.systems.small import (
 
 from clusterproof import Claims, Component, System, choose, claim, eventually_always, require, state, weak
 from clusterproof.checker.check import check_system
-from clusterproof.checker.evidence.differences import Differences
-from clusterproof.checker.evidence.replay import ReplayError, replay_steps, steps_named
 from clusterproof.checker.results.trace import Change, Witness
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.replay.differences import Differences
+from clusterproof.checker.search.replay.replay import ReplayError, replay_steps, steps_named
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Narration
 
 

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from support.strategies.graphs import explore, graphs
 
-from clusterproof.checker.graphs.graph import Graph
+from clusterproof.checker.search.graphs.graph import Graph
 
 
 def test_edges_and_enabled_labels():

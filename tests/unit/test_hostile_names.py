@@ -15,6 +15,8 @@ from hypothesis import strategies as st
 
 from clusterproof import Claims, Component, Map, System, always, claim, require, state
 from clusterproof.checker.check import check_system
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.dot import state_space_graph, trace_graph
 from clusterproof.checker.render.itf import from_json, to_json
 from clusterproof.checker.render.mermaid import sequence_diagram, step_table, trace_markdown
@@ -26,8 +28,6 @@ from clusterproof.checker.reports.first_screen import first_screen
 from clusterproof.checker.reports.outcome import Outcome
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep, Why, Witness
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.subject import Subject
 
 PIECES = (
     "<script>alert(1)</script>", "<b>", "</TABLE>", ">", "&", "&amp;", "&#60;", '"', "'", "\\", "\\N", "\\G", "{|}",

@@ -7,8 +7,8 @@ from typing import Annotated, Any, NamedTuple, NewType
 import pytest
 
 from clusterproof import Map, System, state
-from clusterproof.checker.symmetry.renaming import Renamer
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.symmetry.renaming import Renamer
+from clusterproof.runtime.compiled import Compiled
 
 Node = NewType("Node", int)
 Leader = NewType("Leader", Node)

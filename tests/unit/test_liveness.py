@@ -6,11 +6,11 @@ import pytest
 from hypothesis import given
 from support.strategies.graphs import explore, graphs, promises, state_sets
 
-from clusterproof.checker.graphs import liveness
-from clusterproof.checker.graphs.fairness import FairnessConstraints
-from clusterproof.checker.graphs.graph import Graph
-from clusterproof.checker.graphs.lasso import short_fair_loop
-from clusterproof.checker.graphs.liveness import (
+from clusterproof.checker.search.graphs import liveness
+from clusterproof.checker.search.graphs.fairness import FairnessConstraints
+from clusterproof.checker.search.graphs.graph import Graph
+from clusterproof.checker.search.graphs.lasso import short_fair_loop
+from clusterproof.checker.search.graphs.liveness import (
     Fairness,
     Starved,
     find_always_eventually_violation,

@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given
 from support.strategies.graphs import explore, graphs, promises
 
-from clusterproof.checker.graphs.fairness import Fairness, FairnessConstraints
-from clusterproof.checker.graphs.graph import Graph
-from clusterproof.checker.graphs.strongly_connected import cycles_within, fair_components, nontrivial_components
+from clusterproof.checker.search.graphs.fairness import Fairness, FairnessConstraints
+from clusterproof.checker.search.graphs.graph import Graph
+from clusterproof.checker.search.graphs.strongly_connected import cycles_within, fair_components, nontrivial_components
 
 
 def as_sets(components):

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterproof.checker.searching import memory
+from clusterproof.checker.search.shared import memory
 
 MIB = 1 << 20
 

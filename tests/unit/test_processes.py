@@ -11,15 +11,15 @@ from pathlib import Path
 
 import pytest
 
-from clusterproof.checker import processes
-from clusterproof.checker.processes import MAX_PROCESSES, Processes, processes_for
+from clusterproof.checker.search.processes import tasks as processes
+from clusterproof.checker.search.processes.tasks import MAX_PROCESSES, Processes, processes_for
 
 PROGRAM = """
 import os, signal, time
 from multiprocessing import parent_process
 from pathlib import Path
 from clusterproof.checker import processes
-from clusterproof.checker.processes import Processes
+from clusterproof.checker.search.processes.tasks import Processes
 
 def square(number):
     return number * number, parent_process() is None
@@ -149,6 +149,6 @@ def test_cores_of_a_container(limit: str, expected: int, tmp_path: Path, monkeyp
 
 def test_how_many_processes(monkeypatch: pytest.MonkeyPatch) -> None:
     """There is at least one process, and at most one for each task, as many as are allowed, and what Windows allows."""
-    monkeypatch.setattr("clusterproof.checker.processes.start_method", lambda: "spawn")
+    monkeypatch.setattr("clusterproof.checker.search.processes.tasks.start_method", lambda: "spawn")
 
     assert [processes_for(*each) for each in ((0, 4), (3, 4), (9, 4), (999, 999))] == [1, 3, 4, MAX_PROCESSES]

@@ -8,10 +8,10 @@ import pytest
 from support.systems.small import box, count, divide, make, numbers, shop
 
 from clusterproof import Bounds
-from clusterproof.checker.searching.options import Options
-from clusterproof.checker.searching.search import Search
-from clusterproof.checker.searching.stopping import deferred_interrupts
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.shared.breadth_first import Search
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.stopping import deferred_interrupts
+from clusterproof.runtime.compiled import Compiled
 
 
 class Onlooker:

@@ -7,11 +7,11 @@ import pytest
 from support.systems.small import done_is_done, nothing_is_lost, shop
 
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines import choice
-from clusterproof.checker.engines.searches import CONTRADICTION
 from clusterproof.checker.results.stop_reason import seconds_bound
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.answers import Answer
+from clusterproof.checker.search.engines import choice
+from clusterproof.checker.search.engines.searches import CONTRADICTION
+from clusterproof.checker.search.shared.answers import Answer
 
 
 def after_a_refutation(monkeypatch, verdict: Verdict | None, reason: str = ""):

@@ -10,16 +10,16 @@ import attrs
 import pytest
 
 from clusterproof import Component, System, state
-from clusterproof.checker.evidence.building import build_run
 from clusterproof.checker.render.dot import trace_graph
 from clusterproof.checker.render.itf import TraceFileError, from_json, to_json
 from clusterproof.checker.render.mermaid import sequence_diagram
 from clusterproof.checker.render.picture import renderers
 from clusterproof.checker.render.sequence import diagram_of, drawing
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.searching.search import Path as Steps
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.replay.building import build_run
+from clusterproof.checker.search.shared.breadth_first import Path as Steps
 from clusterproof.networks import Bag, Fifo, Network
+from clusterproof.runtime.compiled import Compiled
 
 Node = NewType("Node", str)
 ANN, BOB = Node("ann"), Node("bob")

@@ -26,10 +26,10 @@ from support.systems.small import (
 )
 
 from clusterproof import Component, SpecError, System, always, claim, state
-from clusterproof.checker.evidence.replay import ReplayError, replay_steps, steps_written
+from clusterproof.checker.search.replay.replay import ReplayError, replay_steps, steps_written
 from clusterproof.checker.state_machine import SystemStateMachine, to_state_machine
 from clusterproof.checker.testing import PropertyFailed, replay
-from clusterproof.compiled import Compiled
+from clusterproof.runtime.compiled import Compiled
 
 QUICK = settings(max_examples=100, deadline=None, database=None, derandomize=True, print_blob=False)
 

@@ -9,10 +9,10 @@ import pytest
 
 from clusterproof import Claims, Component, Map, SpecError, System, Table, always, claim, require, state
 from clusterproof.checker.check import check_system
-from clusterproof.checker.symmetry.declared import check_symmetry, sampled_rows
-from clusterproof.checker.symmetry.renaming import Renamer
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.symmetry.declared import check_symmetry, sampled_rows
+from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.models import mini_cluster, two_phase_commit
+from clusterproof.runtime.compiled import Compiled
 
 Guest = NewType("Guest", str)
 

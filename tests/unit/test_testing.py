@@ -29,9 +29,9 @@ from support.systems.small import (
 
 from clusterproof import Bounds, System, Whenever, leads_to
 from clusterproof.checker.check import check_system
-from clusterproof.checker.evidence.replay import ReplayError, step_text
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.targets.errors import UsageError
+from clusterproof.checker.search.replay.replay import ReplayError, step_text
 from clusterproof.checker.testing import PropertyFailed, assert_fixed, check, explore, replay, replay_line, system_from
 
 DEPLOYMENT = """\

@@ -27,9 +27,9 @@ from unit.crews import (
 
 from clusterproof import Bounds, System
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.learned.learning import division
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines.learned.learning import division
 
 MAX_STATES = 600
 

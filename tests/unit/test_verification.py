@@ -23,18 +23,18 @@ from support.systems.small import (
 
 from clusterproof import Bounds, System, always, claim, require
 from clusterproof.checker.check import check_system
-from clusterproof.checker.checking.selection import instances_of, selected
-from clusterproof.checker.engines.choice import ENGINES
-from clusterproof.checker.engines.reference.engine import run as run_reference
-from clusterproof.checker.engines.verification import Verification, verify_engine
+from clusterproof.checker.check.selection import instances_of, selected
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.answers import EngineRun
-from clusterproof.checker.searching.options import Options
-from clusterproof.checker.searching.rows import ListedRows
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.choice import ENGINES
+from clusterproof.checker.search.engines.reference.engine import run as run_reference
+from clusterproof.checker.search.engines.verification import Verification, verify_engine
+from clusterproof.checker.search.shared.answers import EngineRun
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.rows import ListedRows
 from clusterproof.models import philosophers
-from clusterproof.radix_trees import insert
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.radix_trees import insert
 
 
 def verified(system: System[Any], engine: Any, states: int = 1_000, **options: Any) -> Verification:
@@ -160,7 +160,7 @@ def test_the_function_and_the_state_are_named(monkeypatch):
     """If an engine treats a slot as unread, the message names the action and the steps to the state."""
     system = system_of(grow, shut, properties=[rooms_stay])
     monkeypatch.setattr(
-        "clusterproof.checker.searching.memo.insert",
+        "clusterproof.checker.search.shared.memo.insert",
         lambda root, reads, *rest: insert(root, reads[:-1] if len(reads) > 1 else reads, *rest),
     )
     found = verified(system, run_reference)

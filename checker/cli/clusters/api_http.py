@@ -15,7 +15,7 @@ from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
 from clusterproof.checker.cli.local_server import HOST, LocalHandler, LocalServer, Refused
-from clusterproof.checker.targets.request import is_number
+from clusterproof.checker.inputs.targets.request import is_number
 
 AS_TABLE = "as=Table"
 
@@ -47,7 +47,7 @@ class _Handler(LocalHandler):
 
     def answer(self) -> None:
         """Read objects, watch them, or refuse to change anything."""
-        from clusterproof.models.kubernetes.kubectl_view.api_server.errors import ApiError, bad_request
+        from clusterproof.models.kubernetes.kubectl.api_server.errors import ApiError, bad_request
 
         try:
             body = self.body()  # always read it, because the next request follows it on the connection
@@ -63,7 +63,7 @@ class _Handler(LocalHandler):
 
     def _cluster(self) -> tuple[int, str]:
         """The step that the address names, and the path in its cluster. Raises ApiError."""
-        from clusterproof.models.kubernetes.kubectl_view.api_server.errors import no_such_path, unauthorized
+        from clusterproof.models.kubernetes.kubectl.api_server.errors import no_such_path, unauthorized
 
         _, token, step, *path = [*urlsplit(self.path).path.split("/"), "", ""]
         if not self.is_ours() or not self.knows(token):
@@ -73,7 +73,7 @@ class _Handler(LocalHandler):
         return int(step), "/" + "/".join(path).strip("/")
 
     def _read(self, step: int, path: str) -> None:
-        from clusterproof.models.kubernetes.kubectl_view.api_server.server import Request
+        from clusterproof.models.kubernetes.kubectl.api_server.server import Request
 
         options = dict(parse_qsl(urlsplit(self.path).query, keep_blank_values=True))
         asked = Request(path=path, options=options, as_table=AS_TABLE in self.headers.get("Accept", ""))
@@ -84,8 +84,8 @@ class _Handler(LocalHandler):
 
     def _review(self, path: str, body: bytes) -> Any:
         """Answer an access review, which is the only POST that is served. Raises ApiError."""
-        from clusterproof.models.kubernetes.kubectl_view.api_server.errors import read_only
-        from clusterproof.models.kubernetes.kubectl_view.api_server.reviews import REVIEWS, review
+        from clusterproof.models.kubernetes.kubectl.api_server.errors import read_only
+        from clusterproof.models.kubernetes.kubectl.api_server.reviews import REVIEWS, review
 
         if (self.command, path) != ("POST", REVIEWS):
             raise read_only()

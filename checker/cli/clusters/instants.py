@@ -8,17 +8,17 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.evidence.whole_run import run_of
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import Request, is_number
+from clusterproof.checker.inputs.targets.resolving import expanded, resolve
+from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.render.itf import MAX_BYTES, TraceFileError, from_json, read_trace
 from clusterproof.checker.render.itf_reading import read_unicode
 from clusterproof.checker.reports.cluster_run import ClusterRun
 from clusterproof.checker.reports.words import counted
 from clusterproof.checker.results.trace import DRILL, Trace
 from clusterproof.checker.running.reexecution import execute_again, request_of
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import Request, is_number
-from clusterproof.checker.targets.resolving import expanded, resolve
-from clusterproof.checker.targets.subject import Preparation
+from clusterproof.checker.search.replay.whole_run import run_of
 from clusterproof.system import System
 
 TRACE_MARK, RESULT_MARK = '"#meta"', '"exit_code"'
@@ -114,7 +114,7 @@ def step_number(path: Path, step: str, last: int) -> int:
 
 def instant_of_target(request: Request, title: str) -> Any:
     """The first deployed state of a cluster. Raises UsageError if it is no cluster, or is not deployed in time."""
-    from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
+    from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 
     request = expanded(request)
     settings = {key: value for key, value in request.settings.items() if key != "start"}
@@ -130,8 +130,8 @@ def instant_of_target(request: Request, title: str) -> Any:
 
 def _settled(system: System[Any], preparation: Preparation) -> Any:
     """The first stable state of a user's own cluster, without faults and actions of users."""
-    from clusterproof.checker.searching.memo import remember
-    from clusterproof.models.kubernetes.initial.deployed import first_deployed_state
+    from clusterproof.checker.search.shared.memo import remember
+    from clusterproof.models.kubernetes.setup.initial.deployed import first_deployed_state
 
     faults = [action for component in system.components for action in component.actions if action.fault]
     calm = attrs.evolve(system, budgets=dict.fromkeys((*system.budgets, *faults), 0), properties=())

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.targets.errors import UsageError
 
 USERS_OWN = Path(".kube", "config")
 """kubectl's file in the home directory. Other programs may write to it at any time, so it cannot be removed later."""

@@ -12,9 +12,9 @@ from typing import Any
 
 from clusterproof.checker.cli.arguments import Parser, request_of
 from clusterproof.checker.cli.clusters.instants import instant_of_target, instant_of_trace, trace_at
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.targets.errors import UsageError, unknown
-from clusterproof.checker.targets.request import is_number
 
 VERBS = ("get", "rollout")
 MAX_VERBOSE = 10
@@ -22,7 +22,7 @@ MAX_VERBOSE = 10
 
 def run(options: argparse.Namespace) -> int:
     """Answer as kubectl does."""
-    from clusterproof.models.kubernetes.kubectl_view.client.request import KubectlError
+    from clusterproof.models.kubernetes.kubectl.client.request import KubectlError
 
     target, words = _split(options.words)
     try:
@@ -44,8 +44,8 @@ def run(options: argparse.Namespace) -> int:
 
 def _get(asked: argparse.Namespace) -> Callable[[Any], Any]:
     """The answer to a `get`. Raises KubectlError for requests that kubectl refuses without asking the server."""
-    from clusterproof.models.kubernetes.kubectl_view.client.get import get
-    from clusterproof.models.kubernetes.kubectl_view.client.request import request
+    from clusterproof.models.kubernetes.kubectl.client.get import get
+    from clusterproof.models.kubernetes.kubectl.client.request import request
 
     wanted = request(
         asked.words,
@@ -59,8 +59,8 @@ def _get(asked: argparse.Namespace) -> Callable[[Any], Any]:
 
 def _rollout(asked: argparse.Namespace) -> Callable[[Any], Any]:
     """The answer to `rollout status`, or to `rollout undo` with a dry run."""
-    from clusterproof.models.kubernetes.kubectl_view.client.rollout import rollout_status
-    from clusterproof.models.kubernetes.kubectl_view.client.rollout_undo import rollout_undo
+    from clusterproof.models.kubernetes.kubectl.client.rollout import rollout_status
+    from clusterproof.models.kubernetes.kubectl.client.rollout_undo import rollout_undo
 
     verb, words = asked.words[:1], asked.words[1:]
     if verb == ["undo"] and asked.dry_run == "server":

@@ -18,7 +18,7 @@ def apply_lines(kind: str, qualified_name: str) -> list[str]:
 
 def _collection(kind: str, namespace: str) -> str:
     """The path for all objects of a kind. Webhooks have no namespace; their kind takes its place."""
-    from clusterproof.models.kubernetes.kubectl_view.api_server.resources import BY_NAME
+    from clusterproof.models.kubernetes.kubectl.api_server.resources import BY_NAME
 
     if kind == "WebhookConfiguration":
         return f"/apis/admissionregistration.k8s.io/v1/{namespace.lower()}s"
@@ -29,7 +29,7 @@ def _collection(kind: str, namespace: str) -> str:
 
 def get_pods_lines(c: Any, *, namespace: str = "default") -> Iterator[str]:
     """`kubectl get pods`: the request and the table with the nodes, or the error."""
-    from clusterproof.models.kubernetes.kubectl_view.api_objects.pods import pods
+    from clusterproof.models.kubernetes.kubectl.api_objects.pods import pods
 
     yield "$ kubectl get pods" + (f" -n {namespace}" if namespace != "default" else "")
     yield from _pods_answer(c, namespace, pods, ("NAME", "READY", "STATUS", "RESTARTS", "NODE"))
@@ -37,7 +37,7 @@ def get_pods_lines(c: Any, *, namespace: str = "default") -> Iterator[str]:
 
 def get_control_plane_lines(c: Any) -> Iterator[str]:
     """`kubectl get pods -n kube-system`: the static pods of the control plane."""
-    from clusterproof.models.kubernetes.kubectl_view.api_objects.static_pods import static_pods
+    from clusterproof.models.kubernetes.kubectl.api_objects.static_pods import static_pods
 
     yield "$ kubectl get pods -n kube-system"
     yield from _pods_answer(c, "kube-system", static_pods, ("NAME", "READY", "STATUS", "RESTARTS"))
@@ -45,17 +45,17 @@ def get_control_plane_lines(c: Any) -> Iterator[str]:
 
 def refusal(c: Any) -> str:
     """The error of kubectl if no API server answers, else empty."""
-    from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-    from clusterproof.models.kubernetes.kubectl_view.client.client import Client
+    from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+    from clusterproof.models.kubernetes.kubectl.client.client import Client
 
     return Client(instant=Instant(cluster=c), namespace=None).refusal()
 
 
 def _pods_answer(c: Any, namespace: str, listed: Callable[[Any], Iterator[Any]], shown: Sequence[str]) -> Iterator[str]:
     """The pods of a namespace, with the columns that fit into a story."""
-    from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-    from clusterproof.models.kubernetes.kubectl_view.printers.pods import POD
-    from clusterproof.models.kubernetes.kubectl_view.printers.table import Options, lay_out
+    from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+    from clusterproof.models.kubernetes.kubectl.printers.pods import POD
+    from clusterproof.models.kubernetes.kubectl.printers.table import Options, lay_out
 
     instant = Instant(cluster=c)
     if refused := refusal(c):

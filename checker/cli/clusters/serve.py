@@ -10,14 +10,14 @@ from clusterproof.checker.cli.clusters.api_http import TraceServer
 from clusterproof.checker.cli.clusters.instants import run_of_trace, step_number, trace_at
 from clusterproof.checker.cli.clusters.kubeconfig import kubeconfig, written
 from clusterproof.checker.cli.local_server import port_of
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.reports.words import counted
-from clusterproof.checker.targets.errors import UsageError
 
 
 def run(options: argparse.Namespace) -> int:
     """Serve until Ctrl-C."""
-    from clusterproof.models.kubernetes.kubectl_view.api_server.server import ApiServer
-    from clusterproof.models.kubernetes.kubectl_view.api_server.store import RunStore
+    from clusterproof.models.kubernetes.kubectl.api_server.server import ApiServer
+    from clusterproof.models.kubernetes.kubectl.api_server.store import RunStore
 
     port = port_of(options.port)
     path, step = _trace(options.trace)

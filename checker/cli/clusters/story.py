@@ -28,16 +28,16 @@ from clusterproof.checker.cli.clusters.story_diagram import (
     story_trace,
 )
 from clusterproof.checker.cli.clusters.story_run import StoryRun, StoryStep
+from clusterproof.checker.inputs.targets.errors import UsageError, dashed
+from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
+from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import change_cells
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.targets.errors import UsageError, dashed
-from clusterproof.checker.targets.request import ActionChoice, FaultChoice, Request
-from clusterproof.checker.targets.resolving import expanded, is_cluster, resolve
-from clusterproof.checker.targets.subject import Subject
-from clusterproof.compiled import Compiled
 from clusterproof.data_classes import define
-from clusterproof.instances import text_of
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import text_of
 
 CREATIONS = ("deployment-controller.create_new_replica_set", *CREATE_POD)
 
@@ -172,7 +172,7 @@ class _Narrator:
         yield from (f"     {line}" for line in curl_lines(c))
 
     def _pending(self) -> Iterator[str]:
-        from clusterproof.models.kubernetes.report.narration import explain
+        from clusterproof.models.kubernetes.explain.narration import explain
 
         yield from (f"     {line}" for line in explain(self.story.state, ""))
 

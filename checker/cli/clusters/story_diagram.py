@@ -9,13 +9,13 @@ import attrs
 
 from clusterproof.checker.cli.clusters.kubectl_lines import apply_lines
 from clusterproof.checker.cli.clusters.story_run import StoryRun, StoryStep
-from clusterproof.checker.evidence.building import build_trace
 from clusterproof.checker.render.mermaid import API_SERVER, SequenceDiagram
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.searching.answers import Counterexample
-from clusterproof.checker.searching.search import Path as Execution
+from clusterproof.checker.search.replay.building import build_trace
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.breadth_first import Path as Execution
 from clusterproof.claims import Claims, Property, claim
-from clusterproof.instances import PropertyInstance, text_of
+from clusterproof.runtime.instances import PropertyInstance, text_of
 
 CREATE_POD = {
     "replicaset-controller.create_pod",

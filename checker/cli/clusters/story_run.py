@@ -10,15 +10,15 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.evidence.differences import Differences
+from clusterproof.checker.inputs.targets.errors import UsageError, dashed
 from clusterproof.checker.results.trace import Change
-from clusterproof.checker.simulator import LimitError, Simulator
-from clusterproof.checker.simulator.traces import Rows
-from clusterproof.checker.targets.errors import UsageError, dashed
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.replay.differences import Differences
+from clusterproof.checker.search.simulator import LimitError, Simulator
+from clusterproof.checker.search.simulator.traces import Rows
 from clusterproof.components import Action
 from clusterproof.data_classes import frozen
-from clusterproof.instances import Instance
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance
 
 STEPS, STEPS_PER_POD = 5000, 100
 """More steps than any cluster needs until nothing changes."""

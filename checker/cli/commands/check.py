@@ -9,6 +9,10 @@ from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.cli.cores_option import cores_of
 from clusterproof.checker.cli.part_option import part_of
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
+from clusterproof.checker.inputs.targets.division import divided
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import Request, is_number
+from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster
 from clusterproof.checker.reports.check_report import check_report
 from clusterproof.checker.reports.delivery import deliver
 from clusterproof.checker.reports.destinations import check_destinations
@@ -17,11 +21,7 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.verdict import FailOn
 from clusterproof.checker.running.checking import check_subject, prepare_subject
 from clusterproof.checker.running.one_check import OneCheck
-from clusterproof.checker.searching.checkpoints import Checkpoints
-from clusterproof.checker.targets.division import divided
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import Request, is_number
-from clusterproof.checker.targets.resolving import expanded, is_cluster
+from clusterproof.checker.search.shared.checkpoints import Checkpoints
 
 
 def run(options: argparse.Namespace) -> int:

@@ -25,6 +25,9 @@ from clusterproof.checker.drill.report.written_fixes import deliver_fixes, refus
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.traces import refuse_large, write_traces
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is_number, parse_settings
+from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.maps.mermaid import map_markdown
 from clusterproof.checker.reports.baseline import changes, read_baseline, with_known
@@ -34,9 +37,6 @@ from clusterproof.checker.reports.output import NOT_WRITTEN, is_written
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import DrillChoice, Request, is_number, parse_settings
-from clusterproof.checker.targets.resolving import expanded
 
 MAX_COLUMN = 60
 MAX_SEED, MAX_PLACEMENTS = 999_999_999, 10_000

@@ -14,6 +14,11 @@ import attrs
 from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.cli.cores_option import cores_of
 from clusterproof.checker.explore import PROFILES, ScopeChoice, explore_scopes
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.ranges import differing, scopes_of
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.check_report import check_report
 from clusterproof.checker.reports.delivery import deliver
 from clusterproof.checker.reports.destinations import check_destinations
@@ -22,12 +27,7 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_origin
 from clusterproof.checker.running.incomplete import unexplored
 from clusterproof.checker.running.joined_properties import joined, with_whole_bound
-from clusterproof.checker.searching.stopping import deferred_interrupts
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.ranges import differing, scopes_of
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.resolving import expanded, is_cluster, resolve
-from clusterproof.checker.targets.subject import Preparation, Subject
+from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.system import Bounds, System
 
 PLACEMENT_BOUNDS = Bounds(states=3_000, seconds=20.0)

@@ -11,16 +11,16 @@ import time
 from attrs import field
 
 from clusterproof.checker.cli.arguments import request_of
+from clusterproof.checker.inputs.targets.resolving import resolve
+from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import counted
-from clusterproof.checker.searching.memo import Memo
-from clusterproof.checker.targets.resolving import resolve
-from clusterproof.checker.targets.subject import Preparation
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.data_classes import define
-from clusterproof.evaluation import Evaluation
-from clusterproof.instances import Instance
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.evaluation import Evaluation
+from clusterproof.runtime.instances import Instance
 
 WALKED_STATES = 3000
 MAX_WALK_STEPS = 400

@@ -8,8 +8,9 @@ from pathlib import Path
 from attrs import field
 
 from clusterproof.checker.cli.arguments import request_of
-from clusterproof.checker.evidence.differences import Differences
-from clusterproof.checker.evidence.replay import ReplayError
+from clusterproof.checker.inputs.targets.errors import UsageError, one_line
+from clusterproof.checker.inputs.targets.resolving import expanded, resolve
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.render.dot import MAX_NODES, state_space_graph, trace_graph
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import read_trace
@@ -17,14 +18,13 @@ from clusterproof.checker.render.phrases import change_cells
 from clusterproof.checker.render.picture import write_graph
 from clusterproof.checker.reports.words import counted
 from clusterproof.checker.running.reexecution import reexecute
-from clusterproof.checker.searching.answers import plain
-from clusterproof.checker.searching.memo import Memo
-from clusterproof.checker.targets.errors import UsageError, one_line
-from clusterproof.checker.targets.resolving import expanded, resolve
-from clusterproof.checker.targets.subject import Preparation, Subject
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.replay.differences import Differences
+from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.shared.answers import plain
+from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.data_classes import define
-from clusterproof.instances import Step, text_of
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Step, text_of
 
 
 def run(options: argparse.Namespace) -> int:

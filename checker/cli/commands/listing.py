@@ -6,8 +6,8 @@ import argparse
 import sys
 from collections.abc import Iterable
 
+from clusterproof.checker.inputs.targets import builtins
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.targets import builtins
 
 MAX_NAME_WIDTH = 30
 """Up to this width, a description stands beside its name, else below it."""

@@ -5,11 +5,11 @@ from __future__ import annotations
 import argparse
 
 from clusterproof.checker.cli.input_options import input_fields
-from clusterproof.checker.clusters.dependencies.proposal import proposal
 from clusterproof.checker.drill.planning import drilled_inputs
+from clusterproof.checker.inputs.clusters.dependencies.proposal import proposal
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.resolving import expanded
 
 
 def run(options: argparse.Namespace) -> int:

@@ -15,15 +15,15 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.atomic_files import write_atomically
-from clusterproof.checker.evidence.pinned import broken_along, properties_named
-from clusterproof.checker.evidence.replay import START_SEED, step_text
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import ActionChoice, with_paths
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.render.phrases import RUN_KIND, witness_text
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.running.reexecution import Reexecuted, reexecute
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import ActionChoice, with_paths
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.replay.pinned import broken_along, properties_named
+from clusterproof.checker.search.replay.replay import START_SEED, step_text
+from clusterproof.runtime.compiled import Compiled
 
 WIDTH = 100
 

@@ -10,6 +10,7 @@ import argparse
 import sys
 from pathlib import Path
 
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.phrases import RUN_KIND
@@ -18,7 +19,6 @@ from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import counted, file_command
 from clusterproof.checker.results.trace import DRILL
 from clusterproof.checker.running.reexecution import Reexecuted, execute_again, request_of
-from clusterproof.checker.targets.errors import UsageError
 
 _ONLY_OPERATORS = "--confirm: this is no trace of an operator_system; leave the option out"
 

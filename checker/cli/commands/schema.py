@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import json
 
-from clusterproof.checker.targets.check_file_keys import check_file_schema
+from clusterproof.checker.inputs.targets.check_file_keys import check_file_schema
 
 
 def run(options: argparse.Namespace) -> int:

@@ -11,6 +11,11 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from clusterproof.checker.atomic_files import write_atomically
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.python_targets import load_object
+from clusterproof.checker.inputs.targets.request import Request, bound_value, parse_settings
+from clusterproof.checker.inputs.targets.resolving import resolve
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.logs.reading import Parse, name_of, records_of
 from clusterproof.checker.logs.report import Row, rows_of, to_json
 from clusterproof.checker.logs.search import Limits
@@ -19,11 +24,6 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.explained_prefix import write_explained_prefix
 from clusterproof.checker.reports.output import NOT_WRITTEN, not_written
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.targets.errors import UsageError, unknown
-from clusterproof.checker.targets.python_targets import load_object
-from clusterproof.checker.targets.request import Request, bound_value, parse_settings
-from clusterproof.checker.targets.resolving import resolve
-from clusterproof.checker.targets.subject import Subject
 
 COLUMN = 14
 _COLOURED_AS = {"EXPLAINED": "PROVED", "UNEXPLAINED": "REFUTED"}

@@ -8,14 +8,14 @@ from typing import Literal
 from attrs import field
 
 from clusterproof.checker.cli.explorer.visits import Visit, path_of
-from clusterproof.checker.evidence.replay import ReplayError
-from clusterproof.checker.evidence.violation import require_violation
-from clusterproof.checker.searching.answers import Counterexample
-from clusterproof.checker.searching.memo import Memo
-from clusterproof.checker.searching.monitor import LIVENESS, NO_DEADLOCK
+from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.replay.violation import require_violation
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.memo import Memo
+from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import SpecError, UserCodeError
-from clusterproof.instances import PropertyInstance, Step, text_of
+from clusterproof.runtime.instances import PropertyInstance, Step, text_of
 
 State = Literal["error", "broken", "reached", "not yet", "holds"]
 ORDER: tuple[State, ...] = ("error", "broken", "reached", "not yet", "holds")

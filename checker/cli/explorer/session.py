@@ -10,18 +10,18 @@ from attrs import field
 
 from clusterproof.checker.cli.explorer.property_status import PropertyStatus, StatusMonitor
 from clusterproof.checker.cli.explorer.visits import Choices, Visit, Visits, path_of
-from clusterproof.checker.evidence.building import build_run, build_trace, trace_step
+from clusterproof.checker.inputs.targets.manifest_changes import recorded_fields
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import file_stem
 from clusterproof.checker.render.html.page import story_frames
 from clusterproof.checker.render.itf import write_trace
 from clusterproof.checker.reports.shared_traces import as_file, trace_with_request
 from clusterproof.checker.reports.words import file_command
-from clusterproof.checker.searching.monitor import NO_DEADLOCK
-from clusterproof.checker.targets.manifest_changes import recorded_fields
-from clusterproof.checker.targets.subject import Subject
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.replay.building import build_run, build_trace, trace_step
+from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.data_classes import define
-from clusterproof.instances import PropertyInstance, Step, text_of
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance, Step, text_of
 
 USERS = ("user", "clients")
 MAX_STEPS = 400

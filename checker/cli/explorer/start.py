@@ -11,17 +11,17 @@ from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.cli.clusters.instants import read_one_trace, trace_at
 from clusterproof.checker.cli.commands.explore import prepare_for_random_search
 from clusterproof.checker.cli.explorer.visits import Choices, Visits
-from clusterproof.checker.evidence.replay import ReplayError
-from clusterproof.checker.evidence.whole_run import Run, run_of
+from clusterproof.checker.inputs.targets.builtins import DEFAULT, built_in_request
+from clusterproof.checker.inputs.targets.errors import UsageError, dashed
+from clusterproof.checker.inputs.targets.ranges import refuse_ranges
+from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
+from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.words import command_of, file_command
 from clusterproof.checker.running.reexecution import Reexecuted, execute_again
-from clusterproof.checker.targets.builtins import DEFAULT, built_in_request
-from clusterproof.checker.targets.errors import UsageError, dashed
-from clusterproof.checker.targets.ranges import refuse_ranges
-from clusterproof.checker.targets.request import ActionChoice, FaultChoice, Request
-from clusterproof.checker.targets.resolving import expanded, is_cluster, resolve
-from clusterproof.checker.targets.subject import Preparation, Subject
+from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.replay.whole_run import Run, run_of
 from clusterproof.data_classes import frozen
 
 FAULTS = ("crash-node", "reboot-node", "partition-node", "stop-control-plane", "crash-container")
@@ -100,8 +100,8 @@ def with_choices(request: Request) -> Request:
 
 def _workers(request: Request) -> list[str]:
     """The names of the workers of a cluster."""
-    from clusterproof.checker.clusters.inputs import read_inputs
-    from clusterproof.checker.clusters.workers import workers_of
+    from clusterproof.checker.inputs.clusters.inputs import read_inputs
+    from clusterproof.checker.inputs.clusters.workers import workers_of
 
     name = dashed(request.target) or ("" if request.manifests else DEFAULT)
     return [*workers_of(read_inputs(built_in_request(name, request) if name else request).topology.nodes)]

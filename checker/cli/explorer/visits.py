@@ -7,19 +7,19 @@ from typing import Any
 
 from attrs import field
 
-from clusterproof.checker.evidence.building import seconds_of, trace_step
-from clusterproof.checker.evidence.differences import Differences, state_values
-from clusterproof.checker.evidence.narrated import narrated, with_line
-from clusterproof.checker.evidence.whole_run import Run
 from clusterproof.checker.render.html.document import Frame
 from clusterproof.checker.reports.cluster_run import ClusterRun
 from clusterproof.checker.reports.picture_state import picture_state
 from clusterproof.checker.reports.trace_story import BEFORE, frame_of, is_cluster, visible_fields
-from clusterproof.checker.searching.memo import Memo, remember
-from clusterproof.checker.searching.search import Path
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.replay.building import seconds_of, trace_step
+from clusterproof.checker.search.replay.differences import Differences, state_values
+from clusterproof.checker.search.replay.narrated import narrated, with_line
+from clusterproof.checker.search.replay.whole_run import Run
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.shared.memo import Memo, remember
 from clusterproof.data_classes import define
-from clusterproof.instances import Step, Steps
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Step, Steps
 
 Choices = tuple[int, ...]
 """The index of an initial state, then the index of a step in each state."""
@@ -106,7 +106,7 @@ class Visits:
         """The picture of a cluster, or the fields of any other system. A picture that is cached is None."""
         if not self._is_cluster:
             return [*visible_fields([state_values(self.compiled, visit.row) for visit in visits], self.compiled)]
-        from clusterproof.models.kubernetes.report.picture import picture
+        from clusterproof.models.kubernetes.explain.picture import picture
 
         path = path_of(visits)
         run = ClusterRun(Run(compiled=self.compiled, steps=path.steps, rows=path.rows, shown=range(len(visits))))

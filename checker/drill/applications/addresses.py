@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.objects.traffic import Backend
+from clusterproof.models.kubernetes.api.traffic import Backend
 
 
 @frozen(kw_only=True)

@@ -5,16 +5,16 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from clusterproof.checker.clusters.dependencies import declarations
-from clusterproof.checker.clusters.workloads import FIELDS
 from clusterproof.checker.drill.applications import second_pods
+from clusterproof.checker.inputs.clusters.dependencies import declarations
+from clusterproof.checker.inputs.clusters.workloads import FIELDS
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.checker.reports import acceptance
-from clusterproof.checker.targets.errors import UsageError, unknown
-from clusterproof.checker.targets.startup import duration_seconds
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM
 from clusterproof.models.kubernetes.manifests.backends import SENDER
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
-from clusterproof.models.kubernetes.objects.operators import FAILOVER, LEADER, PREFIX, QUORUM
 
 _OWN, _OF_PODS = "metadata.annotations", "spec.template.metadata.annotations"
 _WORKLOADS = (*FIELDS.values(), "Rollout")

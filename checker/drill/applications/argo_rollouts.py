@@ -7,14 +7,14 @@ from __future__ import annotations
 
 import attrs
 
-from clusterproof.models.kubernetes.building.documents import name_of
+from clusterproof.models.kubernetes.api import Manifests, ObjectMeta, Rollout, Source
+from clusterproof.models.kubernetes.api.other import OtherObject
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.kinds import Readers
 from clusterproof.models.kubernetes.manifests.metadata import read_unchecked_metadata
 from clusterproof.models.kubernetes.manifests.workloads import read_replicated_workload
-from clusterproof.models.kubernetes.objects import Manifests, ObjectMeta, Rollout, Source
-from clusterproof.models.kubernetes.objects.other import OtherObject
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
 API_VERSION = "argoproj.io/v1alpha1"
 

@@ -6,13 +6,13 @@ from collections.abc import Sequence
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload, template_of
 from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.disruption import get_expected_pod_count
 from clusterproof.models.kubernetes.decisions.percent import resolve_fenceposts
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
-from clusterproof.models.kubernetes.objects.topology import ZONE
 
 MAX_PODS = 8
 

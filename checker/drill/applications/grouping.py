@@ -9,14 +9,6 @@ from typing import Any
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.clusters.workloads import (
-    FIELDS,
-    Workload,
-    full_name,
-    replicas_of,
-    workloads_of,
-)
 from clusterproof.checker.drill.applications.addresses import Address, addresses_by_service
 from clusterproof.checker.drill.applications.leaders import failover_seconds
 from clusterproof.checker.drill.applications.load_generators import is_load_generator
@@ -35,12 +27,20 @@ from clusterproof.checker.drill.applications.selecting import (
 from clusterproof.checker.drill.applications.sidecars import without_probes_of_sidecars
 from clusterproof.checker.drill.applications.simplifying import Simplifier
 from clusterproof.checker.drill.applications.undeclared_ports import with_undeclared_ports, without_idle_side_ports
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.checker.inputs.clusters.workloads import (
+    FIELDS,
+    Workload,
+    full_name,
+    replicas_of,
+    workloads_of,
+)
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.documents import name_of
-from clusterproof.models.kubernetes.building.limit_ranges import ranges_of, with_limit_ranges
-from clusterproof.models.kubernetes.objects.operators import Maker
-from clusterproof.models.kubernetes.objects.traffic import Backend
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.operators import Maker
+from clusterproof.models.kubernetes.api.traffic import Backend
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
 from clusterproof.models.kubernetes.state.names import qualified
 
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.clusters.workloads import Workload, full_name, template_of
 from clusterproof.checker.drill.applications.grouping import Application
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
 
 
 def are_independent(applications: Sequence[Application]) -> bool:

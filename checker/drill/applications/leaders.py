@@ -7,12 +7,12 @@ from collections.abc import Iterable
 
 import attrs
 
-from clusterproof.checker.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.clusters.workloads import Workload, workloads_of
 from clusterproof.checker.drill.applications.selecting import selected
-from clusterproof.checker.targets.startup import duration_seconds
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.objects.operators import FAILOVER, LEADER
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.checker.inputs.clusters.workloads import Workload, workloads_of
+from clusterproof.checker.inputs.targets.startup import duration_seconds
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER
 
 FAILOVER_SECONDS = 30
 """The time until another pod replaces a lost leader, unless an annotation gives it. This is Patroni's lease."""

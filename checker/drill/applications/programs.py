@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 
 
 def program_of(container: objects.Container) -> str:

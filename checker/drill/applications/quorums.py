@@ -8,12 +8,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from clusterproof.checker.clusters.workloads import Workload
 from clusterproof.checker.drill.applications.programs import named, program_of, settings_of
 from clusterproof.checker.drill.applications.selecting import selects
 from clusterproof.checker.drill.applications.sidecars import application_containers
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.objects.operators import QUORUM
+from clusterproof.checker.inputs.clusters.workloads import Workload
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.operators import QUORUM
 
 _ALWAYS = named("etcd zookeeper cockroach cockroachdb consul galera xtradb-cluster redis-sentinel clickhouse-keeper pd")
 """Programs whose members always vote."""

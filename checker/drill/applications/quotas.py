@@ -7,14 +7,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload, replicas_of, template_of, workloads_of
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.workloads import Workload, replicas_of, template_of, workloads_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.decisions.daemonset import (
     add_or_update_daemon_pod_tolerations,
     node_should_run_daemon_pod,
 )
 from clusterproof.models.kubernetes.decisions.resource_quota import constraints, pod_compute_usage
-from clusterproof.models.kubernetes.objects.admission import ResourceQuota
 
 RemainingQuotas = Mapping[str, Sequence[tuple[ResourceQuota, Mapping[str, int]]]]
 """The quotas of each namespace, with their unused amounts."""

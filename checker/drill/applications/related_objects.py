@@ -7,10 +7,10 @@ from typing import Any, TypeVar
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload, template_of
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.objects.admission import WebhookConfiguration
-from clusterproof.models.kubernetes.objects.storage import PersistentVolume
+from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
+from clusterproof.models.kubernetes.api.storage import PersistentVolume
 
 Item = TypeVar("Item")
 

@@ -6,8 +6,8 @@ https://argo-cd.readthedocs.io/en/stable/user-guide/sync-options/#force-sync
 
 from __future__ import annotations
 
-from clusterproof.checker.clusters.workloads import Workload
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.workloads import Workload
+from clusterproof.models.kubernetes import api as objects
 
 HELM_HOOK, ARGO_HOOK, SYNC_OPTIONS = "helm.sh/hook", "argocd.argoproj.io/hook", "argocd.argoproj.io/sync-options"
 _HOOKS = {

@@ -8,13 +8,13 @@ from collections.abc import Mapping, Sequence
 import attrs
 from attrs import field
 
-from clusterproof.checker.clusters.workloads import bare_name, full_name
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.fixes.search import Effect
 from clusterproof.checker.drill.outcomes.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.outcomes.subjects import subjects_of
+from clusterproof.checker.inputs.clusters.workloads import bare_name, full_name
 from clusterproof.data_classes import define
-from clusterproof.models.kubernetes.objects import NodeSpec
+from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.system import Diagnosis
 
 

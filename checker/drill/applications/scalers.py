@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import full_name
 from clusterproof.checker.drill.warnings.idle_rules import idle_autoscalers
+from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.state.names import qualified
 
 MAX_PODS = 100

@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from enum import Enum, auto
 
-from clusterproof.checker.clusters.workloads import Workload, full_name, template_of
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.programs import named, program_of, settings_of
 from clusterproof.checker.drill.applications.selecting import selects
 from clusterproof.checker.drill.applications.sidecars import application_containers
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.decisions.selectors import matches
 
 ANNOTATION = "clusterproof/may-run-twice"

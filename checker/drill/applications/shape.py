@@ -7,12 +7,12 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import full_name, template_of
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.releases import recreated_by
+from clusterproof.checker.inputs.clusters.workloads import full_name, template_of
 from clusterproof.data_classes import define
-from clusterproof.models.kubernetes.building.documents import name_of
-from clusterproof.models.kubernetes.objects import ContainerPort, ServicePort
+from clusterproof.models.kubernetes.api import ContainerPort, ServicePort
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
 _NAMED = {
     "config_map",

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload, template_of, with_template
 from clusterproof.checker.drill.applications.programs import named, program_of
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, with_template
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.decisions.ports import probe_port
 
 _WEB_SERVERS = named("nginx httpd apache caddy envoy haproxy varnish")

@@ -8,12 +8,12 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload, template_of, with_template
+from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, with_template
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.documents import name_of
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.decisions.pod_security_admission import ENFORCE
 from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.state.names import qualified
 
 DEFAULT_GRACE_SECONDS = 30

@@ -12,13 +12,13 @@ from enum import Enum, auto
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload, template_of, with_template
 from clusterproof.checker.drill.applications.programs import program_of
 from clusterproof.checker.drill.applications.selecting import selects
+from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, with_template
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE
-from clusterproof.models.kubernetes.report.probe_assumptions import undeclared_ports as asked_by_probes
+from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
 
 
 class PortGuess(Enum):

@@ -7,7 +7,9 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import (
+from clusterproof.checker.drill.applications.argo_rollouts import API_VERSION
+from clusterproof.checker.drill.applications.grouping import Application
+from clusterproof.checker.inputs.clusters.workloads import (
     FIELDS,
     Workload,
     full_name,
@@ -15,10 +17,8 @@ from clusterproof.checker.clusters.workloads import (
     template_of,
     with_template,
 )
-from clusterproof.checker.drill.applications.argo_rollouts import API_VERSION
-from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 
 Yaml = Mapping[str, Any]
 

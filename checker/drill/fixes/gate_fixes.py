@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.selecting import selects
 from clusterproof.checker.drill.fixes.fix import Fix
-from clusterproof.models.kubernetes.building.documents import name_of
-from clusterproof.models.kubernetes.objects.traffic import SENDERS, Backend
+from clusterproof.checker.inputs.clusters.workloads import Workload
+from clusterproof.models.kubernetes.api.traffic import SENDERS, Backend
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
 
 def add_readiness_gate(application: Application, workload: Workload) -> Fix | None:

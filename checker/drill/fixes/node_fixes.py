@@ -7,11 +7,11 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload, template_of
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.fixes.fix import Fix, changed_template, requirement_yaml
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME, ZONE
+from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 
 PLACES = (HOSTNAME, ZONE)
 """The labels that say where a node is. They cannot be given to other nodes."""

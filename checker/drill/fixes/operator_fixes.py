@@ -6,10 +6,10 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload, full_name
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.fixes.fix import Fix, head_of, with_changed
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name
+from clusterproof.models.kubernetes import api as objects
 
 
 def more_instances(application: Application, workload: Workload) -> Fix | None:

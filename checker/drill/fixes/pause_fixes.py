@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from clusterproof.checker.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.checker.drill.application_drill import ApplicationResult
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.selecting import selects
@@ -12,12 +11,13 @@ from clusterproof.checker.drill.events import BY_NAME, Kind
 from clusterproof.checker.drill.fixes.fix import Yaml, changed_template
 from clusterproof.checker.drill.outcomes.outcome import Grade
 from clusterproof.checker.drill.simulation.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.documents import name_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Sender, Traffic
+from clusterproof.models.kubernetes.api.versions import has
 from clusterproof.models.kubernetes.decisions.stop_race import containers_on_the_path, listening_seconds, pause_seconds
-from clusterproof.models.kubernetes.objects.traffic import KUBE_PROXY, Sender, Traffic
-from clusterproof.models.kubernetes.objects.versions import has
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
 MAX_MARGIN = 15
 """The most seconds by which a pause exceeds the delay. Users have measured up to 35 s for a delay of 20 s."""

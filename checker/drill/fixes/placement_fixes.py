@@ -6,13 +6,6 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import (
-    Workload,
-    full_name,
-    replicas_of,
-    selector_of,
-    template_of,
-)
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.second_pods import ANNOTATION, Twice, may_run_twice
 from clusterproof.checker.drill.applications.selecting import selects
@@ -26,12 +19,19 @@ from clusterproof.checker.drill.fixes.fix import (
 )
 from clusterproof.checker.drill.fixes.node_fixes import has_host_path
 from clusterproof.checker.drill.fixes.quota_fixes import listed, room_for_rollouts
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.documents import name_of
+from clusterproof.checker.inputs.clusters.workloads import (
+    Workload,
+    full_name,
+    replicas_of,
+    selector_of,
+    template_of,
+)
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
-from clusterproof.models.kubernetes.kubectl_view.api_objects.selectors import label_selector
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME
-from clusterproof.models.kubernetes.report.diagnosis.lost_workers import tolerates_lost_node
+from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import tolerates_lost_node
+from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
 SHORT_SECONDS = 30
 """The proposed time for which pods stay on a lost node, instead of the usual five minutes."""

@@ -7,17 +7,17 @@ from itertools import product
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import (
-    Workload,
-    template_of,
-    workloads_of,
-)
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.selecting import selects
 from clusterproof.checker.drill.applications.sidecars import application_containers
 from clusterproof.checker.drill.applications.undeclared_ports import is_side_port, undeclared_ports
 from clusterproof.checker.drill.fixes.fix import Fix, changed_template
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.workloads import (
+    Workload,
+    template_of,
+    workloads_of,
+)
+from clusterproof.models.kubernetes import api as objects
 
 
 def _targets(application: Application, workload: Workload) -> Iterator[tuple[objects.Container, int]]:

@@ -7,13 +7,13 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload, replicas_of, template_of
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.quotas import wanted_pods
 from clusterproof.checker.drill.fixes.fix import Fix, head_of
+from clusterproof.checker.inputs.clusters.workloads import Workload, replicas_of, template_of
+from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
-from clusterproof.models.kubernetes.kubectl_view.api_objects.quantities import quantity
-from clusterproof.models.kubernetes.objects.admission import ResourceQuota
+from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantity
 
 
 def make_room(application: Application, workload: Workload) -> Fix | None:

@@ -6,16 +6,16 @@ from collections.abc import Callable
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import (
-    Workload,
-    full_name,
-)
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.related_objects import disk_users
 from clusterproof.checker.drill.applications.second_pods import Twice, may_run_twice
 from clusterproof.checker.drill.fixes.fix import Fix, changed_spec
 from clusterproof.checker.drill.fixes.probe_fixes import add_readiness_probe
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.workloads import (
+    Workload,
+    full_name,
+)
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.manifests.workloads import DEFAULT_SHARE
 
 

@@ -5,9 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from enum import Enum, auto
 
-from clusterproof.checker.clusters.workloads import (
-    Workload,
-)
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.events import Kind
 from clusterproof.checker.drill.fixes.fix import Fix
@@ -30,8 +27,11 @@ from clusterproof.checker.drill.fixes.rollout_fixes import roll, roll_with_probe
 from clusterproof.checker.drill.fixes.spread_fixes import leave_out_tainted, share_workers, spread, spread_each_release
 from clusterproof.checker.drill.fixes.start_fixes import keep_in_releases, pull_if_not_present, start_in_parallel
 from clusterproof.checker.drill.fixes.webhook_fixes import leave_out_own_namespace
+from clusterproof.checker.inputs.clusters.workloads import (
+    Workload,
+)
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 
 
 class Reach(Enum):

@@ -7,7 +7,6 @@ from functools import cache
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import full_name
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.second_pods import may_run_twice
 from clusterproof.checker.drill.events import EVENTS, Event
@@ -19,6 +18,7 @@ from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule
 from clusterproof.checker.drill.fixes.webhook_fixes import leave_out_own_namespace
 from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.simulation.timeline import FOREVER
+from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.data_classes import frozen
 
 Drill = Callable[[Application, Iterable[Event]], tuple[ServiceResult, ...]]

@@ -10,8 +10,8 @@ import attrs
 
 from clusterproof.checker.drill.application_drill import ApplicationResult, ProposedFix
 from clusterproof.checker.drill.fixes.quota_fixes import as_quantities, listed
+from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.manifests.quantity import resource_amount
-from clusterproof.models.kubernetes.objects.admission import ResourceQuota
 
 Amounts = Counter[tuple[str, str, str]]
 """Amounts by namespace, quota and resource."""

@@ -6,12 +6,12 @@ from collections.abc import Callable
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload, replicas_of, selector_of, template_of
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.fixes.fix import Fix, changed_template
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME, ZONE
-from clusterproof.models.kubernetes.report.diagnosis.spreading import even_spread, written
+from clusterproof.checker.inputs.clusters.workloads import Workload, replicas_of, selector_of, template_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.explain.diagnosis.spreading import even_spread, written
 
 _VOLUMES_APART = "are its volumes spread over the zones, or yet to be made? A pod cannot leave the zone of its volume."
 """A trial deploys everything anew. In a running cluster, the rollout of the fix would leave such a pod waiting."""

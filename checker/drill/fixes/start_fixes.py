@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload, template_of
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.releases import SYNC_OPTIONS, recreated_by
 from clusterproof.checker.drill.fixes.fix import Fix, changed_spec, changed_template, with_changed
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
+from clusterproof.models.kubernetes import api as objects
 
 
 def keep_in_releases(application: Application, workload: Workload) -> Fix | None:

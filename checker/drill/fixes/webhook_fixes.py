@@ -6,12 +6,12 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.fixes.fix import Fix, head_of, requirement_yaml
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.workloads import Workload
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
-from clusterproof.models.kubernetes.objects.admission import WebhookConfiguration
 
 
 def leave_out_own_namespace(application: Application, workload: Workload) -> Fix | None:

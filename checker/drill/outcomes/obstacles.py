@@ -5,21 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import chain
 
-from clusterproof.checker.clusters.workers import workers_of
 from clusterproof.checker.drill.events import Event, Kind
 from clusterproof.checker.drill.outcomes.subjects import Subject
+from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.models.kubernetes.components import images, volumes
-from clusterproof.models.kubernetes.report.diagnosis.addresses import address_unreachable, services_out_of_reach
-from clusterproof.models.kubernetes.report.diagnosis.admission import pods_refused
-from clusterproof.models.kubernetes.report.diagnosis.drains import drains_blocked
-from clusterproof.models.kubernetes.report.diagnosis.lost_workers import keeps_its_name, pods_that_never_leave
-from clusterproof.models.kubernetes.report.diagnosis.needs import pods_without_dependencies
-from clusterproof.models.kubernetes.report.diagnosis.readiness import pods_never_ready
-from clusterproof.models.kubernetes.report.diagnosis.references import pods_without_keys
-from clusterproof.models.kubernetes.report.diagnosis.scheduling import pods_without_node
-from clusterproof.models.kubernetes.report.diagnosis.services import service_unanswered
-from clusterproof.models.kubernetes.report.diagnosis.starting import pods_never_started
-from clusterproof.models.kubernetes.report.refused_pods import owners_lacking_pods
+from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unreachable, services_out_of_reach
+from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refused
+from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
+from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import keeps_its_name, pods_that_never_leave
+from clusterproof.models.kubernetes.explain.diagnosis.needs import pods_without_dependencies
+from clusterproof.models.kubernetes.explain.diagnosis.readiness import pods_never_ready
+from clusterproof.models.kubernetes.explain.diagnosis.references import pods_without_keys
+from clusterproof.models.kubernetes.explain.diagnosis.scheduling import pods_without_node
+from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
+from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_never_started
+from clusterproof.models.kubernetes.explain.refused_pods import owners_lacking_pods
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import AddressId, NodeId, PodId, ServiceId
 from clusterproof.system import Diagnosis

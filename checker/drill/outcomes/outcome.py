@@ -10,7 +10,7 @@ from attrs import Factory
 from clusterproof.checker.drill.simulation.placements import Placement
 from clusterproof.checker.drill.simulation.timeline import FOREVER
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.report.picture import Picture
+from clusterproof.models.kubernetes.explain.picture import Picture
 from clusterproof.system import Diagnosis
 
 BLIP_SECONDS = 5

@@ -15,7 +15,7 @@ from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome
 from clusterproof.checker.drill.outcomes.subjects import Subject
 from clusterproof.checker.drill.simulation.timeline import DOWN, FAILING, FOREVER
 from clusterproof.checker.drill.simulation.world import Run, World, why_unanswered
-from clusterproof.checker.simulator import LimitError
+from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components.endpoints import Availability
 from clusterproof.system import Diagnosis

@@ -12,8 +12,8 @@ from clusterproof.checker.drill.outcomes.story import Moment, moments
 from clusterproof.checker.drill.outcomes.subjects import Subject
 from clusterproof.checker.drill.script import Script
 from clusterproof.checker.drill.simulation.world import World
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-from clusterproof.models.kubernetes.report.picture import Picture, picture
+from clusterproof.models.kubernetes.explain.picture import Picture, picture
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 
 BEFORE = "before"
 MAX_NODES = 8

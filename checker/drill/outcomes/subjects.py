@@ -4,7 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 
-from clusterproof.checker.clusters.workloads import (
+from clusterproof.checker.drill.applications.addresses import Address
+from clusterproof.checker.drill.applications.grouping import Application
+from clusterproof.checker.drill.applications.selecting import pods_selected, selects
+from clusterproof.checker.drill.simulation.failover import Candidates, Leader
+from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
     bare_name,
     full_name,
@@ -12,15 +16,11 @@ from clusterproof.checker.clusters.workloads import (
     replicas_of,
     waits_for_deletion,
 )
-from clusterproof.checker.drill.applications.addresses import Address
-from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.checker.drill.applications.selecting import pods_selected, selects
-from clusterproof.checker.drill.simulation.failover import Candidates, Leader
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.documents import name_of
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.components.addresses import address_availability
 from clusterproof.models.kubernetes.components.endpoints import Availability, availability, listens
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import AddressId, PodId, ServiceId
 

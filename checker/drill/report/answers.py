@@ -7,7 +7,6 @@ from math import inf
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import bare_name
 from clusterproof.checker.drill.application_drill import ApplicationResult, ProposedFix
 from clusterproof.checker.drill.events import Event
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
@@ -15,6 +14,7 @@ from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceR
 from clusterproof.checker.drill.report.places import places_of_fix
 from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import cell, circumstances, duration
+from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.reports.answers import Answer, State, name_of
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.models.kubernetes.manifests.written import WrittenObject

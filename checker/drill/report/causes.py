@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.clusters.workloads import bare_name
 from clusterproof.checker.drill.application_drill import ProposedFix
 from clusterproof.checker.drill.events import Event
 from clusterproof.checker.drill.fixes.search import Effect
@@ -14,6 +13,7 @@ from clusterproof.checker.drill.report.places import places_of
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.report.words import NEARLY, duration, length
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text

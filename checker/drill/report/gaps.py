@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
-from clusterproof.models.kubernetes.objects.omissions import Reason
+from clusterproof.models.kubernetes.api.omissions import Reason
 
 INTERRUPTED = "The drill was interrupted before all placements and fixes were tried."
 

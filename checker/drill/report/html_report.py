@@ -20,13 +20,13 @@ from clusterproof.checker.drill.report.service_map import Accepted, accepted_out
 from clusterproof.checker.drill.report.table import harmful, names_of, short_names, some_names
 from clusterproof.checker.drill.report.words import cell, duration
 from clusterproof.checker.drill.result import NO_ANSWER, DrillResult
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.render.html.document import Card, Cell, Document, Facts, Frame, Story, Table
 from clusterproof.checker.render.html.document import Grade as Colour
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.picture_state import picture_state
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import command_of
-from clusterproof.checker.targets.request import Request
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 
 GRADES: Mapping[Grade, Colour] = {

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from clusterproof.checker.clusters.dependencies.dependency import Dependency, Purpose
-from clusterproof.checker.clusters.workloads import bare_name
 from clusterproof.checker.drill.outcomes.outcome import ServiceResult
 from clusterproof.checker.drill.report.table import some_names
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
+from clusterproof.checker.inputs.clusters.workloads import bare_name
 
 MAX_LINES = 3
 """The limit for certain dependencies, and again for guesses."""

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.clusters.workloads import bare_name
 from clusterproof.checker.drill.fixes.pause_fixes import MissingPause
 from clusterproof.checker.drill.report.causes import COLUMN
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.report.words import duration
+from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from clusterproof.checker.clusters.workloads import bare_name
 from clusterproof.checker.drill.application_drill import ApplicationResult, ProposedFix
+from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.reports.answers import name_of
+from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
-from clusterproof.models.kubernetes.objects import Source
 
 MAX_WORKLOADS = 6
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from clusterproof.checker.clusters.workloads import bare_name
 from clusterproof.checker.drill.events import Event
 from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.report.causes import cause_lines
@@ -16,11 +15,12 @@ from clusterproof.checker.drill.report.remaining_outages import remaining_hints,
 from clusterproof.checker.drill.report.table import harmful, names_of, some_names, table_lines
 from clusterproof.checker.drill.report.words import duration, how_often
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.objects.operators import QUORUM
+from clusterproof.models.kubernetes.api.operators import QUORUM
 from clusterproof.system import Diagnosis
 
 _DOWN = {True: "every request fails", False: "no pod runs"}

@@ -19,16 +19,16 @@ from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.kustomize import KUSTOMIZATION, Kustomization, component_files
 from clusterproof.checker.drill.report.places import places_of_fix
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.inputs.repository.kustomizations import kustomization_in
+from clusterproof.checker.inputs.repository.workspace import Settings
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, render
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.reports.answers import name_of
 from clusterproof.checker.reports.words import counted
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.programs import KUSTOMIZE, render
-from clusterproof.checker.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.repository.kustomizations import kustomization_in
-from clusterproof.models.kubernetes.manifests.repository.workspace import Settings
 from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 

@@ -7,12 +7,12 @@ from functools import partial
 
 import attrs
 
-from clusterproof.checker.clusters.node_pools import Pools, Replacement
-from clusterproof.checker.clusters.workers import workers_of
 from clusterproof.checker.drill.script import EventStep, Script, Site
+from clusterproof.checker.inputs.clusters.node_pools import Pools, Replacement
+from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.models.kubernetes.api import NodeSpec
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.components import faults, kubectl, kubectl_nodes, node_objects
-from clusterproof.models.kubernetes.objects import NodeSpec
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME
 from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 

@@ -7,14 +7,14 @@ from itertools import zip_longest
 
 import attrs
 
-from clusterproof.checker.clusters.workers import workers_of
-from clusterproof.checker.clusters.workloads import Workload, full_name, kind_of, template_of
 from clusterproof.checker.drill.applications.releases import recreated_by
 from clusterproof.checker.drill.script import EventStep, Script, Site
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.documents import name_of
+from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, kind_of, template_of
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.components import faults, kubectl, kubectl_sets
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId
 
 AUTOSCALER_SECONDS = 15

@@ -7,15 +7,15 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.clusters.assumed_labels import contested_labels, with_wanted_labels
-from clusterproof.checker.clusters.workloads import FIELDS, full_name, kind_of, replicas_of, workloads_of
 from clusterproof.checker.drill.applications.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.load_generators import is_load_generator
 from clusterproof.checker.drill.applications.simplifying import Simplifier
 from clusterproof.checker.drill.simulation.cluster import DrilledCluster
 from clusterproof.checker.drill.simulation.room import with_unlimited_room
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.assumed_labels import contested_labels, with_wanted_labels
+from clusterproof.checker.inputs.clusters.workloads import FIELDS, full_name, kind_of, replicas_of, workloads_of
+from clusterproof.models.kubernetes import api as objects
 
 MAX_PODS = 500
 """An application gets no answer if it still has more pods after `with_fewer_pods`."""

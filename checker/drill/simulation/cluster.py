@@ -10,13 +10,6 @@ from typing import Any
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.clusters.assumed_labels import without_labels
-from clusterproof.checker.clusters.dependencies.modelled import with_needs
-from clusterproof.checker.clusters.node_pools import Pools
-from clusterproof.checker.clusters.simulated_cluster import FixedPod
-from clusterproof.checker.clusters.workers import workers_of
-from clusterproof.checker.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.clusters.workloads import FIELDS, Workload, full_name, replicas_of, template_of, with_template
 from clusterproof.checker.drill.applications.fewer_pods import with_fewer_pods
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.related_objects import disk_users
@@ -26,17 +19,31 @@ from clusterproof.checker.drill.events import EVENTS, Release
 from clusterproof.checker.drill.script import Site
 from clusterproof.checker.drill.scripts.workloads import released_replicas, sizes
 from clusterproof.checker.drill.simulation.room import has_ample_room
+from clusterproof.checker.inputs.clusters.assumed_labels import without_labels
+from clusterproof.checker.inputs.clusters.dependencies.modelled import with_needs
+from clusterproof.checker.inputs.clusters.node_pools import Pools
+from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.checker.inputs.clusters.workloads import (
+    FIELDS,
+    Workload,
+    full_name,
+    replicas_of,
+    template_of,
+    with_template,
+)
+from clusterproof.checker.search.cluster_simulator.simulated_cluster import FixedPod
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.admission import can_refuse
-from clusterproof.models.kubernetes.building.documents import name_of
-from clusterproof.models.kubernetes.building.user_actions import UserActions
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
+from clusterproof.models.kubernetes.api.needs import Need
+from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE, REPLACED_TWICE
-from clusterproof.models.kubernetes.objects.admission import ResourceQuota, WebhookConfiguration
-from clusterproof.models.kubernetes.objects.needs import Need
-from clusterproof.models.kubernetes.objects.traffic import Traffic
+from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state.names import ServiceId
 
 RELEASED = "clusterproof/release"

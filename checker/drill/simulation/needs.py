@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 
-from clusterproof.checker.clusters.dependencies.infrastructure import needs_of_webhooks
-from clusterproof.checker.clusters.workloads import full_name, template_of, workloads_of
 from clusterproof.checker.drill.simulation.timeline import DOWN, FOREVER, Span, Timeline
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.objects.needs import Effect
+from clusterproof.checker.inputs.clusters.dependencies.infrastructure import needs_of_webhooks
+from clusterproof.checker.inputs.clusters.workloads import full_name, template_of, workloads_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.needs import Effect
 
 _PROBES = ("readiness", "liveness")
 KILL_SECONDS = 60

@@ -12,7 +12,7 @@ from enum import Enum
 from typing import Any
 
 from clusterproof import Action
-from clusterproof.checker.clusters.simulated_cluster import SimulatedCluster
+from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components import replicaset_controller, scheduler
 from clusterproof.models.kubernetes.state.names import NodeId, PodId

@@ -19,7 +19,7 @@ from clusterproof.checker.drill.simulation.cluster import DrilledCluster
 from clusterproof.checker.drill.simulation.placements import Placement, Source
 from clusterproof.checker.drill.simulation.strikes import Strike, strikes_of
 from clusterproof.checker.drill.simulation.world import Run, World
-from clusterproof.checker.simulator.simulator import LimitError
+from clusterproof.checker.search.simulator.simulator import LimitError
 from clusterproof.data_classes import frozen
 
 MANY_NEIGHBOURS = 8

@@ -7,8 +7,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import replicas_of, template_of, workloads_of
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.workloads import replicas_of, template_of, workloads_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
     STANDARD_RESOURCES,
@@ -16,7 +17,6 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit impo
     room_of,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
-from clusterproof.models.kubernetes.objects.topology import ZONE
 
 UNLIMITED_UNLESS_STATED = (*STANDARD_RESOURCES, "pods")
 MANY_DEVICES = 10**15

@@ -7,12 +7,12 @@ from collections.abc import Iterator, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.clusters.workers import workers_of
-from clusterproof.checker.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.clusters.workloads import full_name, template_of
 from clusterproof.checker.drill.events import Event, Release
 from clusterproof.checker.drill.script import Script, Site
 from clusterproof.checker.drill.simulation.world import World
+from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.checker.inputs.clusters.workloads import full_name, template_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.faults import APPLICATION, SIDECARS

@@ -13,8 +13,6 @@ import attrs
 from attrs import Factory
 
 from clusterproof import Action
-from clusterproof.checker.clusters.simulated_cluster import SimulatedCluster
-from clusterproof.checker.clusters.workloads import full_name, pods_of
 from clusterproof.checker.drill.events import Event, Release
 from clusterproof.checker.drill.outcomes.obstacles import why_drained_for_ever
 from clusterproof.checker.drill.outcomes.subjects import Subject, all_subjects
@@ -27,14 +25,16 @@ from clusterproof.checker.drill.simulation.part import part_of
 from clusterproof.checker.drill.simulation.placements import Colocation, Placement, Source, real_nodes
 from clusterproof.checker.drill.simulation.room import with_unlimited_room
 from clusterproof.checker.drill.simulation.timeline import Timeline
-from clusterproof.checker.searching.search import Path
-from clusterproof.checker.simulator.simulator import LimitError, Mark, OutOfIdsError, StepLimitError, Taken
-from clusterproof.compiled import Compiled
+from clusterproof.checker.inputs.clusters.workloads import full_name, pods_of
+from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.simulator.simulator import LimitError, Mark, OutOfIdsError, StepLimitError, Taken
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.endpoints import Availability
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
+from clusterproof.runtime.compiled import Compiled
 
 STEPS_PER_POD, MIN_STEPS = 2_000, 100_000
 """A run that takes more steps gets no answer. A rollout takes about 30 for each pod."""

@@ -6,13 +6,14 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from attrs import evolve
 
-from clusterproof.checker.clusters.dependencies.dependency import Dependency, Origin, Purpose
-from clusterproof.checker.clusters.dependencies.discovery import Dependencies
-from clusterproof.checker.clusters.dependencies.infrastructure import dns_service
-from clusterproof.checker.clusters.dependencies.modelled import readiness_needs_quorum
-from clusterproof.checker.clusters.workloads import bare_name, full_name
 from clusterproof.checker.drill.applications.quorums import quorum_of
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
+from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.dependencies.infrastructure import dns_service
+from clusterproof.checker.inputs.clusters.dependencies.modelled import readiness_needs_quorum
+from clusterproof.checker.inputs.clusters.workloads import bare_name, full_name
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.admission import Webhook
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.decisions.webhooks import (
@@ -21,7 +22,6 @@ from clusterproof.models.kubernetes.decisions.webhooks import (
     rule_matches,
     should_call_hook,
 )
-from clusterproof.models.kubernetes.objects.admission import Webhook
 
 _NEEDS = {Purpose.START: "to start", Purpose.READINESS: "to be ready", Purpose.REQUESTS: "for requests"}
 _LEASES, _CONFIG_MAPS, _NODES = (

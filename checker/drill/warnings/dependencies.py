@@ -4,9 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
-from clusterproof.checker.clusters.dependencies.dependency import Origin, service_name
-from clusterproof.checker.clusters.dependencies.discovery import Dependencies
-from clusterproof.checker.clusters.workloads import bare_name
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.report.table import short_names, some_names
 from clusterproof.checker.drill.warnings.cold_starts import (
@@ -17,9 +14,12 @@ from clusterproof.checker.drill.warnings.cold_starts import (
 )
 from clusterproof.checker.drill.warnings.network_policies import blocked_addresses
 from clusterproof.checker.drill.warnings.resources import tiny_limits
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin, service_name
+from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.render.escape import printable
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.objects.traffic import Backend
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.traffic import Backend
 
 
 def severe_warnings(

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from clusterproof.checker.clusters.node_pools import Replacement
-from clusterproof.checker.clusters.workloads import full_name
 from clusterproof.checker.drill.events import Event
 from clusterproof.checker.drill.outcomes.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import duration
 from clusterproof.checker.drill.script import Site
+from clusterproof.checker.inputs.clusters.node_pools import Replacement
+from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.checker.render.escape import printable
 
 _FIRST = {

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.checker.drill.applications import quorums
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.selecting import selected, services_by_workload
@@ -19,9 +17,11 @@ from clusterproof.checker.drill.applications.undeclared_ports import (
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.report.words import duration
 from clusterproof.checker.drill.simulation.failover import SWITCHOVER_SECONDS
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.objects.operators import FAILOVER, QUORUM
-from clusterproof.models.kubernetes.report.probe_assumptions import undeclared_ports as asked_by_probes
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM
+from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
 
 MAX_PORT_NOTES = 3
 """If there are more notes on ports, they share one line."""

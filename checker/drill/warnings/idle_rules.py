@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterproof.checker.clusters.workload_index import WorkloadIndex, placed_pod
-from clusterproof.checker.clusters.workloads import Workload, full_name, replicas_of, template_of, workloads_of
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.autoscalers import target_of
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, placed_pod
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, replicas_of, template_of, workloads_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import constraint_selector
 from clusterproof.models.kubernetes.decisions.selectors import matches
-from clusterproof.models.kubernetes.objects.autoscalers import HorizontalPodAutoscaler
+from clusterproof.models.kubernetes.setup.constants.autoscalers import target_of
 
 
 def idle_rules(manifests: objects.Manifests) -> Iterator[tuple[Workload, str]]:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import attrs
 
-from clusterproof.checker.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.checker.drill.application_drill import ApplicationResult, never_started
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.outcomes.outcome import ServiceResult
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
+from clusterproof.models.kubernetes.api.admission import LimitRange
 from clusterproof.models.kubernetes.decisions.limit_range import pod_validate_limits
-from clusterproof.models.kubernetes.objects.admission import LimitRange
-from clusterproof.models.kubernetes.report.diagnosis.workloads import change
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
 from clusterproof.system import Diagnosis
 
 

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 
-from clusterproof.checker.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.clusters.workloads import Workload, template_of, workloads_of
 from clusterproof.checker.drill.applications.selecting import selected
 from clusterproof.checker.drill.report.table import some_names
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.documents import name_of
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, workloads_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.decisions.webhooks import NAME_LABEL, namespace_labels
 from clusterproof.models.kubernetes.manifests.document import Document
@@ -21,7 +21,7 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.selectors import read_label_selector
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
-from clusterproof.models.kubernetes.objects.traffic import Backend
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
 
 def _policies(manifests: objects.Manifests) -> list[WrittenObject]:

@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from math import ceil
 
-from clusterproof.checker.clusters.workers import workers_of, zones_of
-from clusterproof.checker.clusters.workloads import Workload, full_name, template_of, waits_for_deletion, workloads_of
 from clusterproof.checker.drill.application_drill import Setting
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.applications.selecting import (
@@ -23,12 +21,20 @@ from clusterproof.checker.drill.simulation.cluster import DrilledCluster
 from clusterproof.checker.drill.warnings.idle_rules import idle_autoscalers, idle_rules
 from clusterproof.checker.drill.warnings.pods_left import max_left
 from clusterproof.checker.drill.warnings.wrong_selectors import wrong_selectors
+from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
+from clusterproof.checker.inputs.clusters.workloads import (
+    Workload,
+    full_name,
+    template_of,
+    waits_for_deletion,
+    workloads_of,
+)
 from clusterproof.checker.reports.words import counted
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.documents import name_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api import Rollout
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.selectors import selects_a_leader
-from clusterproof.models.kubernetes.objects import Rollout
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
 PUBLIC_PORTS = {80, 443}
 """Host ports by which clients from outside reach a cluster; others are for agents."""

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from clusterproof.checker.clusters.workers import workers_of, zones_of
-from clusterproof.checker.clusters.workloads import Workload, full_name, replicas_of, template_of
 from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.outcomes.outcome import ServiceResult
 from clusterproof.checker.drill.outcomes.subjects import subjects_of
 from clusterproof.checker.drill.report.table import short_names, some_names
 from clusterproof.checker.drill.simulation.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, replicas_of, template_of
 from clusterproof.checker.render.escape import printable
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 
 MAX_SENTENCES = 3

@@ -10,14 +10,14 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
-from clusterproof.checker.clusters.workers import workers_of
-from clusterproof.checker.clusters.workloads import full_name
 from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.clusters.workloads import full_name
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import host_ports
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME, ZONE
 
 
 def max_left(application: Application, nodes: Sequence[objects.NodeSpec], key: str) -> Mapping[str, int]:

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 
-from clusterproof.checker.clusters.dependencies.dependency import service_name
-from clusterproof.checker.clusters.dependencies.infrastructure import DNS_SERVICES
-from clusterproof.checker.clusters.workloads import full_name, template_of, workloads_of
 from clusterproof.checker.drill.applications.scalers import scalers
 from clusterproof.checker.drill.applications.selecting import selects
 from clusterproof.checker.drill.report.table import some_names
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.dependencies.infrastructure import DNS_SERVICES
+from clusterproof.checker.inputs.clusters.workloads import full_name, template_of, workloads_of
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.manifests.quantity import memory_bytes
 from clusterproof.models.kubernetes.manifests.written import at, items_of
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from math import ceil
 
-from clusterproof.checker.clusters.workloads import Workload, full_name, template_of
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.decisions.probes import seconds_until_failure
-from clusterproof.models.kubernetes.report.diagnosis.workloads import change
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
 from clusterproof.system import Diagnosis
 
 

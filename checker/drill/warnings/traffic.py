@@ -9,8 +9,8 @@ from clusterproof.checker.drill.report.table import MAX_NAMES, some_names
 from clusterproof.checker.drill.report.words import duration
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.findings import listed
-from clusterproof.models.kubernetes.building.documents import name_of
-from clusterproof.models.kubernetes.objects.traffic import KUBE_PROXY, Traffic
+from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Traffic
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
 
 def traffic_notes(applications: Sequence[Application], traffic: Traffic | None) -> Iterator[str]:

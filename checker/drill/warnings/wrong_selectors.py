@@ -4,7 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from clusterproof.checker.clusters.workloads import (
+from clusterproof.checker.drill.application_drill import ApplicationResult
+from clusterproof.checker.drill.applications.selecting import services_by_workload, services_without_workload
+from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.simulation.timeline import FOREVER
+from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
     full_name,
     replicas_of,
@@ -12,15 +16,11 @@ from clusterproof.checker.clusters.workloads import (
     template_of,
     workloads_of,
 )
-from clusterproof.checker.drill.application_drill import ApplicationResult
-from clusterproof.checker.drill.applications.selecting import services_by_workload, services_without_workload
-from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.simulation.timeline import FOREVER
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.documents import name_of
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.decisions.selectors import selects_a_leader
-from clusterproof.models.kubernetes.report.diagnosis.references import selector_advice
-from clusterproof.models.kubernetes.report.diagnosis.workloads import change
+from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.system import Diagnosis
 
 

@@ -7,11 +7,11 @@ Source: https://kubernetes.io/docs/reference/access-authn-authz/admission-contro
 from __future__ import annotations
 
 from clusterproof import require
+from clusterproof.models.kubernetes.api import Labels, PodSpec
 from clusterproof.models.kubernetes.components import namespaces, quotas, webhooks
 from clusterproof.models.kubernetes.decisions import pod_security_admission as pod_security
 from clusterproof.models.kubernetes.decisions.limit_range import pod_validate_limits
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS, pod_compute_usage
-from clusterproof.models.kubernetes.objects import Labels, PodSpec
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import OwnerId, PodId
 

@@ -6,9 +6,9 @@ The duration of such work is unknown: it may end at any instant, and it does end
 from __future__ import annotations
 
 from clusterproof import Component, Timer, require, weak
+from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.components import container_runtime
 from clusterproof.models.kubernetes.components.endpoints import ANSWERING, record_answers
-from clusterproof.models.kubernetes.objects import PodSpec
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import EndingPodId, PodId, StartingPodId
 

@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from clusterproof import Timer
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.components.initialization import long_running
 from clusterproof.models.kubernetes.decisions.pod_lifecycle import (
     BACK_OFF_RESET_SECONDS,
@@ -18,7 +19,6 @@ from clusterproof.models.kubernetes.decisions.pod_lifecycle import (
     crash_loop_back_off_seconds,
     kill_container,
 )
-from clusterproof.models.kubernetes.objects import PodSpec
 from clusterproof.models.kubernetes.state import Cluster, Container, ContainerState
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 

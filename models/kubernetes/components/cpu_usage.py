@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from clusterproof.models.kubernetes.api.autoscalers import CpuMetric
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
 from clusterproof.models.kubernetes.decisions.autoscaler_replicas import (
     NoMetricsError,
@@ -19,7 +20,6 @@ from clusterproof.models.kubernetes.decisions.autoscaler_replicas import (
     get_resource_replicas,
     group_pods,
 )
-from clusterproof.models.kubernetes.objects.autoscalers import CpuMetric
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import AutoscalerId, DeploymentId, PodId, ReplicaSetId, StatefulSetId
 

@@ -6,11 +6,11 @@ Source: pkg/controller/cronjob/cronjob_controllerv2.go
 from __future__ import annotations
 
 from clusterproof import Component, Timer, require, weak
+from clusterproof.models.kubernetes.api.jobs import CronJob
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.decisions import cronjob as decisions
 from clusterproof.models.kubernetes.decisions.cronjob import FinishedJob
-from clusterproof.models.kubernetes.objects.jobs import CronJob
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.job_state import JobEnd
 from clusterproof.models.kubernetes.state.names import CronJobId, JobId

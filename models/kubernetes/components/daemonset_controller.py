@@ -8,7 +8,7 @@ pkg/controller/daemon/{daemon_controller,update}.go
 from __future__ import annotations
 
 from clusterproof import Component, choose, cover, require, weak
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.components import apiserver, controller_revisions, node_objects
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.components.scheduler import taints_of

@@ -11,7 +11,7 @@ from __future__ import annotations
 import attrs
 
 from clusterproof import Component, require, weak
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.components import apiserver, rollout_progress
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.components.ownership import is_orphaned, is_owned, may_adopt, owned_replica_sets

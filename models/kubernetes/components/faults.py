@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from clusterproof import Action, Component, choose, require, weak
 from clusterproof.data_classes import frozen
 from clusterproof.equal_names import ignores_names
+from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.components import (
     container_runtime,
     control_plane,
@@ -22,7 +23,6 @@ from clusterproof.models.kubernetes.components import (
     prober,
 )
 from clusterproof.models.kubernetes.decisions.probes import ProbeKind
-from clusterproof.models.kubernetes.objects import PodSpec
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Disk, Machine
 from clusterproof.models.kubernetes.state.names import (
     REGISTRY,

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import REGISTRY, PodId, ReplicaSetId
 

@@ -6,7 +6,8 @@ sidecar has succeeded, or starts at once if it has none. Source: computeInitCont
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.decisions.pod_actions import (
     RuntimeContainer,
     compute_init_container_actions,
@@ -19,7 +20,6 @@ from clusterproof.models.kubernetes.decisions.pod_lifecycle import (
     should_container_be_restarted,
 )
 from clusterproof.models.kubernetes.decisions.probes import first_success_seconds
-from clusterproof.models.kubernetes.objects import PodSpec
 from clusterproof.models.kubernetes.state import Container, ContainerState, PodPhase
 
 

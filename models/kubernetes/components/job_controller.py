@@ -10,12 +10,12 @@ Source: pkg/controller/job/job_controller.go
 from __future__ import annotations
 
 from clusterproof import Component, Timer, require, weak
+from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.decisions.job import JobPod, JobView, ranks_equal
 from clusterproof.models.kubernetes.decisions.job_indexes import parse_indexes_from_string
 from clusterproof.models.kubernetes.decisions.job_sync import JobCounts, JobPlan, count_pods, has_ended, manage_job
-from clusterproof.models.kubernetes.objects.jobs import Job
 from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
 from clusterproof.models.kubernetes.state.job_state import JobEnd, PodCount
 from clusterproof.models.kubernetes.state.job_state import JobPod as Tracking

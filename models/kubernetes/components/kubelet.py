@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from clusterproof import Component, Timer, cover, require, weak
 from clusterproof.equal_names import ignores_names
+from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.components import (
     apiserver,
     application,
@@ -25,7 +26,6 @@ from clusterproof.models.kubernetes.components import (
 from clusterproof.models.kubernetes.decisions import pod_lifecycle as decisions
 from clusterproof.models.kubernetes.decisions.pod_lifecycle import ContainerView
 from clusterproof.models.kubernetes.decisions.pod_status import status_of_lost_container
-from clusterproof.models.kubernetes.objects import PodSpec
 from clusterproof.models.kubernetes.state import (
     Cluster,
     ConditionStatus,

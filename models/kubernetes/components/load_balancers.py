@@ -10,12 +10,12 @@ Sources: kubernetes/ingress-nginx (internal/ingress/controller/endpointslices.go
 from __future__ import annotations
 
 from clusterproof import Component, Timer, require, weak
+from clusterproof.models.kubernetes.api.traffic import EXCLUDE_NODE
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.components.endpoints import answers
 from clusterproof.models.kubernetes.components.endpointslice_controller import wanted_condition
 from clusterproof.models.kubernetes.decisions.stop_race import listening_seconds
-from clusterproof.models.kubernetes.objects.traffic import EXCLUDE_NODE
 from clusterproof.models.kubernetes.state import Cluster, DrainState, Pod
 from clusterproof.models.kubernetes.state.names import LoadBalancerId, NodeId, PodId, TargetGroupId
 from clusterproof.models.kubernetes.state.traffic import LostNode, PodTarget, TargetState

@@ -8,11 +8,11 @@ start.
 from __future__ import annotations
 
 from clusterproof import Component, require, weak
+from clusterproof.models.kubernetes.api import PodSpec
+from clusterproof.models.kubernetes.api.needs import Effect
 from clusterproof.models.kubernetes.components import prober
 from clusterproof.models.kubernetes.components.endpoints import is_answered
 from clusterproof.models.kubernetes.decisions.probes import PROBE_KINDS, ProbeKind
-from clusterproof.models.kubernetes.objects import PodSpec
-from clusterproof.models.kubernetes.objects.needs import Effect
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import AskingPodId, NeededId, PodId
 from clusterproof.models.kubernetes.state.needs import Presence

@@ -6,8 +6,8 @@ Such nodes have an entry in `removable_nodes`. Without these actions there are n
 from __future__ import annotations
 
 from clusterproof import Timer
+from clusterproof.models.kubernetes.api import Taint
 from clusterproof.models.kubernetes.decisions.pod_gc import OUT_OF_SERVICE_TAINT_KEY
-from clusterproof.models.kubernetes.objects import Taint
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus
 from clusterproof.models.kubernetes.state.names import NodeId
 

@@ -10,12 +10,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from clusterproof import Timer
+from clusterproof.models.kubernetes.api import PodSpec, Probe
 from clusterproof.models.kubernetes.components.initialization import is_sidecar, long_running
 from clusterproof.models.kubernetes.decisions import probes as decisions
 from clusterproof.models.kubernetes.decisions.pod_actions import RuntimeContainer, compute_pod_actions
 from clusterproof.models.kubernetes.decisions.ports import listening_port, probe_port, succeeds
 from clusterproof.models.kubernetes.decisions.probes import ProbedContainer, ProbeKind
-from clusterproof.models.kubernetes.objects import PodSpec, Probe
 from clusterproof.models.kubernetes.state import Cluster, Container, ContainerState, Pod
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope

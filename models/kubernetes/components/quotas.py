@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from clusterproof import require
+from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.components import etcd
 from clusterproof.models.kubernetes.decisions import resource_quota as decisions
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS
-from clusterproof.models.kubernetes.objects import PodSpec
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.admission_state import Resource
 from clusterproof.models.kubernetes.state.names import QuotaId

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from clusterproof import Timer
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.decisions import deployment_progress as decisions
 from clusterproof.models.kubernetes.decisions.deployment_progress import Condition, DeploymentCounts
 from clusterproof.models.kubernetes.state import Cluster

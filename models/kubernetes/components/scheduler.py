@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 
 from clusterproof import Component, choose, require, weak
 from clusterproof.equal_names import ignores_names
+from clusterproof.models.kubernetes.api import Taint
 from clusterproof.models.kubernetes.components import apiserver, node_objects, volumes
 from clusterproof.models.kubernetes.components.control_plane import scheduler_runs
 from clusterproof.models.kubernetes.components.scoring import best_nodes
@@ -17,7 +18,6 @@ from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import can_score
 from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import UNSCHEDULABLE_TAINT
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod, UsableNodes
-from clusterproof.models.kubernetes.objects import Taint
 from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, OwnerId, PodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope

@@ -9,10 +9,10 @@ from collections.abc import Sequence
 
 import attrs
 
+from clusterproof.models.kubernetes.api import LabelSelector
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread_scoring import default_selector, selects
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.scoring import prioritize_nodes, select_host
-from clusterproof.models.kubernetes.objects import LabelSelector
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import (
     ControllerRevisionId,

@@ -8,7 +8,7 @@ Source: pkg/controller/statefulset/stateful_set_control.go
 from __future__ import annotations
 
 from clusterproof import Component, require, weak
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.components import apiserver, controller_revisions
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.decisions import controller_revisions as revision_decisions

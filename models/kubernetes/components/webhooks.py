@@ -7,9 +7,9 @@ everything here. Source: staging/src/k8s.io/apiserver/pkg/admission/plugin/webho
 from __future__ import annotations
 
 from clusterproof import require
+from clusterproof.models.kubernetes.api import Labels
 from clusterproof.models.kubernetes.components.endpoints import live_endpoints
 from clusterproof.models.kubernetes.decisions.webhooks import AdmissionRequest
-from clusterproof.models.kubernetes.objects import Labels
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.admission_scope import WebhookScope
 from clusterproof.models.kubernetes.state.names import NodeId, PodId

@@ -14,14 +14,14 @@ from attrs import Factory, field
 from clusterproof import Component, SpecError, Timer, require, weak
 from clusterproof.data_classes import define
 from clusterproof.errors import impure
-from clusterproof.external_inputs import external_inputs_of, function_behind, purity_assumptions
+from clusterproof.models.kubernetes.api import PodTemplate
 from clusterproof.models.kubernetes.components import apiserver, watch
 from clusterproof.models.kubernetes.custom.crd import CustomResourceDefinition
 from clusterproof.models.kubernetes.custom.reconcile import Reconcile
-from clusterproof.models.kubernetes.objects import PodTemplate
 from clusterproof.models.kubernetes.state import Cluster, Value
 from clusterproof.models.kubernetes.state.names import ControllerId, CustomObjectId
-from clusterproof.set_orders import in_other_orders
+from clusterproof.runtime.external_inputs import external_inputs_of, function_behind, purity_assumptions
+from clusterproof.runtime.set_orders import in_other_orders
 
 _OWNED = ("Pod",)
 _WATCHED = tuple(kind.__name__ for kind in watch.KINDS)

@@ -9,6 +9,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import CustomResource, Source
 from clusterproof.models.kubernetes.custom.json_schema import EMPTY, Schema, read_object_value, read_schema
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
@@ -17,7 +18,6 @@ from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
-from clusterproof.models.kubernetes.objects import CustomResource, Source
 
 API_VERSION = "apiextensions.k8s.io/v1"
 KIND = "CustomResourceDefinition"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from clusterproof.models.kubernetes.report import narration
+from clusterproof.models.kubernetes.explain import narration
 from clusterproof.models.kubernetes.state import CREATES, WORK_ITEM, Cluster
 from clusterproof.system import ChangedField, Narration
 

@@ -9,11 +9,7 @@ from typing import Any, Literal
 import attrs
 
 from clusterproof import SpecError, System
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.cluster_scope import CustomParts
-from clusterproof.models.kubernetes.building.documents import document_count, documents_of
-from clusterproof.models.kubernetes.building.pod_templates import admitted, pool_of
-from clusterproof.models.kubernetes.building.user_actions import UserActions
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.custom import process
@@ -23,6 +19,10 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.limits import pool_size, refuse_many_pods
 from clusterproof.models.kubernetes.manifests.load import load_manifests
 from clusterproof.models.kubernetes.manifests.topology import default_topology
+from clusterproof.models.kubernetes.setup.constants.cluster_scope import CustomParts
+from clusterproof.models.kubernetes.setup.constants.documents import document_count, documents_of
+from clusterproof.models.kubernetes.setup.constants.pod_templates import admitted, pool_of
+from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import CustomObjectId, DeploymentId, FieldPath, qualified
 from clusterproof.models.kubernetes.state.workload_scopes import CustomObjectScope, Document

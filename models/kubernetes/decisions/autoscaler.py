@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.autoscalers import ScalingRules
 from clusterproof.models.kubernetes.decisions.autoscaler_behavior import (
     DOWNSCALE_STABILIZATION_SECONDS,
     Recommendation,
@@ -20,7 +21,6 @@ from clusterproof.models.kubernetes.decisions.autoscaler_behavior import (
     stabilize_recommendation_with_behaviors,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
-from clusterproof.models.kubernetes.objects.autoscalers import ScalingRules
 
 SYNC_PERIOD_SECONDS = 15
 """Source: --horizontal-pod-autoscaler-sync-period."""

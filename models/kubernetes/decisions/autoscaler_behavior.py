@@ -10,7 +10,7 @@ import math
 from collections.abc import Iterable, Sequence
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.objects.autoscalers import ScalingPolicy, ScalingRules
+from clusterproof.models.kubernetes.api.autoscalers import ScalingPolicy, ScalingRules
 
 DOWNSCALE_STABILIZATION_SECONDS = 300
 """Source: --horizontal-pod-autoscaler-downscale-stabilization."""

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import IntOrPercent
 from clusterproof.models.kubernetes.decisions.daemonset import DaemonPod
 from clusterproof.models.kubernetes.decisions.percent import get_scaled_value_from_int_or_percent
-from clusterproof.models.kubernetes.objects import IntOrPercent
 
 
 @frozen

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Sequence
 import attrs
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.objects import PodTemplate
+from clusterproof.models.kubernetes.api import PodTemplate
 
 POD_TEMPLATE_HASH = "pod-template-hash"
 UNLIMITED = 2**31 - 1

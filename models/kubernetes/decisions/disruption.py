@@ -10,8 +10,8 @@ from collections.abc import Iterable, Mapping
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import IntOrPercent
 from clusterproof.models.kubernetes.decisions.percent import get_scaled_value_from_int_or_percent
-from clusterproof.models.kubernetes.objects import IntOrPercent
 
 DELETION_TIMEOUT_SECONDS = 120
 """How long a pod counts as disrupted after its eviction was granted, if it is not deleted."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.objects import Container, PodSpec
+from clusterproof.models.kubernetes.api import Container, PodSpec
 
 
 def endless_container(spec: PodSpec) -> Container | None:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.objects.jobs import PodFailurePolicyRule
+from clusterproof.models.kubernetes.api.jobs import PodFailurePolicyRule
 
 DEFAULT_BACKOFF_SECONDS = 10
 MAX_BACKOFF_SECONDS = 600

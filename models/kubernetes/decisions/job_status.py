@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.jobs import SuccessPolicyRule
 from clusterproof.models.kubernetes.decisions.job import JobPod, JobView
 from clusterproof.models.kubernetes.decisions.job_indexes import (
     Intervals,
@@ -16,7 +17,6 @@ from clusterproof.models.kubernetes.decisions.job_indexes import (
     total,
 )
 from clusterproof.models.kubernetes.decisions.job_sync import JobCounts, failure_reason, is_complete
-from clusterproof.models.kubernetes.objects.jobs import SuccessPolicyRule
 
 COMPLETE = "Complete"
 FAILED = "Failed"

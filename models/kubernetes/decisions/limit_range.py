@@ -9,9 +9,9 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from attrs import evolve
 
+from clusterproof.models.kubernetes.api import Container, PodSpec
+from clusterproof.models.kubernetes.api.admission import LimitRangeItem
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_limits, pod_requests
-from clusterproof.models.kubernetes.objects import Container, PodSpec
-from clusterproof.models.kubernetes.objects.admission import LimitRangeItem
 
 
 def merge_pod_resource_requirements(spec: PodSpec, items: Iterable[LimitRangeItem]) -> PodSpec:

@@ -10,9 +10,9 @@ from __future__ import annotations
 import enum
 from collections.abc import Sequence
 
-from clusterproof.models.kubernetes.objects import Labels, Taint
-from clusterproof.models.kubernetes.objects.topology import ZONE
-from clusterproof.models.kubernetes.objects.versions import has
+from clusterproof.models.kubernetes.api import Labels, Taint
+from clusterproof.models.kubernetes.api.topology import ZONE
+from clusterproof.models.kubernetes.api.versions import has
 
 NODE_EVICTION_RATE = 0.1
 SECONDARY_NODE_EVICTION_RATE = 0.01

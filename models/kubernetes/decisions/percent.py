@@ -5,7 +5,7 @@ Source: staging/src/k8s.io/apimachinery/pkg/util/intstr/intstr.go, pkg/controlle
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.objects import IntOrPercent
+from clusterproof.models.kubernetes.api import IntOrPercent
 
 
 def get_scaled_value_from_int_or_percent(value: IntOrPercent, total: int, round_up: bool) -> int:

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from clusterproof.models.kubernetes.objects.security import ALWAYS, LEVELS, Level, Violation
+from clusterproof.models.kubernetes.api.security import ALWAYS, LEVELS, Level, Violation
 
 DEFAULT_CAPABILITIES = frozenset(
     {

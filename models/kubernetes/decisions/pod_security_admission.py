@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import re
 
+from clusterproof.models.kubernetes.api import Labels, PodSpec
+from clusterproof.models.kubernetes.api.security import LEVELS
+from clusterproof.models.kubernetes.api.versions import minor_version
 from clusterproof.models.kubernetes.decisions.pod_security import is_forbidden
-from clusterproof.models.kubernetes.objects import Labels, PodSpec
-from clusterproof.models.kubernetes.objects.security import LEVELS
-from clusterproof.models.kubernetes.objects.versions import minor_version
 
 ENFORCE = "pod-security.kubernetes.io/enforce"
 ENFORCE_VERSION = "pod-security.kubernetes.io/enforce-version"

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from clusterproof.models.kubernetes.objects import ConfigMap, Container, Probe
+from clusterproof.models.kubernetes.api import ConfigMap, Container, Probe
 
 PORT_VARIABLE = "PORT"
 

@@ -10,7 +10,7 @@ from math import ceil
 from typing import Literal
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.objects import Probe
+from clusterproof.models.kubernetes.api import Probe
 
 ProbeKind = Literal["startup", "liveness", "readiness"]
 PROBE_KINDS: tuple[ProbeKind, ...] = ("startup", "liveness", "readiness")

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.objects import Labels
+from clusterproof.models.kubernetes.api import Labels
 
 BURST_REPLICAS = 500
 """The most pods that one sync creates or deletes."""

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from clusterproof.models.kubernetes.api import Container, PodSpec
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_limits, pod_requests
-from clusterproof.models.kubernetes.objects import Container, PodSpec
 
 COMPUTE = ("cpu", "memory", "ephemeral-storage")
 """The resources that a quota may name without `requests.` in front, and may limit."""

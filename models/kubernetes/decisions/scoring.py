@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import partial
 
+from clusterproof.models.kubernetes.api.versions import CHANGED_IN, has
 from clusterproof.models.kubernetes.decisions.last_call import cache_last_call
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity_scoring import inter_pod_affinity_score
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import node_affinity_score
@@ -20,7 +21,6 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit impo
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread_scoring import pod_topology_spread_score
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod, Score
 from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import taint_toleration_score
-from clusterproof.models.kubernetes.objects.versions import CHANGED_IN, has
 
 MAX_SCORED_NODES = 100
 """With more nodes, the scheduler scores only some of them. Source: schedule_one.go, numFeasibleNodesToFind"""

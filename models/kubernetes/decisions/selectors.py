@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from clusterproof.models.kubernetes.objects import Labels, LabelSelector, Requirement
+from clusterproof.models.kubernetes.api import Labels, LabelSelector, Requirement
 
 _LEADER_KEY = re.compile(r"(?:^|[./_-])(?:active|leader|master|primary|role|state)$", re.IGNORECASE)
 

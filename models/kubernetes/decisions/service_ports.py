@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from enum import Enum
 
+from clusterproof.models.kubernetes.api import ConfigMap, Container, PodSpec, Service, ServicePort
 from clusterproof.models.kubernetes.decisions.ports import listening_port, listens_on
-from clusterproof.models.kubernetes.objects import ConfigMap, Container, PodSpec, Service, ServicePort
 
 Port = tuple[int, str]
 """Number and protocol."""

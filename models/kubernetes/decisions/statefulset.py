@@ -10,8 +10,8 @@ from collections.abc import Iterable, Sequence
 from typing import Literal
 
 from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.api import IntOrPercent
 from clusterproof.models.kubernetes.decisions.percent import get_scaled_value_from_int_or_percent
-from clusterproof.models.kubernetes.objects import IntOrPercent
 
 
 @frozen(kw_only=True)

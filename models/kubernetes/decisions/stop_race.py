@@ -6,7 +6,7 @@ pkg/kubelet/kuberuntime/kuberuntime_container.go (killContainer)
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.objects import Container, PodSpec, Service
+from clusterproof.models.kubernetes.api import Container, PodSpec, Service
 
 PROXIES = ("envoy", "haproxy", "nginx", "proxy")
 """Words in the name of a container that passes requests on to another one."""

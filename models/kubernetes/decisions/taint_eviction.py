@@ -11,8 +11,8 @@ import enum
 from collections.abc import Iterable, Sequence
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Taint, Toleration
 from clusterproof.models.kubernetes.decisions.tolerations import get_matching_tolerations
-from clusterproof.models.kubernetes.objects import Taint, Toleration
 
 
 class Action(enum.Enum):

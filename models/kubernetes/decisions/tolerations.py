@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
 
-from clusterproof.models.kubernetes.objects import Taint, Toleration
+from clusterproof.models.kubernetes.api import Taint, Toleration
 
 SCHEDULING_EFFECTS = ("NoSchedule", "NoExecute")
 """The effects that keep a pod off a node; PreferNoSchedule is a score.

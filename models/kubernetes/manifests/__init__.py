@@ -1,4 +1,4 @@
-"""Reads real Kubernetes YAML into the objects of `clusterproof.models.kubernetes.objects`.
+"""Reads real Kubernetes YAML into the objects of `clusterproof.models.kubernetes.api`.
 
     manifests = load_manifests(["deploy/"])
 

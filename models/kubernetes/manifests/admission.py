@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from clusterproof.models.kubernetes.objects import PodSpec, Toleration
+from clusterproof.models.kubernetes.api import PodSpec, Toleration
 
 NOT_READY = "node.kubernetes.io/not-ready"
 UNREACHABLE = "node.kubernetes.io/unreachable"

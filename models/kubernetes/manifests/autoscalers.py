@@ -6,6 +6,14 @@ pkg/apis/autoscaling/v2/defaults.go and pkg/apis/autoscaling/validation/validati
 
 from __future__ import annotations
 
+from clusterproof.models.kubernetes.api import ObjectMeta
+from clusterproof.models.kubernetes.api.autoscalers import (
+    CpuMetric,
+    HorizontalPodAutoscaler,
+    ScalingBehavior,
+    ScalingPolicy,
+    ScalingRules,
+)
 from clusterproof.models.kubernetes.decisions.autoscaler_behavior import (
     DEFAULT_SCALE_DOWN,
     DEFAULT_SCALE_UP,
@@ -15,14 +23,6 @@ from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.quantity import cpu_millicores
-from clusterproof.models.kubernetes.objects import ObjectMeta
-from clusterproof.models.kubernetes.objects.autoscalers import (
-    CpuMetric,
-    HorizontalPodAutoscaler,
-    ScalingBehavior,
-    ScalingPolicy,
-    ScalingRules,
-)
 
 DEFAULT_UTILIZATION = 80
 """The target CPU utilization in percent of an autoscaler without metrics."""

@@ -10,7 +10,16 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api import traffic
+from clusterproof.models.kubernetes.api.traffic import (
+    INJECT_AUTO_MODE_GATE,
+    INJECT_GATE,
+    SENDERS,
+    Backend,
+    Gate,
+    Sender,
+)
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.proxies import (
     NGINX,
@@ -23,15 +32,6 @@ from clusterproof.models.kubernetes.manifests.proxies import (
 )
 from clusterproof.models.kubernetes.manifests.routes import Route, gateways_of, routes
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
-from clusterproof.models.kubernetes.objects import traffic
-from clusterproof.models.kubernetes.objects.traffic import (
-    INJECT_AUTO_MODE_GATE,
-    INJECT_GATE,
-    SENDERS,
-    Backend,
-    Gate,
-    Sender,
-)
 
 SENDER = "clusterproof/sender"
 """The annotation with which users name the sender of a route or of a LoadBalancer Service."""

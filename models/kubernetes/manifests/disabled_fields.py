@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from clusterproof.models.kubernetes.manifests.pod_specs import with_pod_specs
-from clusterproof.models.kubernetes.objects import (
+from clusterproof.models.kubernetes.api import (
     Container,
     Manifests,
     PodAffinityTerm,
     PodSpec,
     WeightedPodAffinityTerm,
 )
-from clusterproof.models.kubernetes.objects.versions import has
+from clusterproof.models.kubernetes.api.versions import has
+from clusterproof.models.kubernetes.manifests.pod_specs import with_pod_specs
 
 
 def without_disabled_fields(manifests: Manifests, kubernetes_version: str) -> Manifests:

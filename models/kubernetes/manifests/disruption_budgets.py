@@ -6,12 +6,12 @@ pkg/apis/policy/validation/validation.go (ValidatePodDisruptionBudgetSpec)
 
 from __future__ import annotations
 
+from clusterproof.models.kubernetes.api import PodDisruptionBudget
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.names import PATH_SEGMENT
 from clusterproof.models.kubernetes.manifests.rules import read_count_or_percent
 from clusterproof.models.kubernetes.manifests.selectors import read_label_selector
-from clusterproof.models.kubernetes.objects import PodDisruptionBudget
 
 POLICIES = ("IfHealthyBudget", "AlwaysAllow")
 

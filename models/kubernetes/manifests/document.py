@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
-from clusterproof.models.kubernetes.objects import Source
 
 
 @define

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.objects import Source
+from clusterproof.models.kubernetes.api import Source
 
 _MAX_PART_LENGTH = 300
 

@@ -12,10 +12,10 @@ from fractions import Fraction
 from attrs import field
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.versions import Difference, has
 from clusterproof.models.kubernetes.manifests.quantity import parse_quantity
 from clusterproof.models.kubernetes.manifests.storage import VOLUME_SOURCES
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
-from clusterproof.models.kubernetes.objects.versions import Difference, has
 
 MUTABLE_SELECTORS = ("apps/v1beta1", "extensions/v1beta1")
 """The API versions in which a Deployment's selector could still be changed."""

@@ -7,6 +7,8 @@ and pkg/apis/batch/validation/validation.go (ValidateJobSpec, ValidateCronJobSpe
 
 from __future__ import annotations
 
+from clusterproof.models.kubernetes.api import LabelSelector, ObjectMeta, PodTemplate, Source
+from clusterproof.models.kubernetes.api.jobs import CronJob, Job, PodFailurePolicyRule, SuccessPolicyRule
 from clusterproof.models.kubernetes.decisions.cron_schedule import parse_schedule
 from clusterproof.models.kubernetes.decisions.job_indexes import parse_indexes_from_string
 from clusterproof.models.kubernetes.decisions.selectors import matches
@@ -16,8 +18,6 @@ from clusterproof.models.kubernetes.manifests.metadata import read_metadata, rea
 from clusterproof.models.kubernetes.manifests.names import DNS_LABEL, LABEL_VALUE
 from clusterproof.models.kubernetes.manifests.pods import read_pod_template
 from clusterproof.models.kubernetes.manifests.selectors import read_label_selector, refuse_other_labels
-from clusterproof.models.kubernetes.objects import LabelSelector, ObjectMeta, PodTemplate, Source
-from clusterproof.models.kubernetes.objects.jobs import CronJob, Job, PodFailurePolicyRule, SuccessPolicyRule
 
 RESTART_POLICIES = ("OnFailure", "Never")
 REPLACEMENT_POLICIES = ("TerminatingOrFailed", "Failed")

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.objects.jobs import CronJob, Job
 
 MAX_NODES = 110
 MAX_LISTED_NODES = 5000

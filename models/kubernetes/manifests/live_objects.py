@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.api.operators import OTHERS_WITH_PODS
 from clusterproof.models.kubernetes.manifests.operator_kinds.generation import fields_read
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.models.kubernetes.manifests.stored import WORKLOADS
-from clusterproof.models.kubernetes.objects.omissions import Omission, Reason
-from clusterproof.models.kubernetes.objects.operators import OTHERS_WITH_PODS
 
 LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 STATUS_FIELDS = ("allocatable", "completionTime", "nodeInfo", "phase")

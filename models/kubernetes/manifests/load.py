@@ -9,29 +9,11 @@ from types import MappingProxyType
 
 from attrs import Factory, evolve
 
+from clusterproof.checker.inputs.repository.deployed import Deployed, read_folder
+from clusterproof.checker.inputs.repository.kustomizations import NAMES as KUSTOMIZATIONS
+from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.data_classes import define
-from clusterproof.models.kubernetes.manifests.allowance import Allowance
-from clusterproof.models.kubernetes.manifests.document import Document
-from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
-from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line
-from clusterproof.models.kubernetes.manifests.fields import Fields
-from clusterproof.models.kubernetes.manifests.files import is_directory, read_text, resolved
-from clusterproof.models.kubernetes.manifests.filled_keys import with_filled_keys
-from clusterproof.models.kubernetes.manifests.kinds import ModelledObject, Readers, read_object
-from clusterproof.models.kubernetes.manifests.lists import flatten, in_namespace
-from clusterproof.models.kubernetes.manifests.operator_kinds.generation import GeneratedObjects, generate_objects
-from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
-from clusterproof.models.kubernetes.manifests.priorities import with_priorities
-from clusterproof.models.kubernetes.manifests.repository.deployed import Deployed, read_folder
-from clusterproof.models.kubernetes.manifests.repository.kustomizations import NAMES as KUSTOMIZATIONS
-from clusterproof.models.kubernetes.manifests.repository.workspace import Settings
-from clusterproof.models.kubernetes.manifests.resources import Resource, with_text
-from clusterproof.models.kubernetes.manifests.routes import missing_backends
-from clusterproof.models.kubernetes.manifests.setters import setter_of
-from clusterproof.models.kubernetes.manifests.stored import StoredObjects
-from clusterproof.models.kubernetes.manifests.written import WrittenObject, canonical, plain
-from clusterproof.models.kubernetes.manifests.yaml_tree import Node
-from clusterproof.models.kubernetes.objects import (
+from clusterproof.models.kubernetes.api import (
     ConfigMap,
     CustomResource,
     DaemonSet,
@@ -44,19 +26,37 @@ from clusterproof.models.kubernetes.objects import (
     Source,
     StatefulSet,
 )
-from clusterproof.models.kubernetes.objects.admission import (
+from clusterproof.models.kubernetes.api.admission import (
     LimitRange,
     Namespace,
     PriorityClass,
     ResourceQuota,
     WebhookConfiguration,
 )
-from clusterproof.models.kubernetes.objects.autoscalers import HorizontalPodAutoscaler
-from clusterproof.models.kubernetes.objects.jobs import CronJob, Job
-from clusterproof.models.kubernetes.objects.omissions import Omission, Reason
-from clusterproof.models.kubernetes.objects.operators import Maker
-from clusterproof.models.kubernetes.objects.other import OtherObject, Secret
-from clusterproof.models.kubernetes.objects.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
+from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
+from clusterproof.models.kubernetes.api.jobs import CronJob, Job
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.api.operators import Maker
+from clusterproof.models.kubernetes.api.other import OtherObject, Secret
+from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
+from clusterproof.models.kubernetes.manifests.allowance import Allowance
+from clusterproof.models.kubernetes.manifests.document import Document
+from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
+from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line
+from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.files import is_directory, read_text, resolved
+from clusterproof.models.kubernetes.manifests.filled_keys import with_filled_keys
+from clusterproof.models.kubernetes.manifests.kinds import ModelledObject, Readers, read_object
+from clusterproof.models.kubernetes.manifests.lists import flatten, in_namespace
+from clusterproof.models.kubernetes.manifests.operator_kinds.generation import GeneratedObjects, generate_objects
+from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
+from clusterproof.models.kubernetes.manifests.priorities import with_priorities
+from clusterproof.models.kubernetes.manifests.resources import Resource, with_text
+from clusterproof.models.kubernetes.manifests.routes import missing_backends
+from clusterproof.models.kubernetes.manifests.setters import setter_of
+from clusterproof.models.kubernetes.manifests.stored import StoredObjects
+from clusterproof.models.kubernetes.manifests.written import WrittenObject, canonical, plain
+from clusterproof.models.kubernetes.manifests.yaml_tree import Node
 
 KIND_CONFIG = ("kind.x-k8s.io", "Cluster")
 _VARIABLE = re.compile(

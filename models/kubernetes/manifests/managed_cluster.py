@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from clusterproof.models.kubernetes.api import NodeSpec, Topology
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.manifests.topology import DEFAULT_ALLOCATABLE, PLATFORM_LABELS
-from clusterproof.models.kubernetes.objects import NodeSpec, Topology
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME
 
 
 def managed_topology(workers: int = 2) -> Topology:

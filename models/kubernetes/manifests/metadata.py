@@ -5,10 +5,10 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/o
 
 from __future__ import annotations
 
+from clusterproof.models.kubernetes.api import ObjectMeta
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.names import DNS_LABEL, DNS_SUBDOMAIN, Syntax, read_labels
 from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode, Node, ScalarNode
-from clusterproof.models.kubernetes.objects import ObjectMeta
 
 NOT_MODELLED = (
     "creationTimestamp",

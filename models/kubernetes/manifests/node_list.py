@@ -8,6 +8,9 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from clusterproof.models.kubernetes.api import NodeSpec, Taint, Topology
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
+from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, known_version
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
@@ -17,9 +20,6 @@ from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.limits import MAX_LISTED_NODES
 from clusterproof.models.kubernetes.manifests.lists import flatten
 from clusterproof.models.kubernetes.manifests.topology import CONTROL_PLANE, DEFAULT_ALLOCATABLE, WORKER
-from clusterproof.models.kubernetes.objects import NodeSpec, Taint, Topology
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME
-from clusterproof.models.kubernetes.objects.versions import DEFAULT_VERSION, known_version
 
 CLUSTER_NAME = "cluster"
 CONTROL_PLANE_LABELS = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")

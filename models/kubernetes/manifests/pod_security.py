@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from clusterproof.models.kubernetes.api import Labels, Manifests
+from clusterproof.models.kubernetes.api.security import LEVELS
 from clusterproof.models.kubernetes.decisions.pod_security_admission import (
     ENFORCE,
     ENFORCE_VERSION,
@@ -12,8 +14,6 @@ from clusterproof.models.kubernetes.decisions.pod_security_admission import (
 )
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
-from clusterproof.models.kubernetes.objects import Labels, Manifests
-from clusterproof.models.kubernetes.objects.security import LEVELS
 
 
 def refuse_unknown_policy(metadata: Fields, labels: Labels) -> None:

@@ -7,7 +7,7 @@ from typing import Any
 
 from attrs import evolve
 
-from clusterproof.models.kubernetes.objects import Manifests, PodSpec
+from clusterproof.models.kubernetes.api import Manifests, PodSpec
 
 WITH_TEMPLATES = ("deployments", "replica_sets", "stateful_sets", "daemon_sets", "jobs")
 """The fields of manifests whose objects have a pod template."""

@@ -10,11 +10,11 @@ from collections.abc import Mapping
 
 from attrs import evolve
 
+from clusterproof.models.kubernetes.api import Manifests, PodSpec
+from clusterproof.models.kubernetes.api.admission import PriorityClass
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_specs, with_pod_specs
-from clusterproof.models.kubernetes.objects import Manifests, PodSpec
-from clusterproof.models.kubernetes.objects.admission import PriorityClass
 
 SYSTEM_PRIORITIES: Mapping[str, int] = {
     "system-cluster-critical": 2_000_000_000,

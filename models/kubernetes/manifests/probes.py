@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import re
 
+from clusterproof.models.kubernetes.api import Probe
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.names import PORT_NAME
 from clusterproof.models.kubernetes.manifests.rules import one_of
-from clusterproof.models.kubernetes.objects import Probe
 
 HANDLERS = ("exec", "httpGet", "tcpSocket", "grpc")
 _SLEEP = re.compile(r"(?:/(?:usr/)?bin/)?sleep (\d{1,6})s?(?P<then>\s*(?:;|&&).*)?", re.ASCII | re.DOTALL)

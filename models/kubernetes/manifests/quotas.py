@@ -6,11 +6,11 @@ pkg/apis/core/validation/validation.go (ValidateResourceQuotaSpec)
 
 from __future__ import annotations
 
+from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.decisions.resource_quota import is_counted
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
-from clusterproof.models.kubernetes.objects.admission import ResourceQuota
 
 
 def read_resource_quota(top: Fields) -> ResourceQuota:

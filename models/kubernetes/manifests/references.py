@@ -11,13 +11,13 @@ from collections.abc import Collection, Iterator
 
 from attrs import evolve
 
+from clusterproof.models.kubernetes.api import PodSpec
+from clusterproof.models.kubernetes.api.other import KeyRef
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.names import DATA_KEY, DNS_SUBDOMAIN
 from clusterproof.models.kubernetes.manifests.volumes import volumes_of
-from clusterproof.models.kubernetes.objects import PodSpec
-from clusterproof.models.kubernetes.objects.other import KeyRef
 
 CLASSES = (("serviceAccountName", "ServiceAccount"), ("runtimeClassName", "RuntimeClass"))
 KEYS = (("configMapKeyRef", "ConfigMap"), ("secretKeyRef", "Secret"))

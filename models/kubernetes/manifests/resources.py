@@ -9,6 +9,7 @@ from typing import Any
 from attrs import Factory, evolve
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.manifests.lists import text_at
@@ -21,7 +22,6 @@ from clusterproof.models.kubernetes.manifests.yaml_tree import (
     ScalarNode,
     parse_documents,
 )
-from clusterproof.models.kubernetes.objects import Source
 
 
 @frozen(eq=False)

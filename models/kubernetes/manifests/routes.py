@@ -12,8 +12,8 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Service
 from clusterproof.models.kubernetes.manifests.written import WrittenObject, at, items_of
-from clusterproof.models.kubernetes.objects import Service
 
 ACTION_PORT, ACTION_PREFIX = "use-annotation", "alb.ingress.kubernetes.io/actions."
 """A backend with this port names an annotation, not a Service.

@@ -6,9 +6,9 @@ import re
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from typing import TypeVar
 
+from clusterproof.models.kubernetes.api import IntOrPercent
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.fields import INT32_MAX, Fields, did_you_mean
-from clusterproof.models.kubernetes.objects import IntOrPercent
 
 Value = TypeVar("Value")
 

@@ -11,13 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed
-from clusterproof.models.kubernetes.manifests.errors import quoted
-from clusterproof.models.kubernetes.manifests.fields import Fields
-from clusterproof.models.kubernetes.manifests.names import DNS_LABEL, DNS_SUBDOMAIN, LABEL_KEY, LABEL_VALUE
-from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
-from clusterproof.models.kubernetes.manifests.selectors import NODE_OPERATORS, read_label_selector, read_requirement
-from clusterproof.models.kubernetes.objects import (
+from clusterproof.models.kubernetes.api import (
     NodeSelectorTerm,
     PodAffinityTerm,
     PreferredSchedulingTerm,
@@ -25,6 +19,12 @@ from clusterproof.models.kubernetes.objects import (
     TopologySpreadConstraint,
     WeightedPodAffinityTerm,
 )
+from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed
+from clusterproof.models.kubernetes.manifests.errors import quoted
+from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.names import DNS_LABEL, DNS_SUBDOMAIN, LABEL_KEY, LABEL_VALUE
+from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
+from clusterproof.models.kubernetes.manifests.selectors import NODE_OPERATORS, read_label_selector, read_requirement
 
 EFFECTS = ("NoSchedule", "PreferNoSchedule", "NoExecute")
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from clusterproof.models.kubernetes.api import DaemonSet, IntOrPercent, StatefulSet
 from clusterproof.models.kubernetes.manifests.fields import INT32_MAX, Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.names import DNS_LABEL
@@ -18,7 +19,6 @@ from clusterproof.models.kubernetes.manifests.rules import read_count_or_percent
 from clusterproof.models.kubernetes.manifests.selectors import read_workload_selector
 from clusterproof.models.kubernetes.manifests.storage import read_claim_templates
 from clusterproof.models.kubernetes.manifests.workloads import SPEC_HINT
-from clusterproof.models.kubernetes.objects import DaemonSet, IntOrPercent, StatefulSet
 
 STRATEGIES = ("RollingUpdate", "OnDelete")
 POLICIES = ("OrderedReady", "Parallel")

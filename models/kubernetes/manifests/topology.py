@@ -10,6 +10,10 @@ from collections.abc import Mapping, Sequence
 from ipaddress import ip_address
 from pathlib import Path
 
+from clusterproof.models.kubernetes.api import NodeSpec, PortMapping, Taint, Topology
+from clusterproof.models.kubernetes.api.storage import StorageKind
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
+from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, known_version
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
@@ -17,10 +21,6 @@ from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.manifests.names import LABEL_KEY, LABEL_VALUE
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
-from clusterproof.models.kubernetes.objects import NodeSpec, PortMapping, Taint, Topology
-from clusterproof.models.kubernetes.objects.storage import StorageKind
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME
-from clusterproof.models.kubernetes.objects.versions import DEFAULT_VERSION, known_version
 
 API_VERSION = "kind.x-k8s.io/v1alpha4"
 DEFAULT_NAME = "kind"

@@ -6,10 +6,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from operator import attrgetter
 from typing import Any
 
+from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.immutable_fields import IMMUTABLE_FIELDS, requested_storage
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
-from clusterproof.models.kubernetes.objects import Manifests
 
 _JOB = {
     "completions": "completions",

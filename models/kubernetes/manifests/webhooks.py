@@ -6,6 +6,8 @@ pkg/apis/admissionregistration/validation/validation.go
 
 from __future__ import annotations
 
+from clusterproof.models.kubernetes.api import LabelSelector
+from clusterproof.models.kubernetes.api.admission import Namespace, Webhook, WebhookConfiguration, WebhookRule
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
@@ -13,8 +15,6 @@ from clusterproof.models.kubernetes.manifests.names import DNS_LABEL
 from clusterproof.models.kubernetes.manifests.pod_security import refuse_unknown_policy
 from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
 from clusterproof.models.kubernetes.manifests.selectors import read_label_selector
-from clusterproof.models.kubernetes.objects import LabelSelector
-from clusterproof.models.kubernetes.objects.admission import Namespace, Webhook, WebhookConfiguration, WebhookRule
 
 OPERATIONS = ("CREATE", "UPDATE", "DELETE", "CONNECT", "*")
 SCOPES = ("Cluster", "Namespaced", "*")

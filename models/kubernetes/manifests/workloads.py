@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from typing import TypeVar
 
+from clusterproof.models.kubernetes.api import Deployment, IntOrPercent, ObjectMeta, ReplicaSet, Rollout, Source
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.pods import read_pod_template
 from clusterproof.models.kubernetes.manifests.rules import read_count_or_percent
 from clusterproof.models.kubernetes.manifests.selectors import read_workload_selector
-from clusterproof.models.kubernetes.objects import Deployment, IntOrPercent, ObjectMeta, ReplicaSet, Rollout, Source
 
 ReplicatedWorkload = TypeVar("ReplicatedWorkload", ReplicaSet, Rollout)
 

@@ -6,10 +6,10 @@ from collections.abc import Mapping
 from functools import cached_property
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Labels, PodSpec, Source
+from clusterproof.models.kubernetes.api.admission import ResourceQuota, Webhook
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
 from clusterproof.models.kubernetes.decisions.webhooks import AdmissionRequest, should_call_hook
-from clusterproof.models.kubernetes.objects import Labels, PodSpec, Source
-from clusterproof.models.kubernetes.objects.admission import ResourceQuota, Webhook
 from clusterproof.models.kubernetes.state.names import PodId, ServiceId, WebhookConfigurationId
 
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.decisions.autoscaler import SYNC_PERIOD_SECONDS, window_seconds
 from clusterproof.models.kubernetes.decisions.autoscaler_behavior import DOWNSCALE_STABILIZATION_SECONDS
-from clusterproof.models.kubernetes.objects.autoscalers import HorizontalPodAutoscaler
 
 
 @frozen(kw_only=True, eq=False)

@@ -13,14 +13,14 @@ from typing import Literal
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.admission import LimitRangeItem
+from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, Difference, has
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.decisions.pod_security_admission import ENFORCE
 from clusterproof.models.kubernetes.decisions.probes import ProbeKind
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.decisions.service_ports import Target
-from clusterproof.models.kubernetes.objects.admission import LimitRangeItem
-from clusterproof.models.kubernetes.objects.versions import DEFAULT_VERSION, Difference, has
 from clusterproof.models.kubernetes.state.admission_scope import QuotaScope, WebhookScope
 from clusterproof.models.kubernetes.state.autoscaler_scope import AutoscalerScope
 from clusterproof.models.kubernetes.state.indexes import ProxyRepresentatives, SchedulerIndex

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import attrs
 
+from clusterproof.models.kubernetes.api import Labels, LabelSelector
 from clusterproof.models.kubernetes.decisions.deployment import POD_TEMPLATE_HASH
-from clusterproof.models.kubernetes.objects import Labels, LabelSelector
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, OwnerId, ReplicaSetId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.objects.traffic import Gate, Sender
+from clusterproof.models.kubernetes.api.traffic import Gate, Sender
 from clusterproof.models.kubernetes.state.names import AddressId, LoadBalancerId, PodId, ServiceId, TargetGroupId
 
 

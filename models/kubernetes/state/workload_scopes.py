@@ -9,8 +9,8 @@ from typing import Any, Literal
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.objects.jobs import CronJob, Job
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.state.names import (
     ControllerId,
     ControllerRevisionId,

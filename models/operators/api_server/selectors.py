@@ -8,9 +8,9 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
+from clusterproof.models.kubernetes.api import Requirement
 from clusterproof.models.kubernetes.decisions.selectors import requirement_matches
 from clusterproof.models.kubernetes.manifests.names import LABEL_KEY, LABEL_VALUE
-from clusterproof.models.kubernetes.objects import Requirement
 from clusterproof.models.operators.api_server.errors import NotModelledError, bad_request
 from clusterproof.models.operators.api_server.kinds import Kind
 from clusterproof.models.operators.api_server.messages import Request

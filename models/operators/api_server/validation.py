@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import lru_cache
 
+from clusterproof.models.kubernetes.api import ObjectMeta
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
@@ -23,7 +24,6 @@ from clusterproof.models.kubernetes.manifests.names import (
 )
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
-from clusterproof.models.kubernetes.objects import ObjectMeta
 from clusterproof.models.operators.api_server.custom_validation import schema_causes
 from clusterproof.models.operators.api_server.errors import Cause, forbidden_value, invalid_value, required_value
 from clusterproof.models.operators.api_server.kinds import Kind

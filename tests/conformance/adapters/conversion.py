@@ -8,7 +8,7 @@ from typing import Any, NoReturn
 
 import pytest
 
-from clusterproof.models.kubernetes.objects import LabelSelector, Requirement
+from clusterproof.models.kubernetes.api import LabelSelector, Requirement
 
 Given = Mapping[str, Any]
 Expect = Any

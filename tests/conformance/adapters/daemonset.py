@@ -7,10 +7,10 @@ from typing import Any
 
 from support.kubernetes import upstream_callers
 
+from clusterproof.models.kubernetes.api import NodeSpec, PodSpec
 from clusterproof.models.kubernetes.decisions import daemonset, daemonset_update
 from clusterproof.models.kubernetes.decisions.daemonset import DaemonPod
 from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import UNSCHEDULABLE_TAINT
-from clusterproof.models.kubernetes.objects import NodeSpec, PodSpec
 
 from .conversion import Adapter, Expect, Given
 from .scheduler import pod_spec, taint

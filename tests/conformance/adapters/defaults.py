@@ -12,21 +12,21 @@ from typing import Any
 
 import yaml
 
+from clusterproof.models.kubernetes.api import LabelSelector, Manifests
+from clusterproof.models.kubernetes.api.autoscalers import ScalingPolicy, ScalingRules
 from clusterproof.models.kubernetes.decisions.autoscaler_behavior import (
     DEFAULT_SCALE_DOWN,
     DEFAULT_SCALE_UP,
     with_defaults,
 )
 from clusterproof.models.kubernetes.decisions.percent import get_scaled_value_from_int_or_percent
-from clusterproof.models.kubernetes.kubectl_view.api_objects.daemon_sets import daemon_set_spec
-from clusterproof.models.kubernetes.kubectl_view.api_objects.deployments import deployment_spec
-from clusterproof.models.kubernetes.kubectl_view.api_objects.services import service_spec
-from clusterproof.models.kubernetes.kubectl_view.api_objects.stateful_sets import stateful_set_spec
+from clusterproof.models.kubernetes.kubectl.api_objects.daemon_sets import daemon_set_spec
+from clusterproof.models.kubernetes.kubectl.api_objects.deployments import deployment_spec
+from clusterproof.models.kubernetes.kubectl.api_objects.services import service_spec
+from clusterproof.models.kubernetes.kubectl.api_objects.stateful_sets import stateful_set_spec
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.immutable_fields import is_selector_update_allowed
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
-from clusterproof.models.kubernetes.objects import LabelSelector, Manifests
-from clusterproof.models.kubernetes.objects.autoscalers import ScalingPolicy, ScalingRules
 
 from .conversion import Adapter, Expect, Given
 

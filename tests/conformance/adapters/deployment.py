@@ -9,10 +9,10 @@ from typing import Any
 from attrs import frozen
 from support.kubernetes import upstream_callers
 
+from clusterproof.models.kubernetes.api import PodSpec, PodTemplate
 from clusterproof.models.kubernetes.decisions import deployment, deployment_progress, percent, proportional_scaling
 from clusterproof.models.kubernetes.decisions.deployment import ReplicaSetView
 from clusterproof.models.kubernetes.decisions.deployment_progress import Condition, DeploymentCounts
-from clusterproof.models.kubernetes.objects import PodSpec, PodTemplate
 
 from .conversion import Adapter, Expect, Given, seconds
 

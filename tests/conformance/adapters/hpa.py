@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 from decimal import Decimal
 from typing import Any
 
+from clusterproof.models.kubernetes.api.autoscalers import ScalingPolicy, ScalingRules
 from clusterproof.models.kubernetes.decisions import autoscaler_behavior, autoscaler_replicas
 from clusterproof.models.kubernetes.decisions.autoscaler_behavior import (
     DEFAULT_SCALE_DOWN,
@@ -20,7 +21,6 @@ from clusterproof.models.kubernetes.decisions.autoscaler_replicas import (
     Proposal,
     ScaledPod,
 )
-from clusterproof.models.kubernetes.objects.autoscalers import ScalingPolicy, ScalingRules
 
 from .conversion import Adapter, Expect, Given, not_modelled, seconds
 

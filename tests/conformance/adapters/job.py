@@ -10,6 +10,7 @@ from attrs import define
 from support.kubernetes import upstream_callers
 from support.kubernetes.upstream_callers import JobSync
 
+from clusterproof.models.kubernetes.api.jobs import PodFailurePolicyRule
 from clusterproof.models.kubernetes.decisions import job_failures, job_indexes
 from clusterproof.models.kubernetes.decisions.job import JobPod, JobView
 from clusterproof.models.kubernetes.decisions.job_failures import (
@@ -18,7 +19,6 @@ from clusterproof.models.kubernetes.decisions.job_failures import (
     PodCondition,
     PolicyMatch,
 )
-from clusterproof.models.kubernetes.objects.jobs import PodFailurePolicyRule
 
 from .conversion import Adapter, Expect, Given
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.kubectl_view.client import rollout
-from clusterproof.models.kubernetes.kubectl_view.client.rollout import RolloutStatus
+from clusterproof.models.kubernetes.kubectl.client import rollout
+from clusterproof.models.kubernetes.kubectl.client.rollout import RolloutStatus
 
 from .conversion import Adapter, Expect, Given
 

@@ -12,20 +12,20 @@ from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from clusterproof.models.kubernetes.kubectl_view.client import messages
-from clusterproof.models.kubernetes.kubectl_view.printers.daemon_sets import DAEMON_SET
-from clusterproof.models.kubernetes.kubectl_view.printers.deployments import DEPLOYMENT
-from clusterproof.models.kubernetes.kubectl_view.printers.disruption_budgets import POD_DISRUPTION_BUDGET
-from clusterproof.models.kubernetes.kubectl_view.printers.durations import human_duration
-from clusterproof.models.kubernetes.kubectl_view.printers.endpoint_slices import ENDPOINT_SLICE
-from clusterproof.models.kubernetes.kubectl_view.printers.horizontal_pod_autoscalers import HORIZONTAL_POD_AUTOSCALER
-from clusterproof.models.kubernetes.kubectl_view.printers.jobs import JOB
-from clusterproof.models.kubernetes.kubectl_view.printers.nodes import NODE
-from clusterproof.models.kubernetes.kubectl_view.printers.pods import POD
-from clusterproof.models.kubernetes.kubectl_view.printers.replica_sets import REPLICA_SET
-from clusterproof.models.kubernetes.kubectl_view.printers.services import SERVICE
-from clusterproof.models.kubernetes.kubectl_view.printers.stateful_sets import STATEFUL_SET
-from clusterproof.models.kubernetes.kubectl_view.printers.table import Options, Printer
+from clusterproof.models.kubernetes.kubectl.client import messages
+from clusterproof.models.kubernetes.kubectl.printers.daemon_sets import DAEMON_SET
+from clusterproof.models.kubernetes.kubectl.printers.deployments import DEPLOYMENT
+from clusterproof.models.kubernetes.kubectl.printers.disruption_budgets import POD_DISRUPTION_BUDGET
+from clusterproof.models.kubernetes.kubectl.printers.durations import human_duration
+from clusterproof.models.kubernetes.kubectl.printers.endpoint_slices import ENDPOINT_SLICE
+from clusterproof.models.kubernetes.kubectl.printers.horizontal_pod_autoscalers import HORIZONTAL_POD_AUTOSCALER
+from clusterproof.models.kubernetes.kubectl.printers.jobs import JOB
+from clusterproof.models.kubernetes.kubectl.printers.nodes import NODE
+from clusterproof.models.kubernetes.kubectl.printers.pods import POD
+from clusterproof.models.kubernetes.kubectl.printers.replica_sets import REPLICA_SET
+from clusterproof.models.kubernetes.kubectl.printers.services import SERVICE
+from clusterproof.models.kubernetes.kubectl.printers.stateful_sets import STATEFUL_SET
+from clusterproof.models.kubernetes.kubectl.printers.table import Options, Printer
 
 from .conversion import Adapter, Expect, Given, not_modelled, seconds
 

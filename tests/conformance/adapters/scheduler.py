@@ -6,6 +6,17 @@ from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from typing import Any
 
+from clusterproof.models.kubernetes.api import (
+    Container,
+    ContainerPort,
+    NodeSelectorTerm,
+    NodeSpec,
+    PodAffinityTerm,
+    PodSpec,
+    Taint,
+    Toleration,
+    TopologySpreadConstraint,
+)
 from clusterproof.models.kubernetes.decisions.preemption import pod_eligible_to_preempt_others
 from clusterproof.models.kubernetes.decisions.scheduler import status_code
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import inter_pod_affinity
@@ -20,17 +31,6 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable impo
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import pod_topology_spread
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import Filter, NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import taint_toleration
-from clusterproof.models.kubernetes.objects import (
-    Container,
-    ContainerPort,
-    NodeSelectorTerm,
-    NodeSpec,
-    PodAffinityTerm,
-    PodSpec,
-    Taint,
-    Toleration,
-    TopologySpreadConstraint,
-)
 
 from .conversion import Adapter, Expect, Given, label_selector, not_modelled, requirement
 

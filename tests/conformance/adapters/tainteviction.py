@@ -7,6 +7,7 @@ from typing import Any
 
 from support.kubernetes.upstream_callers import handle_node_update
 
+from clusterproof.models.kubernetes.api import Taint, Toleration
 from clusterproof.models.kubernetes.decisions.taint_eviction import (
     Action,
     Decision,
@@ -14,7 +15,6 @@ from clusterproof.models.kubernetes.decisions.taint_eviction import (
     get_no_execute_taints,
     process_pod_on_node,
 )
-from clusterproof.models.kubernetes.objects import Taint, Toleration
 
 from .conversion import Adapter, Expect, Given
 from .scheduler import taint, toleration

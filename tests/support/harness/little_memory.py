@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from unittest import mock
 
-from clusterproof.checker.engines.learned import array_files
-from clusterproof.checker.engines.learned.search import archive, overflow
-from clusterproof.checker.searching import stopping
+from clusterproof.checker.search.engines.learned import array_files
+from clusterproof.checker.search.engines.learned.search import archive, overflow
+from clusterproof.checker.search.shared import stopping
 
 BOUND = 1 << 40
 """The bound on memory of these searches, in bytes."""

@@ -15,10 +15,10 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from clusterproof.checker.engines.learned.search import overflow
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import memory_bound
-from clusterproof.checker.searching.stopping import Cut, Watchdog
+from clusterproof.checker.search.engines.learned.search import overflow
+from clusterproof.checker.search.shared.stopping import Cut, Watchdog
 
 
 class Death(BaseException):

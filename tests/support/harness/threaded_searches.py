@@ -10,12 +10,12 @@ from unittest import mock
 import numpy as np
 
 from clusterproof import System
-from clusterproof.checker.checking.selection import instances_of, selected
-from clusterproof.checker.engines.learned.engine import run
-from clusterproof.checker.engines.learned.search import breadth_first, expansion, monitor, table
-from clusterproof.checker.engines.learned.search.breadth_first import LearnedSearch
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.check.selection import instances_of, selected
+from clusterproof.checker.search.engines.learned.engine import run
+from clusterproof.checker.search.engines.learned.search import breadth_first, expansion, monitor, table
+from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.runtime.compiled import Compiled
 
 
 @contextmanager

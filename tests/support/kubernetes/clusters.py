@@ -8,21 +8,20 @@ from typing import Any
 import attrs
 
 from clusterproof import Action, Map, Property, System, Table, evolve
-from clusterproof.checker.searching.memo import remember
-from clusterproof.compiled import Compiled
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.user_actions import UserActions
+from clusterproof.checker.search.shared.memo import remember
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.storage import StorageKind
+from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.components import application
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
-from clusterproof.models.kubernetes.initial.deployed import canonical_steps
 from clusterproof.models.kubernetes.manifests.backends import read_backends
 from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.topology import default_topology
-from clusterproof.models.kubernetes.objects.storage import StorageKind
-from clusterproof.models.kubernetes.objects.traffic import Traffic
+from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.models.kubernetes.setup.initial.deployed import canonical_steps
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import (
     CronJobId,
@@ -34,6 +33,7 @@ from clusterproof.models.kubernetes.state.names import (
 )
 from clusterproof.models.kubernetes.state.scope import SchedulerChoice
 from clusterproof.properties.catalogue import CATALOGUE
+from clusterproof.runtime.compiled import Compiled
 
 NODE_PORT = 30000
 CONTROL_PLANE, CONTROL_PLANE2, CONTROL_PLANE3 = (NodeId(f"kind-control-plane{k}") for k in ("", "2", "3"))

@@ -9,10 +9,10 @@ from typing import Any
 from support.kubernetes.clusters import manifests, topology
 
 from clusterproof import System
-from clusterproof.checker.clusters.dependencies.checks import with_dependencies
-from clusterproof.checker.clusters.inputs import Inputs
-from clusterproof.checker.searching.memo import remember
-from clusterproof.checker.targets.request import Request
+from clusterproof.checker.inputs.clusters.dependencies.checks import with_dependencies
+from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes.cluster import Scope, cluster_system
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.properties.catalogue import CATALOGUE

@@ -13,7 +13,7 @@ from clusterproof.checker.drill.parallel import Runner
 from clusterproof.checker.drill.simulation.building import drilled_cluster
 from clusterproof.checker.drill.simulation.player import Player
 from clusterproof.checker.drill.trials import with_fixes
-from clusterproof.models.kubernetes.objects import Manifests, Topology
+from clusterproof.models.kubernetes.api import Manifests, Topology
 
 
 def drilled_together(

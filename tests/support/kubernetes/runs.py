@@ -8,7 +8,7 @@ from attrs import define, field
 from support.kubernetes.clusters import after
 
 from clusterproof import Action
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant, PastStep
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant, PastStep
 from clusterproof.models.kubernetes.state import Cluster
 
 

@@ -12,13 +12,13 @@ from support.kubernetes.clusters import WORKER, WORKER2, deployment, disruption_
 from support.kubernetes.variety import PROBE
 
 from clusterproof import System
-from clusterproof.checker.checking.selection import instances_of
-from clusterproof.checker.engines.choice import run_learned
-from clusterproof.checker.engines.postponed.proving import promised_last, prove
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.check.selection import instances_of
+from clusterproof.checker.search.engines.choice import run_learned
+from clusterproof.checker.search.engines.partial_order.proving import promised_last, prove
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.models.kubernetes.late_termination import LATE_TERMINATION, is_listed
 from clusterproof.properties.catalogue import CATALOGUE
+from clusterproof.runtime.compiled import Compiled
 
 PRE_STOP = "lifecycle: {preStop: {sleep: {seconds: 5}}}"
 NO_GRACE = "terminationGracePeriodSeconds: 0"

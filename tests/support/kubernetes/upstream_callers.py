@@ -11,6 +11,7 @@ from typing import TypeVar
 
 from attrs import define, frozen
 
+from clusterproof.models.kubernetes.api import PodSpec, Taint, Toleration
 from clusterproof.models.kubernetes.decisions import taint_eviction
 from clusterproof.models.kubernetes.decisions.daemonset import NODE_NAME_FIELD
 from clusterproof.models.kubernetes.decisions.garbage_collector import (
@@ -41,7 +42,6 @@ from clusterproof.models.kubernetes.decisions.replicaset import (
     pods_ranked_by_related_pods_on_same_node,
 )
 from clusterproof.models.kubernetes.decisions.taint_eviction import get_no_execute_taints, process_pod_on_node
-from clusterproof.models.kubernetes.objects import PodSpec, Taint, Toleration
 
 
 def slow_start_batch(count: int, call: Callable[[], bool], initial_batch_size: int = 1) -> tuple[int, int]:

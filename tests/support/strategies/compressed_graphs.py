@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 from numpy.typing import NDArray
 from support.harness.fair_runs import Edge
 
-from clusterproof.checker.engines.learned.graphs.compressed_graph import CompressedGraph, EdgeChunk
-from clusterproof.checker.graphs.graph import Graph
+from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph, EdgeChunk
+from clusterproof.checker.search.graphs.graph import Graph
 
 Steps = Mapping[int, Sequence[tuple[int, int]]]
 

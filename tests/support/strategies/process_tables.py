@@ -14,9 +14,9 @@ from attrs import field, frozen
 from support.strategies.compressed_graphs import chunk
 from support.strategies.graphs import explore
 
-from clusterproof.checker.engines.learned.graphs.compressed_graph import RENAMED, CompressedGraph
-from clusterproof.checker.graphs.fairness import Fairness
-from clusterproof.checker.graphs.graph import Graph
+from clusterproof.checker.search.engines.learned.graphs.compressed_graph import RENAMED, CompressedGraph
+from clusterproof.checker.search.graphs.fairness import Fairness
+from clusterproof.checker.search.graphs.graph import Graph
 
 FREE = -1
 State = tuple[tuple[int, ...], int]

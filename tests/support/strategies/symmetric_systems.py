@@ -13,12 +13,12 @@ from hypothesis import strategies as st
 from support.harness.effort import is_thorough
 
 from clusterproof import Component, Map, Property, SetOf, System, Table, choose, require, state
-from clusterproof.checker.engines.learned.orbits import Classes, OrbitKeys, fingerprints, values_of
-from clusterproof.checker.searching.memo import Memo
-from clusterproof.checker.searching.search import Path
-from clusterproof.checker.symmetry.renaming import Renamer
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.learned.orbits import Classes, OrbitKeys, fingerprints, values_of
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.shared.memo import Memo
+from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.fairness import Fairness
+from clusterproof.runtime.compiled import Compiled
 
 Guest = NewType("Guest", str)
 Room = NewType("Room", str)

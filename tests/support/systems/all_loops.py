@@ -12,9 +12,9 @@ import numpy as np
 
 from clusterproof import Claims, Component, Map, Property, System, always, always_eventually, claim, state, step, strong
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.learned.graphs import compiled_loops
-from clusterproof.checker.engines.learned.search.kept_rows import KeptRows
-from clusterproof.checker.engines.learned.trees.columns import Columns
+from clusterproof.checker.search.engines.learned.graphs import compiled_loops
+from clusterproof.checker.search.engines.learned.search.kept_rows import KeptRows
+from clusterproof.checker.search.engines.learned.trees.columns import Columns
 
 Guest = NewType("Guest", str)
 HOURS = 8

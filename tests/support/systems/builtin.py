@@ -11,13 +11,13 @@ from clusterproof import Property, System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.memo import remember
+from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes import builtin
-from clusterproof.models.kubernetes.building.user_actions import UserActions
 from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS, FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.manifests import load_manifests
 from clusterproof.models.kubernetes.manifests.topology import load_topology
+from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId
 from clusterproof.properties.catalogue import CATALOGUE

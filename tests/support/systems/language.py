@@ -9,10 +9,10 @@ from typing import Any, NewType
 from attrs import frozen
 
 from clusterproof import Component, Map, Property, SetOf, System, Table, state
-from clusterproof.compiled import Compiled
-from clusterproof.evaluation import Evaluator
-from clusterproof.instances import Steps
-from clusterproof.schema import Schema
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.evaluation import Evaluator
+from clusterproof.runtime.instances import Steps
+from clusterproof.runtime.schema import Schema
 
 Id = NewType("Id", str)
 

@@ -27,12 +27,12 @@ from clusterproof.models.kubernetes.components import (
     garbage_collector,
     kubectl,
 )
-from clusterproof.models.kubernetes.kubectl_view.api_objects.deployments import deployments
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl_view.api_objects.replica_sets import replica_sets
-from clusterproof.models.kubernetes.kubectl_view.client.client import Answer
-from clusterproof.models.kubernetes.kubectl_view.client.rollout import rollout_status
-from clusterproof.models.kubernetes.kubectl_view.client.rollout_undo import rollout_undo
+from clusterproof.models.kubernetes.kubectl.api_objects.deployments import deployments
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.api_objects.replica_sets import replica_sets
+from clusterproof.models.kubernetes.kubectl.client.client import Answer
+from clusterproof.models.kubernetes.kubectl.client.rollout import rollout_status
+from clusterproof.models.kubernetes.kubectl.client.rollout_undo import rollout_undo
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import ReplicaSetId
 

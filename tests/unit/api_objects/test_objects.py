@@ -36,8 +36,7 @@ from support.kubernetes.clusters import (
 from support.kubernetes.runs import Run
 
 from clusterproof import Table, Timer, evolve
-from clusterproof.checker.searching.memo import Memo
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.models.kubernetes.components import (
     control_plane,
     daemonset_controller,
@@ -52,27 +51,28 @@ from clusterproof.models.kubernetes.components import (
     scheduler,
     statefulset_controller,
 )
-from clusterproof.models.kubernetes.kubectl_view.api_objects.daemon_sets import daemon_sets
-from clusterproof.models.kubernetes.kubectl_view.api_objects.deployments import deployments
-from clusterproof.models.kubernetes.kubectl_view.api_objects.disruption_budgets import disruption_budgets
-from clusterproof.models.kubernetes.kubectl_view.api_objects.endpoint_slices import endpoint_slices
-from clusterproof.models.kubernetes.kubectl_view.api_objects.events import events
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl_view.api_objects.nodes import nodes
-from clusterproof.models.kubernetes.kubectl_view.api_objects.pods import pods
-from clusterproof.models.kubernetes.kubectl_view.api_objects.quantities import quantity
-from clusterproof.models.kubernetes.kubectl_view.api_objects.replica_sets import replica_sets
-from clusterproof.models.kubernetes.kubectl_view.api_objects.services import services
-from clusterproof.models.kubernetes.kubectl_view.api_objects.stateful_sets import stateful_sets
-from clusterproof.models.kubernetes.kubectl_view.api_server.resources import RESOURCES
-from clusterproof.models.kubernetes.kubectl_view.client.get import get
-from clusterproof.models.kubernetes.kubectl_view.client.output import as_json, as_yaml
-from clusterproof.models.kubernetes.kubectl_view.client.request import request
+from clusterproof.models.kubernetes.kubectl.api_objects.daemon_sets import daemon_sets
+from clusterproof.models.kubernetes.kubectl.api_objects.deployments import deployments
+from clusterproof.models.kubernetes.kubectl.api_objects.disruption_budgets import disruption_budgets
+from clusterproof.models.kubernetes.kubectl.api_objects.endpoint_slices import endpoint_slices
+from clusterproof.models.kubernetes.kubectl.api_objects.events import events
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.api_objects.nodes import nodes
+from clusterproof.models.kubernetes.kubectl.api_objects.pods import pods
+from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantity
+from clusterproof.models.kubernetes.kubectl.api_objects.replica_sets import replica_sets
+from clusterproof.models.kubernetes.kubectl.api_objects.services import services
+from clusterproof.models.kubernetes.kubectl.api_objects.stateful_sets import stateful_sets
+from clusterproof.models.kubernetes.kubectl.api_server.resources import RESOURCES
+from clusterproof.models.kubernetes.kubectl.client.get import get
+from clusterproof.models.kubernetes.kubectl.client.output import as_json, as_yaml
+from clusterproof.models.kubernetes.kubectl.client.request import request
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.quantity import resource_amount
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import BudgetId, NodeId, Ordinal, PodId, ReplicaSetId
 from clusterproof.models.kubernetes.state.static_pods import SCHEDULER, static_pod
+from clusterproof.runtime.compiled import Compiled
 
 WEB_A, WEB_1 = PodId("web-a"), ReplicaSetId("web-1")
 PROBES = "readinessProbe: {httpGet: {path: /ok, port: http}, initialDelaySeconds: 5}, startupProbe: {grpc: {port: 9}}"

@@ -22,12 +22,12 @@ from support.kubernetes.runs import Run
 
 from clusterproof import Timer
 from clusterproof.models.kubernetes.components import faults, kubectl, kubelet, node_lifecycle, scheduler
-from clusterproof.models.kubernetes.kubectl_view.api_objects.events import events
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl_view.api_objects.pods import pods
-from clusterproof.models.kubernetes.kubectl_view.api_objects.static_pods import static_pods
-from clusterproof.models.kubernetes.kubectl_view.printers.pods import POD
-from clusterproof.models.kubernetes.kubectl_view.printers.table import Options
+from clusterproof.models.kubernetes.kubectl.api_objects.events import events
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.api_objects.pods import pods
+from clusterproof.models.kubernetes.kubectl.api_objects.static_pods import static_pods
+from clusterproof.models.kubernetes.kubectl.printers.pods import POD
+from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, PodPhase
 from clusterproof.models.kubernetes.state.names import ConfigMapId, PodId, StaticPodId
 

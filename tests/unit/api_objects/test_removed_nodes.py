@@ -8,9 +8,9 @@ from support.kubernetes.clusters import WORKER, changed, pod, running_cluster
 from support.kubernetes.runs import Run
 
 from clusterproof.models.kubernetes.components import kubectl_nodes, kubelet
-from clusterproof.models.kubernetes.kubectl_view.api_objects.add_ons import add_on_pods
-from clusterproof.models.kubernetes.kubectl_view.api_objects.events import events
-from clusterproof.models.kubernetes.kubectl_view.api_objects.nodes import nodes
+from clusterproof.models.kubernetes.kubectl.api_objects.add_ons import add_on_pods
+from clusterproof.models.kubernetes.kubectl.api_objects.events import events
+from clusterproof.models.kubernetes.kubectl.api_objects.nodes import nodes
 from clusterproof.models.kubernetes.state.names import RemovableNodeId
 
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from support.kubernetes.clusters import after, changed, deployment, running_cluster, service
 
 from clusterproof.models.kubernetes.components import endpointslice_controller
-from clusterproof.models.kubernetes.kubectl_view.api_objects.endpoint_slices import endpoint_slices
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl_view.api_objects.services import services
-from clusterproof.models.kubernetes.kubectl_view.printers.services import SERVICE
-from clusterproof.models.kubernetes.kubectl_view.printers.table import Options
+from clusterproof.models.kubernetes.kubectl.api_objects.endpoint_slices import endpoint_slices
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.api_objects.services import services
+from clusterproof.models.kubernetes.kubectl.printers.services import SERVICE
+from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state.names import PodId, ServiceId
 
 

@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
-from clusterproof.checker.targets.check_file import read_check_file
-from clusterproof.checker.targets.request import ActionChoice, FaultChoice, Request
+from clusterproof.checker.inputs.targets.check_file import read_check_file
+from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.models.kubernetes.manifests import ManifestError
 
 WHOLE = """\

@@ -11,9 +11,9 @@ import pytest
 import yaml
 from jsonschema import Draft7Validator
 
-from clusterproof.checker.targets.bound_keys import BOUNDS
-from clusterproof.checker.targets.check_file import read_check_file
-from clusterproof.checker.targets.check_file_keys import DRILL, FAULT, KEYS, check_file_schema
+from clusterproof.checker.inputs.targets.bound_keys import BOUNDS
+from clusterproof.checker.inputs.targets.check_file import read_check_file
+from clusterproof.checker.inputs.targets.check_file_keys import DRILL, FAULT, KEYS, check_file_schema
 from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
 from clusterproof.models.kubernetes.manifests import ManifestError
 

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from clusterproof.checker.targets import request
+from clusterproof.checker.inputs.targets import request
 
 Command = Callable[..., Any]
 
@@ -205,7 +205,7 @@ def test_footprints_are_recorded(command: Command) -> None:
 
 def test_list_names_everything(command: Command) -> None:
     """`list` has a line for every model, property and fault."""
-    from clusterproof.checker.targets import builtins
+    from clusterproof.checker.inputs.targets import builtins
     from clusterproof.models.kubernetes.check_scope import FAULTS
     from clusterproof.properties.catalogue import CATALOGUE
 

@@ -14,9 +14,9 @@ from hypothesis import strategies as st
 from support.kubernetes.clusters import manifests, webhook
 from support.kubernetes.dependencies import app, env, init, probe
 
-from clusterproof.checker.clusters.dependencies.discovery import find_dependencies
-from clusterproof.checker.clusters.dependencies.hosts import Hosts
-from clusterproof.checker.targets.request import Request
+from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
+from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts
+from clusterproof.checker.inputs.targets.request import Request
 
 OTHERS = (app("db"), app("mysql"), app("cache", namespace="shared"), app("peers", service={"clusterIP": "None"}))
 HOSTS = Hosts(manifests(*OTHERS).services)

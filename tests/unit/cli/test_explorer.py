@@ -21,8 +21,8 @@ from clusterproof.checker.cli.explorer.server import TOKEN, Explorer
 from clusterproof.checker.cli.explorer.session import Session
 from clusterproof.checker.cli.explorer.start import start_of, with_choices
 from clusterproof.checker.cli.local_server import HOST
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.resolving import expanded, resolve
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import expanded, resolve
 
 CLUSTER = """
 apiVersion: apps/v1

@@ -10,6 +10,8 @@ from attrs import evolve
 
 from clusterproof import Map, System
 from clusterproof.assumption_kinds import BudgetAssumption, SpecificAssumption
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.evidence_files import Evidence
 from clusterproof.checker.reports.first_screen import first_screen
 from clusterproof.checker.reports.outcome import Outcome
@@ -18,8 +20,6 @@ from clusterproof.checker.results.result import CheckResult, Exploration, Proper
 from clusterproof.checker.results.stop_reason import GROWS, more_seconds_over, seconds_bound, states_bound
 from clusterproof.checker.results.trace import Trace, TraceStep, Why, Witness
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.subject import Subject
 
 MAX_LINES, WIDTH = 40, 100
 EXPLORED = Exploration(states=9, transitions=9, stuttering=0, depth=9, seconds=1.0)

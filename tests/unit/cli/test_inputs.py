@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from clusterproof.checker.clusters.inputs import read_inputs
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import ActionChoice, Request
+from clusterproof.checker.inputs.clusters.inputs import read_inputs
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import ActionChoice, Request
 
 SPREAD = """\
 apiVersion: apps/v1

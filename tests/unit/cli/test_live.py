@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.live import read_cluster
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.live import read_cluster
 
 SCRIPT = """\
 #!/bin/sh

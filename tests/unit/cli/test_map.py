@@ -15,12 +15,12 @@ from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.html_report import drill_document
 from clusterproof.checker.drill.report.service_map import service_map
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
+from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.maps.dot import map_graph
 from clusterproof.checker.render.maps.mermaid import MAX_BOXES, map_markdown
 from clusterproof.checker.render.maps.service_map import Box, Fate, Link, MapEvent, ServiceMap, Status
 from clusterproof.checker.render.picture import renderers
-from clusterproof.checker.targets.request import DrillChoice, Request
-from clusterproof.checker.targets.resolving import expanded
 
 APP = """\
 apiVersion: apps/v1

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.object_names import the_object
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.object_names import the_object
 
 KNOWN = ("Deployment/web", "Deployment/shop/web", "Deployment/shop/cart", "Deployment/a/db", "StatefulSet/b/db")
 QUEUE = """\

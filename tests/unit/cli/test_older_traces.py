@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 from support.kubernetes.clusters import deployment, service
 
-from clusterproof.checker.clusters import subjects as clusters
-from clusterproof.checker.targets.request import Request
+from clusterproof.checker.inputs.clusters import subjects as clusters
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import cluster
-from clusterproof.models.kubernetes.initial import equal_pods
+from clusterproof.models.kubernetes.setup.initial import equal_pods
 
 LOST = ("--fault", "crash-node=1", "--fault", "crash-container=0", "--fault", "stop-control-plane=0")
 

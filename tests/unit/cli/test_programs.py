@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 
 from clusterproof.checker.cli.arguments import parse, request_of
-from clusterproof.checker.clusters.inputs import read_inputs
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import Request
+from clusterproof.checker.inputs.clusters.inputs import read_inputs
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import Request
 
 WEB = """\
 apiVersion: apps/v1

@@ -8,9 +8,9 @@ from typing import Any, Literal
 import pytest
 
 from clusterproof import Component, System
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.python_targets import python_subject
-from clusterproof.checker.targets.request import FaultChoice, Request
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.python_targets import python_subject
+from clusterproof.checker.inputs.targets.request import FaultChoice, Request
 from clusterproof.models import philosophers
 
 

@@ -8,8 +8,8 @@ import time
 import pytest
 
 from clusterproof.checker.cli import main, ray_option
-from clusterproof.checker.searching.parallel import _threads
-from clusterproof.checker.searching.time_left import TimeLeft
+from clusterproof.checker.search.shared.parallel import _threads
+from clusterproof.checker.search.shared.time_left import TimeLeft
 
 
 @pytest.mark.parametrize(

@@ -9,8 +9,8 @@ from support.kubernetes.group_manifests import workload
 from support.systems.mail import mail_system
 
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.learned import splitting
-from clusterproof.checker.targets.request import Request
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.search.engines.learned import splitting
 
 MERGING = "two-phase-commit", "--engine", "learned", "--symmetry", "on", "--json", "-"
 

@@ -25,12 +25,12 @@ from clusterproof import Timer
 from clusterproof.checker.cli.clusters.api_http import TraceServer
 from clusterproof.checker.cli.clusters.kubeconfig import kubeconfig, written
 from clusterproof.models.kubernetes.components import faults, kubectl, node_lifecycle
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl_view.api_server import watching
-from clusterproof.models.kubernetes.kubectl_view.api_server.server import ApiServer
-from clusterproof.models.kubernetes.kubectl_view.api_server.store import RunStore
-from clusterproof.models.kubernetes.kubectl_view.client.get import get
-from clusterproof.models.kubernetes.kubectl_view.client.request import request
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.api_server import watching
+from clusterproof.models.kubernetes.kubectl.api_server.server import ApiServer
+from clusterproof.models.kubernetes.kubectl.api_server.store import RunStore
+from clusterproof.models.kubernetes.kubectl.client.get import get
+from clusterproof.models.kubernetes.kubectl.client.request import request
 from clusterproof.models.kubernetes.state.names import PodId, StaticPodId
 
 START, CRASHED, MARKED, DELETED, NO_STORE, STOPPED = range(6)

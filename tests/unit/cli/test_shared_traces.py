@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 import clusterproof
-from clusterproof.checker.targets.manifest_changes import changes_since
+from clusterproof.checker.inputs.targets.manifest_changes import changes_since
 
 WEB = """
 apiVersion: apps/v1

@@ -10,8 +10,8 @@ import pytest
 from support.kubernetes.check_files import DEPLOYMENT
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.running.building import as_pinned
-from clusterproof.checker.targets.errors import UsageError
 from clusterproof.checker.testing import system_from
 
 PROBED = DEPLOYMENT.replace(

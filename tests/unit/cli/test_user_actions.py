@@ -6,16 +6,16 @@ from pathlib import Path
 
 import pytest
 
-from clusterproof.checker.clusters.cluster_scope import cluster_scope
-from clusterproof.checker.clusters.inputs import read_inputs
-from clusterproof.checker.clusters.user_actions import action_objects, user_actions
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import ActionChoice, FaultChoice, Request
-from clusterproof.checker.targets.resolving import resolve
-from clusterproof.compiled import Compiled
+from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope
+from clusterproof.checker.inputs.clusters.inputs import read_inputs
+from clusterproof.checker.inputs.clusters.user_actions import action_objects, user_actions
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
+from clusterproof.checker.inputs.targets.resolving import resolve
 from clusterproof.models.kubernetes.check_scope import USER_ACTIONS
 from clusterproof.models.kubernetes.components.user_commands import NAMESPACE, SCALED, STEPS
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
+from clusterproof.runtime.compiled import Compiled
 
 KNOWN = {
     "Deployment": ["web"],

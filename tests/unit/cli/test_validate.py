@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from clusterproof.checker.targets.python_targets import load_object
+from clusterproof.checker.inputs.targets.python_targets import load_object
 
 SHOP = """
 import enum

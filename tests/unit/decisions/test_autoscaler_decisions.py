@@ -9,6 +9,7 @@ from attrs import evolve
 from hypothesis import given
 from hypothesis import strategies as st
 
+from clusterproof.models.kubernetes.api.autoscalers import ScalingPolicy, ScalingRules
 from clusterproof.models.kubernetes.decisions.autoscaler_behavior import (
     DEFAULT_SCALE_DOWN,
     DEFAULT_SCALE_UP,
@@ -30,7 +31,6 @@ from clusterproof.models.kubernetes.decisions.autoscaler_replicas import (
     get_resource_replicas,
     group_pods,
 )
-from clusterproof.models.kubernetes.objects.autoscalers import ScalingPolicy, ScalingRules
 
 HALF = PodMetricTarget(utilization=50, requests={"a": 1000, "b": 1000, "c": 1000})
 TEN = PodMetricTarget(usage=10)

@@ -7,6 +7,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 from support.kubernetes.upstream_callers import get_target_node_name
 
+from clusterproof.models.kubernetes.api import (
+    NodeSelectorTerm,
+    NodeSpec,
+    PodSpec,
+    Requirement,
+    Taint,
+    Toleration,
+)
 from clusterproof.models.kubernetes.decisions.daemonset import (
     DaemonPod,
     DaemonSetCounts,
@@ -25,14 +33,6 @@ from clusterproof.models.kubernetes.decisions.daemonset_update import (
     updated_desired_node_counts,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
-from clusterproof.models.kubernetes.objects import (
-    NodeSelectorTerm,
-    NodeSpec,
-    PodSpec,
-    Requirement,
-    Taint,
-    Toleration,
-)
 
 NODE = NodeSpec(name="n1", labels={"disk": "ssd"})
 OTHER = NodeSpec(name="n2", labels={"disk": "ssd"})

@@ -7,6 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from support.kubernetes.upstream_callers import min_available
 
+from clusterproof.models.kubernetes.api import PodTemplate
 from clusterproof.models.kubernetes.decisions.deployment import (
     ReplicaSetView,
     Scaling,
@@ -28,7 +29,6 @@ from clusterproof.models.kubernetes.decisions.percent import (
     resolve_fenceposts,
 )
 from clusterproof.models.kubernetes.decisions.proportional_scaling import is_saturated, is_scaling_event, scale
-from clusterproof.models.kubernetes.objects import PodTemplate
 
 
 def view(name: str, spec: int, available: int | None = None, created: int = 0, revision: int = 0) -> ReplicaSetView:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from clusterproof.models.kubernetes.api.jobs import SuccessPolicyRule
 from clusterproof.models.kubernetes.decisions.job import JobPod, JobView
 from clusterproof.models.kubernetes.decisions.job_status import (
     JobOutcome,
@@ -12,7 +13,6 @@ from clusterproof.models.kubernetes.decisions.job_status import (
     outcome,
 )
 from clusterproof.models.kubernetes.decisions.job_sync import count_pods
-from clusterproof.models.kubernetes.objects.jobs import SuccessPolicyRule
 
 
 @pytest.mark.parametrize(

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
+from clusterproof.models.kubernetes.api.security import Level
 from clusterproof.models.kubernetes.decisions.pod_security import evaluate_pod, is_forbidden
-from clusterproof.models.kubernetes.objects.security import Level
 
 SAFE = {
     "allowPrivilegeEscalation": False,

@@ -6,6 +6,7 @@ from attrs import evolve
 from hypothesis import given
 from hypothesis import strategies as st
 
+from clusterproof.models.kubernetes.api import Container, NodeSpec, PodSpec, Taint
 from clusterproof.models.kubernetes.decisions.preemption import (
     Budget,
     Candidate,
@@ -15,7 +16,6 @@ from clusterproof.models.kubernetes.decisions.preemption import (
     select_victims_on_node,
 )
 from clusterproof.models.kubernetes.decisions.scheduler import NodeInfo, PlacedPod, feasible
-from clusterproof.models.kubernetes.objects import Container, NodeSpec, PodSpec, Taint
 
 
 def pod(priority: int, cpu: int = 1, **more: object) -> PlacedPod:

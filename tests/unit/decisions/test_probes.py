@@ -9,6 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from clusterproof.models.kubernetes.api import Probe
 from clusterproof.models.kubernetes.decisions.probes import (
     PROBE_KINDS,
     ProbedContainer,
@@ -20,7 +21,6 @@ from clusterproof.models.kubernetes.decisions.probes import (
     seconds_until_failure,
     seconds_until_success,
 )
-from clusterproof.models.kubernetes.objects import Probe
 
 RUNS = ProbedContainer()
 COUNTS = st.integers(1, 10)

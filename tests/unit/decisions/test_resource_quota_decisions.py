@@ -9,6 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from clusterproof.models.kubernetes.api import Container, PodSpec
 from clusterproof.models.kubernetes.decisions.resource_quota import (
     constraints,
     exceeded,
@@ -16,7 +17,6 @@ from clusterproof.models.kubernetes.decisions.resource_quota import (
     pod_compute_usage,
     quota_v1_pod,
 )
-from clusterproof.models.kubernetes.objects import Container, PodSpec
 
 WEB = Container(name="web", requests={"cpu": 100, "memory": 2}, limits={"cpu": 300})
 INIT = Container(name="init", requests={"cpu": 500}, limits={"cpu": 200})

@@ -6,6 +6,17 @@ from attrs import evolve
 from hypothesis import given
 from hypothesis import strategies as st
 
+from clusterproof.models.kubernetes.api import (
+    Container,
+    ContainerPort,
+    LabelSelector,
+    NodeSpec,
+    PodAffinityTerm,
+    PodSpec,
+    Taint,
+    Toleration,
+    TopologySpreadConstraint,
+)
 from clusterproof.models.kubernetes.decisions.scheduler import (
     NodeInfo,
     PlacedPod,
@@ -21,17 +32,6 @@ from clusterproof.models.kubernetes.decisions.scheduler import (
 )
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import EXISTING_ANTI_AFFINITY
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import TOO_MANY_PODS
-from clusterproof.models.kubernetes.objects import (
-    Container,
-    ContainerPort,
-    LabelSelector,
-    NodeSpec,
-    PodAffinityTerm,
-    PodSpec,
-    Taint,
-    Toleration,
-    TopologySpreadConstraint,
-)
 
 CONTROL_PLANE = Taint(key="node-role.kubernetes.io/control-plane")
 ROOM = {"cpu": 1000, "memory": 1000, "pods": 3}

@@ -4,6 +4,16 @@ from __future__ import annotations
 
 import pytest
 
+from clusterproof.models.kubernetes.api import (
+    Container,
+    ContainerPort,
+    NodeSelectorTerm,
+    NodeSpec,
+    PodSpec,
+    Requirement,
+    Taint,
+    Toleration,
+)
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.decisions.scheduling.node_name import node_name
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import ports_conflict
@@ -16,16 +26,6 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable impo
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import taint_toleration
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
-from clusterproof.models.kubernetes.objects import (
-    Container,
-    ContainerPort,
-    NodeSelectorTerm,
-    NodeSpec,
-    PodSpec,
-    Requirement,
-    Taint,
-    Toleration,
-)
 
 NODE = NodeInfo(spec=NodeSpec(name="n"))
 

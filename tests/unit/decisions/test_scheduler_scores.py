@@ -5,6 +5,16 @@ from __future__ import annotations
 import pytest
 from attrs import evolve
 
+from clusterproof.models.kubernetes.api import (
+    Container,
+    NodeSelectorTerm,
+    NodeSpec,
+    PodSpec,
+    PreferredSchedulingTerm,
+    Requirement,
+    Taint,
+    Toleration,
+)
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import node_affinity_score
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_balanced_allocation import (
     node_resources_balanced_allocation_score,
@@ -18,16 +28,6 @@ from clusterproof.models.kubernetes.decisions.scheduling.requests import NONZERO
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import taint_toleration_score
 from clusterproof.models.kubernetes.decisions.scoring import prioritize_nodes, score_plugins, select_host
-from clusterproof.models.kubernetes.objects import (
-    Container,
-    NodeSelectorTerm,
-    NodeSpec,
-    PodSpec,
-    PreferredSchedulingTerm,
-    Requirement,
-    Taint,
-    Toleration,
-)
 
 GIB = 2**30
 

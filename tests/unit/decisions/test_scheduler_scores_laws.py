@@ -6,10 +6,7 @@ from attrs import evolve
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread_scoring import HOSTNAME, ZONE
-from clusterproof.models.kubernetes.decisions.scheduling.snapshot import MAX_NODE_SCORE, NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.decisions.scoring import prioritize_nodes, score_plugins, select_host
-from clusterproof.models.kubernetes.objects import (
+from clusterproof.models.kubernetes.api import (
     Container,
     LabelSelector,
     NodeSelectorTerm,
@@ -22,6 +19,9 @@ from clusterproof.models.kubernetes.objects import (
     TopologySpreadConstraint,
     WeightedPodAffinityTerm,
 )
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread_scoring import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import MAX_NODE_SCORE, NodeInfo, PlacedPod
+from clusterproof.models.kubernetes.decisions.scoring import prioritize_nodes, score_plugins, select_host
 
 KEYS = st.sampled_from((HOSTNAME, ZONE))
 SELECTORS = st.sampled_from((LabelSelector(match_labels={"app": "web"}), LabelSelector(), None))

@@ -5,16 +5,7 @@ from __future__ import annotations
 import pytest
 from attrs import evolve
 
-from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity_scoring import inter_pod_affinity_score
-from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread_scoring import (
-    HOSTNAME,
-    ZONE,
-    default_selector,
-    pod_topology_spread_score,
-    selects,
-)
-from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.objects import (
+from clusterproof.models.kubernetes.api import (
     LabelSelector,
     NodeSelectorTerm,
     NodeSpec,
@@ -27,6 +18,15 @@ from clusterproof.models.kubernetes.objects import (
     TopologySpreadConstraint,
     WeightedPodAffinityTerm,
 )
+from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity_scoring import inter_pod_affinity_score
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread_scoring import (
+    HOSTNAME,
+    ZONE,
+    default_selector,
+    pod_topology_spread_score,
+    selects,
+)
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 
 WEB = LabelSelector(match_labels={"app": "web"})
 IN_ZONE = PodAffinityTerm(topology_key="zone", label_selector=WEB)

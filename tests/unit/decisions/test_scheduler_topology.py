@@ -4,10 +4,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import inter_pod_affinity, term_matches
-from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import pod_topology_spread
-from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.objects import (
+from clusterproof.models.kubernetes.api import (
     LabelSelector,
     NodeSpec,
     PodAffinityTerm,
@@ -15,6 +12,9 @@ from clusterproof.models.kubernetes.objects import (
     Taint,
     TopologySpreadConstraint,
 )
+from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import inter_pod_affinity, term_matches
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import pod_topology_spread
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 
 WEB = LabelSelector(match_labels={"app": "web"})
 AFFINITY = "node(s) didn't match pod affinity rules"

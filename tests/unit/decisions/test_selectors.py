@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from clusterproof.models.kubernetes.api import LabelSelector, Requirement
 from clusterproof.models.kubernetes.decisions.selectors import matches, matches_labels, requirement_matches
-from clusterproof.models.kubernetes.objects import LabelSelector, Requirement
 
 
 def test_null_selects_nothing_and_empty_selects_everything() -> None:

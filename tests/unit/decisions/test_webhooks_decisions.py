@@ -10,14 +10,14 @@ from typing import Any
 import pytest
 from attrs import evolve
 
+from clusterproof.models.kubernetes.api import LabelSelector, Requirement
+from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule
 from clusterproof.models.kubernetes.decisions.webhooks import (
     AdmissionRequest,
     namespace_labels,
     rule_matches,
     should_call_hook,
 )
-from clusterproof.models.kubernetes.objects import LabelSelector, Requirement
-from clusterproof.models.kubernetes.objects.admission import Webhook, WebhookRule
 
 PODS = AdmissionRequest(operation="CREATE", group="", resource="pods")
 RULE = WebhookRule(operations=("CREATE",), api_groups=("",), api_versions=("v1",), resources=("pods",))

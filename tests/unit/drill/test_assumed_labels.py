@@ -5,12 +5,12 @@ from __future__ import annotations
 import attrs
 import pytest
 
-from clusterproof.checker.clusters.assumed_labels import with_wanted_labels
 from clusterproof.checker.drill.applications.grouping import applications
+from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_labels
+from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 from clusterproof.models.kubernetes.manifests.topology import default_topology
-from clusterproof.models.kubernetes.objects.topology import ZONE
 
 POD = """\
 apiVersion: v1

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from clusterproof.checker.clusters.assumed_size import workers_and_zones
+from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 WEB = """\

@@ -8,8 +8,6 @@ import pytest
 from support.kubernetes.clusters import manifests, webhook
 from support.kubernetes.dependencies import app, env, init, probe
 
-from clusterproof.checker.clusters.dependencies.dependency import Dependency, Origin, Purpose
-from clusterproof.checker.clusters.dependencies.discovery import find_dependencies
 from clusterproof.checker.drill.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.outcomes.dependents import with_dependencies
 from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
@@ -19,9 +17,11 @@ from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.warnings.dependencies import severe_warnings
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
+from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.targets.request import DrillChoice, Request
-from clusterproof.models.kubernetes.objects import NodeSpec, Source, Taint
+from clusterproof.models.kubernetes.api import NodeSpec, Source, Taint
 
 OK, DOWN = Outcome(grade=Grade.OK), Outcome(grade=Grade.DOWN, seconds=60, partly_seconds=60)
 TWICE = {"replicas": 2}

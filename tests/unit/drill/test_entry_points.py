@@ -16,12 +16,12 @@ from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.kustomize import Kustomization, component_files
 from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.reports.answers import findings
 from clusterproof.checker.reports.baseline import with_known
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import DrillChoice, Request
-from clusterproof.models.kubernetes.objects.traffic import INJECT_GATE
+from clusterproof.models.kubernetes.api.traffic import INJECT_GATE
 
 ADDRESS = "www.example.org"
 PROBE = "readinessProbe: {tcpSocket: {port: 80}}"

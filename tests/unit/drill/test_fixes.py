@@ -14,10 +14,10 @@ from clusterproof.checker.drill.application_drill import ProposedFix
 from clusterproof.checker.drill.applications.grouping import applications
 from clusterproof.checker.drill.applications.shape import shape_of
 from clusterproof.checker.drill.fixes.rules import FIX_RULES
+from clusterproof.models.kubernetes.api import Topology
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
-from clusterproof.models.kubernetes.objects import Topology
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME, ZONE
 
 PROBE = "readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 5}"
 LATE_PROBE = "readinessProbe: {tcpSocket: {port: 80}, initialDelaySeconds: 180}"

@@ -9,7 +9,6 @@ import pytest
 from support.kubernetes.dependencies import app
 from support.kubernetes.group_manifests import budget
 
-from clusterproof.checker.clusters.node_pools import PROVIDERS, pools_of
 from clusterproof.checker.drill.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.events import BY_NAME, EVENTS
 from clusterproof.checker.drill.outcomes.excuses import shown_events
@@ -24,10 +23,11 @@ from clusterproof.checker.drill.script import EventStep
 from clusterproof.checker.drill.simulation.placements import Placement, Source
 from clusterproof.checker.drill.simulation.player import Player
 from clusterproof.checker.drill.simulation.strikes import strikes_of
-from clusterproof.checker.targets.errors import UsageError
-from clusterproof.checker.targets.request import DrillChoice, Request
+from clusterproof.checker.inputs.clusters.node_pools import PROVIDERS, pools_of
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
+from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.components import faults
-from clusterproof.models.kubernetes.objects import NodeSpec
 
 FURTHER = [event for event in EVENTS if event.compared_with]
 

@@ -9,14 +9,14 @@ from collections.abc import Mapping
 import pytest
 from support.kubernetes.drills import drilled
 
-from clusterproof.checker.clusters.room import shortage
 from clusterproof.checker.drill.applications.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.applications.grouping import Application, applications
 from clusterproof.checker.drill.outcomes.outcome import Grade
 from clusterproof.checker.drill.simulation.building import drilled_cluster
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.room import shortage
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME, ZONE
 
 WEB = {"matchLabels": {"app": "web"}}
 APART = {

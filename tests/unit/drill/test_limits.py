@@ -12,8 +12,8 @@ from clusterproof.checker.drill.fixes import search
 from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
 from clusterproof.checker.drill.simulation import world
 from clusterproof.checker.drill.simulation.world import World
-from clusterproof.checker.simulator import OutOfIdsError, Simulator, StepLimitError
-from clusterproof.models.kubernetes.building import pod_templates
+from clusterproof.checker.search.simulator import OutOfIdsError, Simulator, StepLimitError
+from clusterproof.models.kubernetes.setup.constants import pod_templates
 
 WEB = """
 apiVersion: apps/v1

@@ -15,9 +15,9 @@ from clusterproof.checker.drill.warnings.notes import (
     not_drilled,
     rules_without_effect,
 )
+from clusterproof.models.kubernetes.api import Manifests, NodeSpec
+from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
-from clusterproof.models.kubernetes.objects import Manifests, NodeSpec
-from clusterproof.models.kubernetes.objects.topology import ZONE
 
 DATABASE = "{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: {name: db}, spec: {instances: 3}}\n"
 BUDGET = """\

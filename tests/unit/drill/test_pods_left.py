@@ -7,10 +7,10 @@ from support.kubernetes.upstream_callers import get_pods_to_delete
 
 from clusterproof.checker.drill.applications.grouping import applications
 from clusterproof.checker.drill.warnings.pods_left import left_together, max_left
+from clusterproof.models.kubernetes.api import NodeSpec
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.replicaset import PodView
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
-from clusterproof.models.kubernetes.objects import NodeSpec
-from clusterproof.models.kubernetes.objects.topology import HOSTNAME, ZONE
 
 WEB = """\
 apiVersion: apps/v1

@@ -9,7 +9,7 @@ import pytest
 from clusterproof.checker.drill.outcomes.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.parallel import Runner
 from clusterproof.checker.drill.planning import planned_drill
-from clusterproof.checker.targets.request import DrillChoice, Request
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 
 WORKLOAD = """
 ---

@@ -6,8 +6,8 @@ from textwrap import dedent
 
 import pytest
 
-from clusterproof.checker.clusters.room import shortage
-from clusterproof.models.kubernetes import objects
+from clusterproof.checker.inputs.clusters.room import shortage
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 GIBIBYTE = 2**30

@@ -11,9 +11,9 @@ from clusterproof.checker.drill.application_drill import ApplicationResult
 from clusterproof.checker.drill.applications.grouping import applications
 from clusterproof.checker.drill.outcomes.outcome import Scene
 from clusterproof.checker.drill.outcomes.scenes import BEFORE
+from clusterproof.models.kubernetes.explain.picture import PictureItem
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
-from clusterproof.models.kubernetes.report.picture import PictureItem
 
 MANIFESTS = """
 apiVersion: apps/v1

@@ -20,10 +20,10 @@ from clusterproof.checker.drill.simulation.cluster import DrilledCluster
 from clusterproof.checker.drill.simulation.player import Player
 from clusterproof.checker.drill.simulation.room import has_ample_room
 from clusterproof.checker.drill.trials import with_fixes
+from clusterproof.models.kubernetes.api import Topology
+from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
-from clusterproof.models.kubernetes.objects import Topology
-from clusterproof.models.kubernetes.objects.topology import ZONE
 
 BY_ZONE = (
     f"topologySpreadConstraints: [{{maxSkew: 1, topologyKey: {ZONE}, whenUnsatisfiable: DoNotSchedule, "

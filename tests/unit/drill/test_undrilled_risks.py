@@ -10,8 +10,8 @@ from clusterproof.checker.drill.parallel import Runner
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.run import DrillPlan
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.targets.request import DrillChoice, Request
 
 INGRESS = """{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web},
   spec: {ingressClassName: traefik, defaultBackend: {service: {name: web, port: {number: 80}}}}}"""

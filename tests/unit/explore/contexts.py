@@ -6,13 +6,13 @@ from collections.abc import Sequence
 from typing import Any
 
 from clusterproof import System
-from clusterproof.checker.checking.selection import instances_of, selected
-from clusterproof.checker.evidence.replay import steps_named
-from clusterproof.checker.searching.answers import Counterexample
-from clusterproof.checker.searching.search import Path
-from clusterproof.checker.walks.candidates import try_steps
-from clusterproof.checker.walks.context import WalkContext
-from clusterproof.compiled import Compiled
+from clusterproof.checker.check.selection import instances_of, selected
+from clusterproof.checker.search.replay.replay import steps_named
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.walks.candidates import try_steps
+from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.runtime.compiled import Compiled
 
 
 def context_of(system: System[Any]) -> WalkContext:

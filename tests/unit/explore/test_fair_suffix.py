@@ -27,8 +27,8 @@ from unit.explore.contexts import context_of
 from clusterproof import Whenever, leads_to, strong, unbounded, weak
 from clusterproof.checker.explore import explore_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.search import Path
-from clusterproof.checker.walks.fair_suffix import SuffixGraph
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.walks.fair_suffix import SuffixGraph
 
 
 def explored(system, **options):

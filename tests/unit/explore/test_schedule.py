@@ -15,10 +15,10 @@ from unit.explore.contexts import context_of
 
 from clusterproof import Component, SpecError, System
 from clusterproof.checker.explore.configs import MAX_CHANGES, drawn_configs, swarm_configs
-from clusterproof.checker.searching.search import StepName
-from clusterproof.checker.walks.schedule import Schedule, Weights, is_disturbance
-from clusterproof.checker.walks.swarm import SwarmConfig
-from clusterproof.checker.walks.walk import Walker
+from clusterproof.checker.search.shared.breadth_first import StepName
+from clusterproof.checker.search.walks.schedule import Schedule, Weights, is_disturbance
+from clusterproof.checker.search.walks.swarm import SwarmConfig
+from clusterproof.checker.search.walks.walk import Walker
 
 NAMES = ("a.one", "a.two", "b.three", "c.four")
 

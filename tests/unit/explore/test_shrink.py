@@ -11,11 +11,11 @@ from support.systems.small import all_is_done, retry, shop
 from unit.explore.contexts import context_of, example_of, line_of, text_of
 
 from clusterproof import Claims, Component, Map, System, always, choose, claim, require, state, unbounded
-from clusterproof.checker.walks.candidates import try_steps
-from clusterproof.checker.walks.context import WalkContext
-from clusterproof.checker.walks.other_objects import renamed_examples
-from clusterproof.checker.walks.shorten import shortened
-from clusterproof.checker.walks.shrink import for_any_object, shrunk, size_of
+from clusterproof.checker.search.walks.candidates import try_steps
+from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.other_objects import renamed_examples
+from clusterproof.checker.search.walks.shorten import shortened
+from clusterproof.checker.search.walks.shrink import for_any_object, shrunk, size_of
 
 ClerkId = NewType("ClerkId", str)
 

@@ -10,10 +10,10 @@ from support.systems.small import all_is_done, nothing_is_lost, shop
 from unit.explore.contexts import context_of
 
 from clusterproof.checker.explore.tally import Tally
-from clusterproof.checker.walks.cells import MAX_MEMBERS, Cells
-from clusterproof.checker.walks.swarm import SwarmConfig
-from clusterproof.checker.walks.visited import VisitedStates
-from clusterproof.checker.walks.walk import Walker
+from clusterproof.checker.search.walks.cells import MAX_MEMBERS, Cells
+from clusterproof.checker.search.walks.swarm import SwarmConfig
+from clusterproof.checker.search.walks.visited import VisitedStates
+from clusterproof.checker.search.walks.walk import Walker
 
 
 def met(walks: list[str], limit: int = 1000) -> VisitedStates:

@@ -8,9 +8,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterproof.models.kubernetes.kubectl_view.jsonpath.evaluate import execute
-from clusterproof.models.kubernetes.kubectl_view.jsonpath.parse import MAX_DEPTH, MAX_TEMPLATE_LENGTH, parse_template
-from clusterproof.models.kubernetes.kubectl_view.jsonpath.template import TemplateError
+from clusterproof.models.kubernetes.kubectl.jsonpath.evaluate import execute
+from clusterproof.models.kubernetes.kubectl.jsonpath.parse import MAX_DEPTH, MAX_TEMPLATE_LENGTH, parse_template
+from clusterproof.models.kubernetes.kubectl.jsonpath.template import TemplateError
 
 SHELF: dict[str, Any] = {
     "kind": "Shelf",

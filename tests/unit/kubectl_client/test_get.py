@@ -23,14 +23,14 @@ from support.kubernetes.clusters import (
 from support.kubernetes.runs import Run
 
 from clusterproof.models.kubernetes.components import faults, kubectl
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl_view.api_server.resources import ALL, BY_NAME, RESOURCES
-from clusterproof.models.kubernetes.kubectl_view.client.client import Answer
-from clusterproof.models.kubernetes.kubectl_view.client.get import get
-from clusterproof.models.kubernetes.kubectl_view.client.other_kinds import is_other_kind
-from clusterproof.models.kubernetes.kubectl_view.client.output import as_json, as_yaml
-from clusterproof.models.kubernetes.kubectl_view.client.request import KubectlError, request, wanted
-from clusterproof.models.kubernetes.kubectl_view.client.rollout import (
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.api_server.resources import ALL, BY_NAME, RESOURCES
+from clusterproof.models.kubernetes.kubectl.client.client import Answer
+from clusterproof.models.kubernetes.kubectl.client.get import get
+from clusterproof.models.kubernetes.kubectl.client.other_kinds import is_other_kind
+from clusterproof.models.kubernetes.kubectl.client.output import as_json, as_yaml
+from clusterproof.models.kubernetes.kubectl.client.request import KubectlError, request, wanted
+from clusterproof.models.kubernetes.kubectl.client.rollout import (
     daemon_set_status,
     deployment_status,
     rollout_status,

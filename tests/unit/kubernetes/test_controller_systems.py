@@ -13,11 +13,11 @@ from support.kubernetes.custom_controllers import OTOFU, TOFU, controller, defin
 from clusterproof import Claims, SpecError, StepInfo, claim, step
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.models.kubernetes.api import Container, PodSpec, PodTemplate
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.custom import CustomController, controller_system
 from clusterproof.models.kubernetes.examples.application import application
 from clusterproof.models.kubernetes.manifests import ManifestError
-from clusterproof.models.kubernetes.objects import Container, PodSpec, PodTemplate
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import ControllerId, CustomObjectId
 

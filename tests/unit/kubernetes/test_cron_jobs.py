@@ -21,9 +21,9 @@ from support.kubernetes.clusters import (
 
 from clusterproof import Timer
 from clusterproof.models.kubernetes.components import cronjob_controller
-from clusterproof.models.kubernetes.kubectl_view.api_objects.cron_jobs import cron_jobs
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl_view.api_objects.jobs import jobs
+from clusterproof.models.kubernetes.kubectl.api_objects.cron_jobs import cron_jobs
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.api_objects.jobs import jobs
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.job_state import JobEnd

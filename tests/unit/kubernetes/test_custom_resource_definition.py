@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 from support.kubernetes.custom_controllers import definition
 
+from clusterproof.models.kubernetes.api import CustomResource
 from clusterproof.models.kubernetes.custom.crd import read_crd
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
-from clusterproof.models.kubernetes.objects import CustomResource
 
 
 def read(spec: str, *, old: str = "", new: str = "") -> CustomResource:

@@ -36,7 +36,7 @@ from clusterproof.models.kubernetes.components import (
     scheduler,
     taint_eviction,
 )
-from clusterproof.models.kubernetes.report.narration import describe
+from clusterproof.models.kubernetes.explain.narration import describe
 from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import BudgetId, ControllerRevisionId, NodeId, PodId
 

@@ -22,7 +22,7 @@ from clusterproof import System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.trace import Why
 from clusterproof.models.kubernetes.components import deployment_controller, kubectl
-from clusterproof.models.kubernetes.report.diagnosis.services import service_unanswered
+from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
 from clusterproof.models.kubernetes.state.names import ServiceId
 
 CONVERGE = {"workers": 2, "properties": ["replicas-converge"]}

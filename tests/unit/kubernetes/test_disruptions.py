@@ -23,7 +23,7 @@ from support.kubernetes.clusters import (
 
 from clusterproof import Timer
 from clusterproof.models.kubernetes.components import control_plane, disruption_controller, faults, kubectl
-from clusterproof.models.kubernetes.report.diagnosis.drains import drains_blocked
+from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
 from clusterproof.models.kubernetes.state import Cluster, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import BudgetId, PodId, ProcessId, StaticPodId
 

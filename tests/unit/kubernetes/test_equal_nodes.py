@@ -13,19 +13,19 @@ from support.kubernetes.clusters import daemon_set, manifests, pod
 from clusterproof import Claims, Component, System, always, claim, eventually_always, require, step
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.memo import remember
-from clusterproof.checker.symmetry import exchanged
+from clusterproof.checker.search.shared.memo import remember
+from clusterproof.checker.search.symmetry import exchanged
 from clusterproof.checker.testing import replay
 from clusterproof.equal_names import is_all_built_in, is_declared_to_ignore_names
-from clusterproof.models.kubernetes.building.cluster_scope import build_scope
-from clusterproof.models.kubernetes.building.user_actions import UserActions
+from clusterproof.models.kubernetes.api import NodeSpec, PortMapping, Topology
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.components import scheduler
-from clusterproof.models.kubernetes.initial import equal_nodes as equal_nodes_module
-from clusterproof.models.kubernetes.initial.equal_nodes import equal_nodes
 from clusterproof.models.kubernetes.manifests.topology import CONTROL_PLANE_TAINT
-from clusterproof.models.kubernetes.objects import NodeSpec, PortMapping, Topology
+from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
+from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.models.kubernetes.setup.initial import equal_nodes as equal_nodes_module
+from clusterproof.models.kubernetes.setup.initial.equal_nodes import equal_nodes
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.scope import SchedulerChoice

@@ -23,11 +23,11 @@ from support.kubernetes.clusters import (
 from clusterproof import Claims, Map, System, always, claim, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.testing import PropertyFailed, assert_fixed
-from clusterproof.compiled import Compiled
-from clusterproof.models.kubernetes.initial import equal_pods as module
-from clusterproof.models.kubernetes.initial.equal_pods import PodSymmetry
+from clusterproof.models.kubernetes.setup.initial import equal_pods as module
+from clusterproof.models.kubernetes.setup.initial.equal_pods import PodSymmetry
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.runtime.compiled import Compiled
 
 APART = (
     "affinity: {podAntiAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, podAffinityTerm: "

@@ -7,14 +7,14 @@ import pytest
 from support.kubernetes.clusters import limit_range, quota, webhook
 from support.kubernetes.group_manifests import AWAY_FROM, autoscaler, budget, daemon_set, service, workload
 
-from clusterproof.models.kubernetes import objects
-from clusterproof.models.kubernetes.building.cluster_scope import build_scope
-from clusterproof.models.kubernetes.building.user_actions import UserActions
+from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
-from clusterproof.models.kubernetes.initial import groups
-from clusterproof.models.kubernetes.initial.groups import independent_groups, restricted, restricted_actions
 from clusterproof.models.kubernetes.manifests.load import load_document_texts, load_manifests
 from clusterproof.models.kubernetes.manifests.topology import default_topology
+from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
+from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.models.kubernetes.setup.initial import groups
+from clusterproof.models.kubernetes.setup.initial.groups import independent_groups, restricted, restricted_actions
 from clusterproof.models.kubernetes.state.names import DeploymentId, NodeId
 
 SPREAD = (

@@ -24,8 +24,8 @@ from support.kubernetes.clusters import (
 
 from clusterproof import Timer
 from clusterproof.models.kubernetes.components import apiserver, control_plane, etcd, faults, kubelet
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl_view.client.client import Client
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.client.client import Client
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, ProcessId, StaticPodId
 from clusterproof.models.kubernetes.state.static_pods import APISERVER, COMPONENTS, CONTROLLER_MANAGER, ETCD, SCHEDULER

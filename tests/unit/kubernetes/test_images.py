@@ -6,7 +6,7 @@ import pytest
 from support.kubernetes.clusters import manifests, topology
 from support.kubernetes.dependencies import app
 
-from clusterproof.checker.clusters.simulated_cluster import SimulatedCluster
+from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.models.kubernetes.cluster import FaultBudget, Scope
 from clusterproof.models.kubernetes.components import faults, kubectl
 from clusterproof.models.kubernetes.state import ContainerState

@@ -22,15 +22,15 @@ from support.kubernetes.clusters import (
 )
 
 from clusterproof import Bounds, Timer
-from clusterproof.checker.engines.reference import engine as reference
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.reference import engine as reference
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.models.kubernetes.api import Container as Spec
+from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.components import faults, kubectl, kubelet
 from clusterproof.models.kubernetes.components.initialization import long_running, stages
-from clusterproof.models.kubernetes.objects import Container as Spec
-from clusterproof.models.kubernetes.objects import PodSpec
 from clusterproof.models.kubernetes.state import Cluster, Container, ContainerState, PodPhase
 from clusterproof.models.kubernetes.state.names import InitPodId, PodId
+from clusterproof.runtime.compiled import Compiled
 
 POD = InitPodId(PodId("bare"))
 TWO = "initContainers: [{name: first, image: i}, {name: second, image: i}]"

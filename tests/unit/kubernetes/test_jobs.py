@@ -44,9 +44,9 @@ from clusterproof.models.kubernetes.components import (
     ttl_after_finished,
 )
 from clusterproof.models.kubernetes.decisions.job_failures import DEFAULT_BACKOFF_SECONDS
-from clusterproof.models.kubernetes.kubectl_view.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl_view.api_objects.jobs import jobs
-from clusterproof.models.kubernetes.report.narration import describe
+from clusterproof.models.kubernetes.explain.narration import describe
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.api_objects.jobs import jobs
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, PodPhase
 from clusterproof.models.kubernetes.state.job_state import JobEnd, PodCount
 from clusterproof.models.kubernetes.state.names import BudgetId, PodId

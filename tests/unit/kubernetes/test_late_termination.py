@@ -24,9 +24,9 @@ from support.kubernetes.variety import PROBE
 
 from clusterproof import Claims, Component, always, evolve
 from clusterproof import claim as claims
+from clusterproof.models.kubernetes.api import Taint
 from clusterproof.models.kubernetes.components import kubelet, replicaset_controller
 from clusterproof.models.kubernetes.late_termination import PROPERTIES
-from clusterproof.models.kubernetes.objects import Taint
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState
 from clusterproof.properties.catalogue import CATALOGUE, OPT_IN
 from clusterproof.properties.services import service_answers_again

@@ -20,18 +20,18 @@ from support.kubernetes.clusters import (
     topology,
 )
 
-from clusterproof.checker.clusters.simulated_cluster import SimulatedCluster
-from clusterproof.checker.evidence.replay import replay_steps
-from clusterproof.compiled import Compiled
-from clusterproof.models.kubernetes.building.user_actions import UserActions
+from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
+from clusterproof.checker.search.replay.replay import replay_steps
+from clusterproof.models.kubernetes.api.traffic import EXCLUDE_NODE, INJECT_GATE, Traffic
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.components.addresses import address_availability
 from clusterproof.models.kubernetes.components.endpoints import Availability, availability
 from clusterproof.models.kubernetes.decisions.stop_race import listening_seconds
 from clusterproof.models.kubernetes.manifests.backends import read_backends
-from clusterproof.models.kubernetes.objects.traffic import EXCLUDE_NODE, INJECT_GATE, Traffic
+from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId, ServiceId
+from clusterproof.runtime.compiled import Compiled
 
 PROBE = "readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 1}"
 APART = (

@@ -46,10 +46,10 @@ from clusterproof.models.kubernetes.components import (
     node_objects,
 )
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
-from clusterproof.models.kubernetes.initial.empty_cluster import empty_cluster
-from clusterproof.models.kubernetes.kubectl_view.api_objects.add_ons import add_on_pods
-from clusterproof.models.kubernetes.kubectl_view.api_objects.static_pods import static_pods
-from clusterproof.models.kubernetes.report.narration import explain
+from clusterproof.models.kubernetes.explain.narration import explain
+from clusterproof.models.kubernetes.kubectl.api_objects.add_ons import add_on_pods
+from clusterproof.models.kubernetes.kubectl.api_objects.static_pods import static_pods
+from clusterproof.models.kubernetes.setup.initial.empty_cluster import empty_cluster
 from clusterproof.models.kubernetes.state import Cluster, Disk
 from clusterproof.models.kubernetes.state.names import MemberId, NodeId, PodId
 from clusterproof.models.kubernetes.state.static_pods import APISERVER, ETCD, static_pod

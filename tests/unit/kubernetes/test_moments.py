@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from support.kubernetes.group_manifests import autoscaler, workload
 
-from clusterproof.checker.targets.request import FaultChoice, Request
-from clusterproof.checker.targets.resolving import resolve
-from clusterproof.checker.targets.subject import Preparation
+from clusterproof.checker.inputs.targets.request import FaultChoice, Request
+from clusterproof.checker.inputs.targets.resolving import resolve
+from clusterproof.checker.inputs.targets.subject import Preparation
 
 TWO = (workload("web"), workload("db"))
 NO_FAULTS = {"stop-control-plane": 0, "crash-container": 0}

@@ -9,13 +9,13 @@ from support.kubernetes.dependencies import app, init, inputs_of, probe, system_
 from clusterproof import Map, Timer, evolve
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.compiled import Compiled
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.components import faults, kubelet, needs
-from clusterproof.models.kubernetes.initial.groups import independent_groups
+from clusterproof.models.kubernetes.setup.initial.groups import independent_groups
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import NeededId, PodId
 from clusterproof.models.kubernetes.state.needs import Presence
+from clusterproof.runtime.compiled import Compiled
 
 WEB, DB = PodId("web-a"), NeededId("Service/db")
 ASKS = app("web", probe("liveness", "curl", "db"))

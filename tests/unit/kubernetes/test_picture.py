@@ -10,7 +10,7 @@ from support.kubernetes.runs import Run
 from clusterproof import Map
 from clusterproof.models.kubernetes.components import faults
 from clusterproof.models.kubernetes.examples.application import application
-from clusterproof.models.kubernetes.report.picture import NO_ANSWER, PictureItem, picture
+from clusterproof.models.kubernetes.explain.picture import NO_ANSWER, PictureItem, picture
 from clusterproof.models.kubernetes.state import Cluster
 
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 import pytest
 from support.kubernetes.clusters import deployment, pod, running_cluster
 
+from clusterproof.models.kubernetes.explain.refused_pods import refused_pods
 from clusterproof.models.kubernetes.manifests import ManifestError
-from clusterproof.models.kubernetes.report.refused_pods import refused_pods
 
 HOST_NETWORK = "hostNetwork: true"
 

@@ -22,9 +22,9 @@ from support.kubernetes.clusters import (
 )
 
 from clusterproof.checker.check import check_system
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import resolve
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.targets.request import Request
-from clusterproof.checker.targets.resolving import resolve
 
 
 def refuted(name: str, *documents: str, **options: Any) -> set[str]:

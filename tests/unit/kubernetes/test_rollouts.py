@@ -13,10 +13,9 @@ from support.kubernetes.clusters import WEB, after, changed, deployment, is_enab
 
 from clusterproof import Bounds, System, Timer, evolve
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.reference import engine as reference
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.reference import engine as reference
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.models.kubernetes.components import (
     deployment_controller,
     deployment_status_controller,
@@ -27,6 +26,7 @@ from clusterproof.models.kubernetes.components.kubectl import Revision
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.deployment_state import ProgressReason, RolloutProgress
 from clusterproof.models.kubernetes.state.names import ProcessId, ReplicaSetId
+from clusterproof.runtime.compiled import Compiled
 
 OLD, NEW = ReplicaSetId("web-1"), ReplicaSetId("web-2")
 DEADLINE = "progressDeadlineSeconds: 60"

@@ -15,11 +15,11 @@ from support.kubernetes.clusters import (
 )
 
 from clusterproof import Timer
+from clusterproof.models.kubernetes.api import Probe
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.components import application, kubelet
 from clusterproof.models.kubernetes.components.endpoints import listens, live_endpoints
 from clusterproof.models.kubernetes.decisions.probes import first_success_seconds
-from clusterproof.models.kubernetes.objects import Probe
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId, ServiceId, StartingPodId
 

@@ -27,8 +27,6 @@ from support.kubernetes.clusters import (
 from clusterproof import Timer
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.models.kubernetes.building.cluster_scope import build_scope
-from clusterproof.models.kubernetes.building.user_actions import UserActions
 from clusterproof.models.kubernetes.components import (
     disruption_controller,
     garbage_collector,
@@ -38,7 +36,9 @@ from clusterproof.models.kubernetes.components import (
     statefulset_controller,
 )
 from clusterproof.models.kubernetes.components.kubectl import Replicas
-from clusterproof.models.kubernetes.report.narration import describe
+from clusterproof.models.kubernetes.explain.narration import describe
+from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
+from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import (
     BudgetId,

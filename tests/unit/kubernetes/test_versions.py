@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from clusterproof.models.kubernetes.objects.versions import CHANGED_IN, Difference, has, known_version
+from clusterproof.models.kubernetes.api.versions import CHANGED_IN, Difference, has, known_version
 
 
 @pytest.mark.parametrize(

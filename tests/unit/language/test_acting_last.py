@@ -13,12 +13,12 @@ from support.traps.order_traps import Box, Plant, dials, plant
 
 from clusterproof import Claims, Component, SpecError, System, Timer, claim, eventually_always, require, weak
 from clusterproof.checker.check import check_system
-from clusterproof.checker.checking.selection import instances_of, selected
-from clusterproof.checker.engines.choice import ENGINES
+from clusterproof.checker.check.selection import instances_of, selected
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
-from clusterproof.instances import Instance
+from clusterproof.checker.search.engines.choice import ENGINES
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance
 
 OPTIONS = Options(keep_rows=True, symmetry=False)
 

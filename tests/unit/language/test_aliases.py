@@ -15,9 +15,9 @@ from support.systems.language import HOUSE, A, B, C, House, Id, Lamp, footprint
 
 from clusterproof import Component, Map, SetOf, SpecError, Table, choose, evolve, require, state
 from clusterproof.errors import UserCodeError
-from clusterproof.evaluation import Evaluator
 from clusterproof.networks import Bag, Network
-from clusterproof.schema import Schema
+from clusterproof.runtime.evaluation import Evaluator
+from clusterproof.runtime.schema import Schema
 
 DARK = Lamp(size=7)
 

@@ -8,7 +8,7 @@ import pytest
 
 from clusterproof import Claims, Component, Map, SpecError, System, always, claim, state
 from clusterproof.checker.check import check_system
-from clusterproof.compiled import Compiled
+from clusterproof.runtime.compiled import Compiled
 
 Lamp = NewType("Lamp", str)
 A, B = Lamp("a"), Lamp("b")

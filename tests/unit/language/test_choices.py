@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 from support.systems.language import HOUSE, A, B, Color, House, footprint, system_of
 
 from clusterproof import SpecError, choose, cover, require
-from clusterproof.compiled import Compiled
-from clusterproof.recorder import Disabled, Recorder, current_recorder, recording
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.recorder import Disabled, Recorder, current_recorder, recording
 
 
 def labels(function: Any) -> list[str]:

@@ -12,8 +12,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from support.systems.language import walk
 
-from clusterproof.compiled import Compiled
 from clusterproof.models import mini_cluster, philosophers, two_phase_commit
+from clusterproof.runtime.compiled import Compiled
 
 CLASSICS = (two_phase_commit, philosophers, mini_cluster)
 SYSTEMS = {module.__name__: Compiled(module.system()) for module in CLASSICS}

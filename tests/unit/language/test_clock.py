@@ -8,7 +8,7 @@ import pytest
 from support.systems.language import explore, take, texts, values
 
 from clusterproof import Component, SpecError, System, Timer, require, state, weak
-from clusterproof.compiled import Compiled
+from clusterproof.runtime.compiled import Compiled
 
 
 @state

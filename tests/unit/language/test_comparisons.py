@@ -9,8 +9,8 @@ import pytest
 from support.systems.language import HOUSE, A, B, C, House, Lamp
 
 from clusterproof import Claims, Table, claim, evolve, step
-from clusterproof.evaluation import Evaluator, Judgement
-from clusterproof.schema import Schema
+from clusterproof.runtime.evaluation import Evaluator, Judgement
+from clusterproof.runtime.schema import Schema
 
 SMALLER = evolve(HOUSE, lamps=Table((A, B, C), {A: HOUSE.lamps[A], B: Lamp(size=1)}))
 """The same house with a smaller lamp b."""

@@ -10,9 +10,9 @@ import pytest
 from support.systems.language import HOUSE, A, B, C, Color, House, Id, Lamp, footprint, reads
 
 from clusterproof import Component, Map, SetOf, SpecError, choose, cover, require, state
-from clusterproof.evaluation import Evaluation, Evaluator
-from clusterproof.folds import BEGIN, Folds
-from clusterproof.schema import Schema
+from clusterproof.runtime.evaluation import Evaluation, Evaluator
+from clusterproof.runtime.folds import BEGIN, Folds
+from clusterproof.runtime.schema import Schema
 
 SEEN: list[Id] = []
 SIZES = {"small": 0}

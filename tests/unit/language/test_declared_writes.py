@@ -9,7 +9,7 @@ from support.systems.from_actions import Id, Plant, Thing, planted
 
 from clusterproof import Component, SpecError, System, Table, require
 from clusterproof.checker.check import check_system
-from clusterproof.compiled import Compiled
+from clusterproof.runtime.compiled import Compiled
 
 IDS = (Id("a"), Id("b"))
 START = Plant(things=Table(IDS, {IDS[0]: Thing()}))

@@ -13,8 +13,8 @@ from hypothesis import strategies as st
 from support.systems.language import HOUSE, A, B, C, Color, House, Id, Lamp, explore, footprint, system_of, values
 
 from clusterproof import Map, SetOf, SpecError, System, Table, Timer, choose, evolve, field, require, state, unbounded
-from clusterproof.compiled import Compiled
 from clusterproof.errors import UserCodeError
+from clusterproof.runtime.compiled import Compiled
 
 
 @pytest.mark.parametrize(

@@ -22,10 +22,10 @@ import pytest
 from support.systems.language import HOUSE, A, B, C, House, Lamp, footprint, reads, system_of
 
 from clusterproof import SpecError, always, claim, evolve, require
-from clusterproof.checker.searching.memo import Memo
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.errors import ImpureError, UserCodeError
-from clusterproof.instances import PropertyInstance
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
 
 HALL = ["hall.color", "hall.size", "hall.room"]
 PRESENT = ["lamps[a]", "lamps[b]", "lamps[c]"]
@@ -289,7 +289,7 @@ REMEMBERED: contextvars.ContextVar[tuple[int, ...]] = contextvars.ContextVar("re
 @pytest.fixture
 def called_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Switch off the early check that calls functions twice, which would find most of these first."""
-    monkeypatch.setattr("clusterproof.purity_check.MAX_REORDERED", 0)
+    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REORDERED", 0)
 
 
 @pytest.mark.parametrize(

@@ -11,9 +11,9 @@ import pytest
 from support.systems.language import HOUSE, A, B, C, Color, House, Id, Lamp, footprint, judged, reads, system_of, take
 
 from clusterproof import SpecError, always, claim, evolve
-from clusterproof.checker.searching.memo import Memo
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.runtime.compiled import Compiled
 
 A_LAMP = ["lamps[a].color", "lamps[a].size", "lamps[a].room"]
 PRESENT = ["lamps[a]", "lamps[b]", "lamps[c]"]
@@ -305,7 +305,9 @@ def grow(c: House) -> None:
 
 def test_reads_that_depend_on_a_global_are_found_out(monkeypatch: pytest.MonkeyPatch):
     """A function that reads another slot in an equal state is impure, and refused."""
-    monkeypatch.setattr("clusterproof.purity_check.MAX_REORDERED", 0)  # calling functions twice would find it earlier
+    monkeypatch.setattr(
+        "clusterproof.runtime.purity_check.MAX_REORDERED", 0
+    )  # calling functions twice would find it earlier
     CALLS.clear()
     compiled = Compiled(system_of(grow, look_elsewhere))
     memo = Memo(compiled)

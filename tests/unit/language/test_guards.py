@@ -8,7 +8,7 @@ from typing import NewType
 import pytest
 
 from clusterproof import Component, SpecError, System, Table, choose, require_change, state
-from clusterproof.compiled import Compiled
+from clusterproof.runtime.compiled import Compiled
 
 Key = NewType("Key", int)
 KEYS = Key(0), Key(1), Key(2)

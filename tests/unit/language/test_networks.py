@@ -8,7 +8,7 @@ import pytest
 
 from clusterproof import Claims, Component, SpecError, System, always, claim, state
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.choice import ENGINES
+from clusterproof.checker.search.engines.choice import ENGINES
 from clusterproof.networks import Bag, Fifo, Network
 
 Node = NewType("Node", str)

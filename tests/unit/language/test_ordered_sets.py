@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from clusterproof.ordered_sets import OrderedSet, ordered
+from clusterproof.runtime.ordered_sets import OrderedSet, ordered
 
 WORDS = frozenset(["the", "quick", "brown", "fox", "jumps", "over", "a", "lazy", "dog"])
 

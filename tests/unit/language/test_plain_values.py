@@ -9,12 +9,13 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from clusterproof import fresh, plain_values, state
-from clusterproof.declared_types import DeclaredTypes
-from clusterproof.ordered_sets import OrderedSet, sort_key
-from clusterproof.plain_values import plain_identity
-from clusterproof.records import identity_of
-from clusterproof.serial_numbers import SerialNumber
+from clusterproof import fresh, state
+from clusterproof.runtime import plain_values
+from clusterproof.runtime.declared_types import DeclaredTypes
+from clusterproof.runtime.ordered_sets import OrderedSet, sort_key
+from clusterproof.runtime.plain_values import plain_identity
+from clusterproof.runtime.records import identity_of
+from clusterproof.runtime.serial_numbers import SerialNumber
 
 
 class Colour(enum.Enum):

@@ -8,7 +8,7 @@ import pytest
 from support.systems.language import explore, footprint, system_of, texts
 
 from clusterproof import Map, SetOf, SpecError, Table, Timer, evolve, require, state
-from clusterproof.compiled import Compiled
+from clusterproof.runtime.compiled import Compiled
 
 Pod = NewType("Pod", str)
 Node = NewType("Node", str)

@@ -25,8 +25,8 @@ from clusterproof import (
     require,
     step,
 )
-from clusterproof.compiled import Compiled
 from clusterproof.errors import UserCodeError
+from clusterproof.runtime.compiled import Compiled
 
 
 @always

@@ -16,11 +16,11 @@ from support.systems.language import HOUSE, A, B, C, House, Lamp, explore, footp
 
 from clusterproof import Claims, HeldSerial, Serial, SpecError, Timer, always, choose, claim, fresh, require, state
 from clusterproof.checker.testing import replay
-from clusterproof.compiled import Compiled
 from clusterproof.errors import ImpureError, UserCodeError
-from clusterproof.external_inputs import external_inputs_of
-from clusterproof.ordered_sets import OrderedSet
-from clusterproof.records import identity_of
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.external_inputs import external_inputs_of
+from clusterproof.runtime.ordered_sets import OrderedSet
+from clusterproof.runtime.records import identity_of
 
 
 @dataclasses.dataclass(frozen=True)

@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterproof import decision_trees, radix_trees
 from clusterproof.errors import ImpureError
+from clusterproof.runtime import decision_trees, radix_trees
 
 ROWS = ["".join(row) for row in product("ab", repeat=5)]
 READS = st.builds(

@@ -7,9 +7,9 @@ from typing import Any, Literal, NamedTuple, NewType
 import pytest
 
 from clusterproof import Component, SpecError, System, Table, evolve, require, state
-from clusterproof.compiled import Compiled
 from clusterproof.errors import UserCodeError
-from clusterproof.schema import Schema
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.schema import Schema
 
 Job = NewType("Job", str)
 A, B = map(Job, "ab")

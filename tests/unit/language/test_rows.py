@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from support.systems.language import A, B, C, Color, House, Lamp
 
 from clusterproof import Map, SetOf, SpecError, Table, Timer, evolve, field, state
-from clusterproof.schema import Schema, patch
+from clusterproof.runtime.schema import Schema, patch
 
 Inner = NewType("Inner", str)
 ids = st.sampled_from((A, B, C))

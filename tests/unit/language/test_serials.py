@@ -23,7 +23,7 @@ from clusterproof import (
     state,
     step,
 )
-from clusterproof.compiled import Compiled
+from clusterproof.runtime.compiled import Compiled
 
 Client = NewType("Client", str)
 Key = NewType("Key", str)

@@ -9,23 +9,10 @@ from typing import Any, NewType
 import attrs
 import pytest
 
-from clusterproof import (
-    Claims,
-    Component,
-    Map,
-    SpecError,
-    System,
-    Timer,
-    always,
-    choose,
-    claim,
-    machine_states,
-    require,
-    state,
-    step,
-)
+from clusterproof import Claims, Component, Map, SpecError, System, Timer, always, choose, claim, require, state, step
 from clusterproof.checker.check import check_system
-from clusterproof.compiled import Compiled
+from clusterproof.runtime import machine_states
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.stepping import Machine, State
 
 Guest = NewType("Guest", str)

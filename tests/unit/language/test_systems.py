@@ -9,8 +9,8 @@ import pytest
 from support.systems.language import HOUSE, A, B, C, Color, House, Id, Lamp, explore, system_of, take, texts, values
 
 from clusterproof import Bounds, Component, Map, SpecError, System, require, state, strong, unbounded, weak
-from clusterproof.compiled import Compiled
 from clusterproof.errors import UserCodeError
+from clusterproof.runtime.compiled import Compiled
 
 Level = NewType("Level", int)
 Other = NewType("Other", str)

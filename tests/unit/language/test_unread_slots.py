@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 from support.systems.language import HOUSE, A, B, C, Color, House, Lamp
 
 from clusterproof import Component, Map, SetOf, Table, choose, evolve
-from clusterproof.evaluation import Evaluation, Evaluator
-from clusterproof.schema import Schema
+from clusterproof.runtime.evaluation import Evaluation, Evaluator
+from clusterproof.runtime.schema import Schema
 
 Look = Callable[[Any], Any]
 Named = tuple[str, Look]

@@ -9,9 +9,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 from numpy.typing import NDArray
 
-from clusterproof.checker.engines.learned.trees.bundles import DISABLED_LEAF, MIN_ROWS, Bundles
-from clusterproof.checker.engines.learned.trees.columns import Columns
-from clusterproof.checker.engines.learned.trees.forest import COLUMN_BITS, COLUMN_MASK, HOLE, Forest
+from clusterproof.checker.search.engines.learned.trees.bundles import DISABLED_LEAF, MIN_ROWS, Bundles
+from clusterproof.checker.search.engines.learned.trees.columns import Columns
+from clusterproof.checker.search.engines.learned.trees.forest import COLUMN_BITS, COLUMN_MASK, HOLE, Forest
 
 SLOTS, VALUES, ROOTS = 4, 3, 5
 ROWS = st.tuples(*[st.integers(0, VALUES - 1)] * SLOTS)

@@ -42,14 +42,14 @@ from support.systems.small import (
 
 from clusterproof import Bounds, Property, System
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.learned import engine
-from clusterproof.checker.engines.learned.learning import learner as learning
-from clusterproof.checker.engines.learned.search.archive import Archive, read_archive, write_archive
-from clusterproof.checker.engines.learned.search.breadth_first import LearnedSearch
-from clusterproof.checker.engines.learned.search.checkpoint import Checkpointer
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.searching import time_left
-from clusterproof.checker.searching.checkpoints import CHECK_FILE, CheckpointError, Checkpoints
+from clusterproof.checker.search.engines.learned import engine
+from clusterproof.checker.search.engines.learned.learning import learner as learning
+from clusterproof.checker.search.engines.learned.search.archive import Archive, read_archive, write_archive
+from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
+from clusterproof.checker.search.engines.learned.search.checkpoint import Checkpointer
+from clusterproof.checker.search.shared import time_left
+from clusterproof.checker.search.shared.checkpoints import CHECK_FILE, CheckpointError, Checkpoints
 from clusterproof.fairness import Fairness
 from clusterproof.models import mini_cluster
 
@@ -319,7 +319,7 @@ def test_values_are_one_text_in_every_process() -> None:
     """Nested sets are written in the same order in every process, whatever its hash seed is."""
     code = """
 import attrs, typing
-from clusterproof.checker.engines.learned.machine_code.model_hash import canonical
+from clusterproof.checker.search.engines.learned.machine_code.model_hash import canonical
 
 @attrs.frozen
 class Labels:

@@ -6,7 +6,7 @@ import numpy as np
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterproof.checker.engines.learned.trees.columns import Columns
+from clusterproof.checker.search.engines.learned.trees.columns import Columns
 
 CHARACTERS = st.integers(0, 40).map(chr)
 

@@ -10,17 +10,17 @@ from hypothesis import strategies as st
 from support.strategies.compressed_graphs import chunk, compress, compressed_graphs, flags, plain_graph
 from support.strategies.graphs import state_sets
 
-from clusterproof.checker.engines.learned.graphs.compiled_components import (
+from clusterproof.checker.search.engines.learned.graphs.compiled_components import (
     Components,
     cycles_among,
     cycles_within,
     nontrivial_components,
 )
-from clusterproof.checker.engines.learned.graphs.compressed_graph import RENAMED, CompressedGraph
-from clusterproof.checker.engines.learned.graphs.fair_components import fair_components, fairness_codes
-from clusterproof.checker.engines.learned.graphs.livelocks import Livelock, livelocks
-from clusterproof.checker.graphs import strongly_connected as plain_components
-from clusterproof.checker.graphs.fairness import Fairness, FairnessConstraints
+from clusterproof.checker.search.engines.learned.graphs.compressed_graph import RENAMED, CompressedGraph
+from clusterproof.checker.search.engines.learned.graphs.fair_components import fair_components, fairness_codes
+from clusterproof.checker.search.engines.learned.graphs.livelocks import Livelock, livelocks
+from clusterproof.checker.search.graphs import strongly_connected as plain_components
+from clusterproof.checker.search.graphs.fairness import Fairness, FairnessConstraints
 
 LABELS = (0, 1, 2, 64, 129)
 

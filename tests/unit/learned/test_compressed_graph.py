@@ -11,8 +11,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from support.strategies.compressed_graphs import chunk, compress, compressed_graphs, edges_of, flags, plain_graph
 
-from clusterproof.checker.engines.learned.graphs import compressed_graph
-from clusterproof.checker.engines.learned.graphs.compressed_graph import RENAMED, CompressedGraph
+from clusterproof.checker.search.engines.learned.graphs import compressed_graph
+from clusterproof.checker.search.engines.learned.graphs.compressed_graph import RENAMED, CompressedGraph
 
 
 def test_the_example_is_true():

@@ -7,10 +7,10 @@ from itertools import accumulate
 import pytest
 
 from clusterproof import Bounds, Claims, Component, System, always, choose, claim, require, state
-from clusterproof.checker.engines.choice import run_learned
-from clusterproof.checker.engines.learned.search.expected import expected_states
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.choice import run_learned
+from clusterproof.checker.search.engines.learned.search.expected import expected_states
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.runtime.compiled import Compiled
 
 
 @state

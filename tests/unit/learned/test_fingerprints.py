@@ -8,9 +8,9 @@ from support.systems.small import done_is_done, shop
 
 from clusterproof import Bounds
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.learned.search import fingerprints
-from clusterproof.checker.engines.learned.trees import columns
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines.learned.search import fingerprints
+from clusterproof.checker.search.engines.learned.trees import columns
 from clusterproof.models import mini_cluster, two_phase_commit
 
 

@@ -8,10 +8,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterproof.checker.engines.learned.trees.columns import Columns
-from clusterproof.checker.engines.learned.trees.forest import COLUMN_BITS, COLUMN_MASK, HOLE, Forest
+from clusterproof.checker.search.engines.learned.trees.columns import Columns
+from clusterproof.checker.search.engines.learned.trees.forest import COLUMN_BITS, COLUMN_MASK, HOLE, Forest
 from clusterproof.errors import ImpureError
-from clusterproof.folds import Fold, FoldPart, Folds
+from clusterproof.runtime.folds import Fold, FoldPart, Folds
 
 LAMPS = 12
 """Slot 0 is a door, the next ones are lamps, and the last ten are read one by one after the lamps are counted."""

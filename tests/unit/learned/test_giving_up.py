@@ -8,8 +8,8 @@ import pytest
 
 from clusterproof import Claims, Component, Map, System, always, claim, require, state
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.learned.learning import hit_rates, learner
 from clusterproof.checker.results.statistics import statistics_rows
+from clusterproof.checker.search.engines.learned.learning import hit_rates, learner
 from clusterproof.models import philosophers
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 
-from clusterproof.checker.engines.learned.trees.growing import Growing
+from clusterproof.checker.search.engines.learned.trees.growing import Growing
 
 
 def test_the_room_does_not_depend_on_when_the_array_was_read() -> None:

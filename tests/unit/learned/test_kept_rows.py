@@ -9,10 +9,10 @@ import numpy as np
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from clusterproof.checker.engines.learned.search import kept_rows
-from clusterproof.checker.engines.learned.search.kept_rows import KeptRows
-from clusterproof.checker.engines.learned.trees.columns import Columns
-from clusterproof.checker.searching.rows import ListedRows, distinct_by_reads
+from clusterproof.checker.search.engines.learned.search import kept_rows
+from clusterproof.checker.search.engines.learned.search.kept_rows import KeptRows
+from clusterproof.checker.search.engines.learned.trees.columns import Columns
+from clusterproof.checker.search.shared.rows import ListedRows, distinct_by_reads
 
 SLOTS = 5
 ROWS = st.lists(st.text(alphabet="\0\1\2\3\4\5", min_size=SLOTS, max_size=SLOTS), min_size=1, max_size=40)

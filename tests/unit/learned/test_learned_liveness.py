@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 from support.strategies.compressed_graphs import chunk, compress, flags
 
-from clusterproof.checker.engines.learned.graphs.compiled_liveness import (
+from clusterproof.checker.search.engines.learned.graphs.compiled_liveness import (
     find_always_eventually_violation,
     find_eventually_always_violation,
     find_leads_to_violation,
 )
-from clusterproof.checker.engines.learned.graphs.compressed_graph import RENAMED, CompressedGraph
-from clusterproof.checker.graphs.fairness import Fairness
-from clusterproof.checker.graphs.liveness import Starved
+from clusterproof.checker.search.engines.learned.graphs.compressed_graph import RENAMED, CompressedGraph
+from clusterproof.checker.search.graphs.fairness import Fairness
+from clusterproof.checker.search.graphs.liveness import Starved
 
 A, B, MANY = 0, 1, 200
 WEAK, STRONG = Fairness.WEAK, Fairness.STRONG

@@ -10,8 +10,8 @@ import numpy as np
 import pytest
 from numpy.typing import NDArray
 
-from clusterproof.checker.engines.learned.machine_code import code_store, compiling, machine_code
-from clusterproof.checker.engines.learned.machine_code.machine_code import compiled, subroutine
+from clusterproof.checker.search.engines.learned.machine_code import code_store, compiling, machine_code
+from clusterproof.checker.search.engines.learned.machine_code.machine_code import compiled, subroutine
 
 pytestmark = pytest.mark.skipif(not code_store.has_compiler(), reason="numba is missing")
 

@@ -18,11 +18,11 @@ from support.harness.resuming import facts
 from clusterproof import Bounds, Claims, Component, System, always, choose, claim, require, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.cli import main
-from clusterproof.checker.engines.learned import array_files
-from clusterproof.checker.engines.learned.array_files import ArrayFile, check_room, folder
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.checkpoints import Checkpoints
+from clusterproof.checker.search.engines.learned import array_files
+from clusterproof.checker.search.engines.learned.array_files import ArrayFile, check_room, folder
+from clusterproof.checker.search.shared.checkpoints import Checkpoints
 from clusterproof.models import philosophers
 
 

@@ -10,16 +10,16 @@ from attrs import evolve
 from support.strategies.compressed_graphs import flags
 from support.strategies.process_tables import FREE, Quotient, Rule, State, SymmetricSystem, renamings_of
 
-from clusterproof.checker.engines.learned.graphs import compiled_liveness
-from clusterproof.checker.engines.learned.graphs.compiled_components import nontrivial_components
-from clusterproof.checker.engines.learned.graphs.quotient_liveness import (
+from clusterproof.checker.search.engines.learned.graphs import compiled_liveness
+from clusterproof.checker.search.engines.learned.graphs.compiled_components import nontrivial_components
+from clusterproof.checker.search.engines.learned.graphs.quotient_liveness import (
     UnreachedLoopError,
     find_always_eventually_violation,
     find_eventually_always_violation,
     find_leads_to_violation,
     renamed_inside,
 )
-from clusterproof.checker.graphs.fairness import Fairness
+from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.errors import SpecError
 
 COMES, GOES, LEAVES = 0, 1, 2

@@ -10,11 +10,11 @@ from support.harness.resuming import facts
 
 from clusterproof import Claims, Component, SetOf, System, always, claim, require, state
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.learned.learning import journal
-from clusterproof.checker.engines.learned.learning import learner as learning
-from clusterproof.checker.engines.learned.orbits.relevant_renamings import RelevantRenamings
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.searching.checkpoints import CheckpointError, Checkpoints
+from clusterproof.checker.search.engines.learned.learning import journal
+from clusterproof.checker.search.engines.learned.learning import learner as learning
+from clusterproof.checker.search.engines.learned.orbits.relevant_renamings import RelevantRenamings
+from clusterproof.checker.search.shared.checkpoints import CheckpointError, Checkpoints
 
 Guest = NewType("Guest", str)
 GUESTS = [Guest(name) for name in ("ada", "bob", "cyd")]

@@ -20,11 +20,11 @@ import numpy as np
 import pytest
 from support.systems.all_loops import run_all_loops
 
-import clusterproof.checker.engines.learned as engine
+import clusterproof.checker.search.engines.learned as engine
 from clusterproof.checker.cli import main
-from clusterproof.checker.engines.learned.loops import kernel_table
-from clusterproof.checker.engines.learned.machine_code import code_store, shipped_code, sources
-from clusterproof.checker.engines.learned.machine_code.machine_code import MachineCode
+from clusterproof.checker.search.engines.learned.loops import kernel_table
+from clusterproof.checker.search.engines.learned.machine_code import code_store, shipped_code, sources
+from clusterproof.checker.search.engines.learned.machine_code.machine_code import MachineCode
 
 pytestmark = pytest.mark.skipif(not shipped_code.LIBRARY.exists(), reason="no machine code for this kind of machine")
 

@@ -25,17 +25,17 @@ from clusterproof import (
     weak,
 )
 from clusterproof.checker.check import check_system
-from clusterproof.checker.checking.selection import instances_of
-from clusterproof.checker.engines.choice import run_learned
-from clusterproof.checker.engines.learned import engine
-from clusterproof.checker.engines.learned.exploration import explore
-from clusterproof.checker.engines.learned.orbits import find_classes
-from clusterproof.checker.engines.reference.engine import run as run_reference
+from clusterproof.checker.check.selection import instances_of
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.searching.answers import Answer
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.choice import run_learned
+from clusterproof.checker.search.engines.learned import engine
+from clusterproof.checker.search.engines.learned.exploration import explore
+from clusterproof.checker.search.engines.learned.orbits import find_classes
+from clusterproof.checker.search.engines.reference.engine import run as run_reference
+from clusterproof.checker.search.shared.answers import Answer
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.runtime.compiled import Compiled
 
 Worker = NewType("Worker", str)
 Parcel = NewType("Parcel", str)

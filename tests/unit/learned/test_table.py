@@ -9,12 +9,18 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterproof.checker.engines.learned.full_states import find, nonzero
-from clusterproof.checker.engines.learned.loops.kernel import Table
-from clusterproof.checker.engines.learned.loops.kernel_table import SHARDS, home, insert, shard_of
-from clusterproof.checker.engines.learned.search import table as tables
-from clusterproof.checker.engines.learned.search.table import FIRST_TABLE, PARTS, bytes_to_grow, enlarged, first_table
-from clusterproof.checker.engines.learned.search.threads import Threads
+from clusterproof.checker.search.engines.learned.full_states import find, nonzero
+from clusterproof.checker.search.engines.learned.loops.kernel import Table
+from clusterproof.checker.search.engines.learned.loops.kernel_table import SHARDS, home, insert, shard_of
+from clusterproof.checker.search.engines.learned.search import table as tables
+from clusterproof.checker.search.engines.learned.search.table import (
+    FIRST_TABLE,
+    PARTS,
+    bytes_to_grow,
+    enlarged,
+    first_table,
+)
+from clusterproof.checker.search.engines.learned.search.threads import Threads
 
 SIZE = 32
 

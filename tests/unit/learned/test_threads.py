@@ -13,9 +13,9 @@ from support.harness.threaded_searches import found, threads_for_everything
 from support.systems.small import done_is_done, shop
 
 from clusterproof import System
-from clusterproof.checker.engines.learned.search.expansion import Expansion
-from clusterproof.checker.engines.learned.search.threads import Threads
-from clusterproof.checker.searching.options import Options
+from clusterproof.checker.search.engines.learned.search.expansion import Expansion
+from clusterproof.checker.search.engines.learned.search.threads import Threads
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.models import two_phase_commit
 
 

@@ -11,11 +11,11 @@ import pytest
 
 from clusterproof import Bounds, Claims, Component, Map, System, always, claim, state
 from clusterproof.checker.check import check_system
-from clusterproof.checker.engines.learned.orbits import OrbitKeys, find_classes, fingerprints, merging_of
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.symmetry.renaming import Renamer
-from clusterproof.compiled import Compiled
-from clusterproof.evaluation import Evaluator
+from clusterproof.checker.search.engines.learned.orbits import OrbitKeys, find_classes, fingerprints, merging_of
+from clusterproof.checker.search.symmetry.renaming import Renamer
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.evaluation import Evaluator
 
 Node = NewType("Node", str)
 NODES = [Node(f"n{number}") for number in range(4)]

@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import NewType
 
 from clusterproof import Claims, Component, Map, System, always, claim, evolve, state
-from clusterproof.checker.engines.learned.learning.learner import Learner
-from clusterproof.checker.engines.learned.orbits import find_classes
-from clusterproof.checker.searching.monitor import Finding
-from clusterproof.checker.searching.options import Options
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.learned.learning.learner import Learner
+from clusterproof.checker.search.engines.learned.orbits import find_classes
+from clusterproof.checker.search.shared.monitor import Finding
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.runtime.compiled import Compiled
 
 Guest = NewType("Guest", str)
 GUESTS = [Guest(f"g{number}") for number in range(3)]

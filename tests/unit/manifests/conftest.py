@@ -8,8 +8,8 @@ from textwrap import dedent
 
 import pytest
 
+from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests import ManifestError, load_manifests
-from clusterproof.models.kubernetes.objects import Manifests
 
 DEPLOYMENT = """
 apiVersion: apps/v1

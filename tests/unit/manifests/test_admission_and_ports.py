@@ -5,8 +5,7 @@ from __future__ import annotations
 import pytest
 from attrs import evolve
 
-from clusterproof.models.kubernetes.manifests import default_toleration_seconds, listening_port, probe_port
-from clusterproof.models.kubernetes.objects import (
+from clusterproof.models.kubernetes.api import (
     ConfigMap,
     ConfigMapKeyRef,
     Container,
@@ -17,6 +16,7 @@ from clusterproof.models.kubernetes.objects import (
     Source,
     Toleration,
 )
+from clusterproof.models.kubernetes.manifests import default_toleration_seconds, listening_port, probe_port
 
 NOT_READY = Toleration(
     key="node.kubernetes.io/not-ready", operator="Exists", effect="NoExecute", toleration_seconds=300

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from clusterproof.models.kubernetes.api.autoscalers import CpuMetric, ScalingPolicy
 from clusterproof.models.kubernetes.decisions.autoscaler_behavior import DEFAULT_SCALE_UP
-from clusterproof.models.kubernetes.objects.autoscalers import CpuMetric, ScalingPolicy
 
 TARGET = "scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}"
 

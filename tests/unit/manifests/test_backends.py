@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from support.kubernetes.clusters import deployment, ingress, load_balancer, manifests, namespace, service
 
+from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.manifests.backends import read_backends
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.objects.traffic import Backend
 
 AWS, GATEWAY_API = "service.beta.kubernetes.io/aws-load-balancer", "gateway.networking.k8s.io/v1"
 NGINX = "registry.k8s.io/ingress-nginx/controller:v1.13.0"

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from clusterproof.models.kubernetes import builtin
+from clusterproof.models.kubernetes.api import Probe
 from clusterproof.models.kubernetes.manifests import listening_port, load_manifests, probe_port
-from clusterproof.models.kubernetes.objects import Probe
 
 
 def test_the_examples_are_known_by_name():

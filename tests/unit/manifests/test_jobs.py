@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from clusterproof.models.kubernetes.api.jobs import PodFailurePolicyRule, SuccessPolicyRule
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import INT32_MAX
-from clusterproof.models.kubernetes.objects.jobs import PodFailurePolicyRule, SuccessPolicyRule
 
 INDEXED = "completionMode: Indexed, completions: 3"
 CODES = "onExitCodes: {operator: In, values: [42]}"

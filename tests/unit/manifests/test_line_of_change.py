@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from attrs import evolve
 
+from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
-from clusterproof.models.kubernetes.objects import Source
 
 WEB = """\
 apiVersion: apps/v1

@@ -6,9 +6,9 @@ import json
 
 import pytest
 
+from clusterproof.models.kubernetes.api import Taint
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.manifests.node_list import read_nodes
-from clusterproof.models.kubernetes.objects import Taint
 
 
 def node(name: str, *, labels=None, spec=None, version="v1.33.4-gke.1055000", **allocatable):

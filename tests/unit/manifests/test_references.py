@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from support.kubernetes.clusters import manifests, pod, stateful_set
 
+from clusterproof.models.kubernetes.api.other import KeyRef
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.objects.other import KeyRef
 
 VOLUMES = "volumes: [{name: data, emptyDir: {}}, {name: cache, emptyDir: {}}]"
 

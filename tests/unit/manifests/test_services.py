@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from clusterproof.models.kubernetes.objects import LabelSelector, Service, ServicePort
+from clusterproof.models.kubernetes.api import LabelSelector, Service, ServicePort
 
 
 def service(spec: str) -> str:

@@ -7,11 +7,11 @@ from contextlib import nullcontext
 import pytest
 from support.kubernetes.clusters import deployment, small_system
 
+from clusterproof.models.kubernetes.api import LabelSelector, Manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.immutable_fields import is_selector_update_allowed
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.updates import refuse_changed_fields
-from clusterproof.models.kubernetes.objects import LabelSelector, Manifests
 
 ONE, OTHER = LabelSelector(match_labels={"app": "a"}), LabelSelector(match_labels={"app": "b"})
 

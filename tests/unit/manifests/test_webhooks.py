@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from support.kubernetes.clusters import webhook
 
-from clusterproof.models.kubernetes.objects import LabelSelector
+from clusterproof.models.kubernetes.api import LabelSelector
 
 
 def test_it_has_the_documented_defaults(load):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from clusterproof.models.kubernetes.objects import (
+from clusterproof.models.kubernetes.api import (
     Deployment,
     LabelSelector,
 )

@@ -11,10 +11,10 @@ from typing import Any
 import pytest
 import yaml
 
+from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
 from clusterproof.models.kubernetes.manifests.written import plain
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 from clusterproof.models.kubernetes.manifests.yaml_writing import Style, yaml_text
-from clusterproof.models.kubernetes.report.diagnosis.references import selector_advice
 
 STYLES: tuple[Style, ...] = ("block", "compact", "line")
 KNOWN_TRAPS = (

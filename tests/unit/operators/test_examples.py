@@ -5,10 +5,10 @@ from support.operators.checking import answers, happened
 
 from clusterproof.checker.check import check_system
 from clusterproof.checker.render.mermaid import sequence_diagram
-from clusterproof.compiled import Compiled
 from clusterproof.models.operators.examples import systems
 from clusterproof.models.operators.history import operator_model
 from clusterproof.models.operators.steps.environment import is_at_rest
+from clusterproof.runtime.compiled import Compiled
 
 pytestmark = pytest.mark.slow
 

@@ -9,9 +9,9 @@ from attrs import evolve
 from support.systems.from_actions import Id, Plant, Thing, planted
 
 from clusterproof import Component, Map, SetOf, System, Table, require, state
-from clusterproof.checker.engines.learned.orbits import SymmetryCheck, SymmetryLost, find_classes, used_new_pools
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.learned.orbits import SymmetryCheck, SymmetryLost, find_classes, used_new_pools
 from clusterproof.models import mini_cluster, philosophers
+from clusterproof.runtime.compiled import Compiled
 
 IDS = tuple(Id(name) for name in "abcdef")
 

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 from support.strategies.symmetric_systems import Recipe, reach, symmetric_system
 
-from clusterproof.checker.engines.learned.orbits import (
+from clusterproof.checker.search.engines.learned.orbits import (
     Classes,
     OrbitKeys,
     find_classes,
@@ -14,10 +14,10 @@ from clusterproof.checker.engines.learned.orbits import (
     merging_of,
     values_of,
 )
-from clusterproof.checker.engines.learned.orbits.keys import mixed
-from clusterproof.checker.symmetry.renaming import Renamer
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.learned.orbits.keys import mixed
+from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.models import mini_cluster, philosophers, two_phase_commit
+from clusterproof.runtime.compiled import Compiled
 
 
 def merging_for(system, **options):

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from support.strategies.symmetric_systems import Recipe, reach, symmetric_system
 
-from clusterproof.checker.engines.learned.orbits import find_classes
-from clusterproof.checker.engines.learned.orbits.merging import ids_in_paths, ids_in_slot
-from clusterproof.checker.engines.learned.orbits.relevant_renamings import RelevantRenamings
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.learned.orbits import find_classes
+from clusterproof.checker.search.engines.learned.orbits.merging import ids_in_paths, ids_in_slot
+from clusterproof.checker.search.engines.learned.orbits.relevant_renamings import RelevantRenamings
+from clusterproof.runtime.compiled import Compiled
 
 
 def test_cached_ids_are_those_in_the_value():

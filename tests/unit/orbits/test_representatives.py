@@ -7,8 +7,8 @@ from typing import NewType
 import pytest
 
 from clusterproof import Component, Map, SpecError, System, require, state
-from clusterproof.checker.engines.learned.orbits import SymmetryCheck, find_classes
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.learned.orbits import SymmetryCheck, find_classes
+from clusterproof.runtime.compiled import Compiled
 
 Lamp = NewType("Lamp", str)
 LAMPS = tuple(Lamp(f"lamp-{number:02}") for number in range(12))

@@ -26,9 +26,15 @@ from clusterproof import (
     state,
     step,
 )
-from clusterproof.checker.engines.learned.orbits import Classes, IdClass, SymmetryCheck, SymmetryLost, find_classes
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.learned.orbits import (
+    Classes,
+    IdClass,
+    SymmetryCheck,
+    SymmetryLost,
+    find_classes,
+)
 from clusterproof.models import mini_cluster
+from clusterproof.runtime.compiled import Compiled
 
 Worker = NewType("Worker", str)
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from support.strategies.symmetric_systems import reach
 
-from clusterproof.checker.engines.learned.orbits import find_classes, renamed_trace
-from clusterproof.checker.evidence.replay import replay_steps
-from clusterproof.compiled import Compiled
+from clusterproof.checker.search.engines.learned.orbits import find_classes, renamed_trace
+from clusterproof.checker.search.replay.replay import replay_steps
 from clusterproof.models import mini_cluster
+from clusterproof.runtime.compiled import Compiled
 
 PODS = [mini_cluster.PodId(f"pod-{i}") for i in range(3)]
 NODES = [mini_cluster.NodeId(f"node-{i}") for i in range(2)]

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterproof.models.kubernetes.kubectl_view.printers.durations import human_duration, translate_timestamp_since
+from clusterproof.models.kubernetes.kubectl.printers.durations import human_duration, translate_timestamp_since
 from clusterproof.models.kubernetes.state.clock import START
 
 UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400, "y": 365 * 86400}

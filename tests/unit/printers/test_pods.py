@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from clusterproof.models.kubernetes.kubectl_view.printers.pods import POD
-from clusterproof.models.kubernetes.kubectl_view.printers.table import Options
+from clusterproof.models.kubernetes.kubectl.printers.pods import POD
+from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state.clock import START
 
 RUNNING: dict[str, Any] = {"ready": True, "state": {"running": {}}}

@@ -8,21 +8,21 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterproof.models.kubernetes.kubectl_view.api_server.resources import RESOURCES
-from clusterproof.models.kubernetes.kubectl_view.printers.config_maps import CONFIG_MAP
-from clusterproof.models.kubernetes.kubectl_view.printers.daemon_sets import DAEMON_SET
-from clusterproof.models.kubernetes.kubectl_view.printers.deployments import DEPLOYMENT
-from clusterproof.models.kubernetes.kubectl_view.printers.disruption_budgets import POD_DISRUPTION_BUDGET
-from clusterproof.models.kubernetes.kubectl_view.printers.endpoint_slices import ENDPOINT_SLICE
-from clusterproof.models.kubernetes.kubectl_view.printers.events import EVENT
-from clusterproof.models.kubernetes.kubectl_view.printers.horizontal_pod_autoscalers import HORIZONTAL_POD_AUTOSCALER
-from clusterproof.models.kubernetes.kubectl_view.printers.jobs import JOB
-from clusterproof.models.kubernetes.kubectl_view.printers.labels import format_label_selector
-from clusterproof.models.kubernetes.kubectl_view.printers.nodes import NODE
-from clusterproof.models.kubernetes.kubectl_view.printers.replica_sets import REPLICA_SET
-from clusterproof.models.kubernetes.kubectl_view.printers.services import SERVICE
-from clusterproof.models.kubernetes.kubectl_view.printers.stateful_sets import STATEFUL_SET
-from clusterproof.models.kubernetes.kubectl_view.printers.table import Options, Printer, lay_out
+from clusterproof.models.kubernetes.kubectl.api_server.resources import RESOURCES
+from clusterproof.models.kubernetes.kubectl.printers.config_maps import CONFIG_MAP
+from clusterproof.models.kubernetes.kubectl.printers.daemon_sets import DAEMON_SET
+from clusterproof.models.kubernetes.kubectl.printers.deployments import DEPLOYMENT
+from clusterproof.models.kubernetes.kubectl.printers.disruption_budgets import POD_DISRUPTION_BUDGET
+from clusterproof.models.kubernetes.kubectl.printers.endpoint_slices import ENDPOINT_SLICE
+from clusterproof.models.kubernetes.kubectl.printers.events import EVENT
+from clusterproof.models.kubernetes.kubectl.printers.horizontal_pod_autoscalers import HORIZONTAL_POD_AUTOSCALER
+from clusterproof.models.kubernetes.kubectl.printers.jobs import JOB
+from clusterproof.models.kubernetes.kubectl.printers.labels import format_label_selector
+from clusterproof.models.kubernetes.kubectl.printers.nodes import NODE
+from clusterproof.models.kubernetes.kubectl.printers.replica_sets import REPLICA_SET
+from clusterproof.models.kubernetes.kubectl.printers.services import SERVICE
+from clusterproof.models.kubernetes.kubectl.printers.stateful_sets import STATEFUL_SET
+from clusterproof.models.kubernetes.kubectl.printers.table import Options, Printer, lay_out
 
 CREATED = {"name": "web", "creationTimestamp": "2026-01-01T00:00:00Z"}
 TEMPLATE = {"spec": {"containers": [{"name": "a", "image": "a:1"}, {"name": "b", "image": "b:2"}]}}

@@ -9,10 +9,10 @@ from typing import Any
 
 import pytest
 
+from clusterproof.checker.inputs.repository.deployed import read_folder
+from clusterproof.checker.inputs.repository.workspace import Settings
+from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests import load_manifests
-from clusterproof.models.kubernetes.manifests.repository.deployed import read_folder
-from clusterproof.models.kubernetes.manifests.repository.workspace import Settings
-from clusterproof.models.kubernetes.objects import Manifests
 
 needs_helm = pytest.mark.skipif(not shutil.which("helm"), reason="needs helm on the PATH")
 needs_kustomize = pytest.mark.skipif(not shutil.which("kustomize"), reason="needs kustomize on the PATH")

@@ -10,9 +10,9 @@ from collections.abc import Sequence
 
 from attrs import evolve
 
+from clusterproof.models.kubernetes.api import Labels, LabelSelector, PodAffinityTerm, Requirement
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.selectors import matches
-from clusterproof.models.kubernetes.objects import Labels, LabelSelector, PodAffinityTerm, Requirement
 
 AFFINITY = "node(s) didn't match pod affinity rules"
 ANTI_AFFINITY = "node(s) didn't match pod anti-affinity rules"

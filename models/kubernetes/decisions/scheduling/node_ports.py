@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.objects import PodSpec
 
 PORT_TAKEN = "node(s) didn't have free ports for the requested pod ports"
 

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from clusterproof.models.kubernetes.api.versions import has
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
     SCORED_RESOURCES,
     requested_with,
     scored_allocatable,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import MAX_NODE_SCORE, NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.objects.versions import has
 
 
 def node_resources_balanced_allocation_score(

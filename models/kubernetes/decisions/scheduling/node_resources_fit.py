@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import NodeSpec, PodSpec
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests as pod_requests  # noqa: PLC0414
 from clusterproof.models.kubernetes.decisions.scheduling.requests import sum_requests
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import MAX_NODE_SCORE, NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.objects import NodeSpec, PodSpec
 
 TOO_MANY_PODS = "Too many pods"
 

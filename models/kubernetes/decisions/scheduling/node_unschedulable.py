@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from clusterproof.models.kubernetes.api import Taint
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
-from clusterproof.models.kubernetes.objects import Taint
 
 UNSCHEDULABLE = "node(s) were unschedulable"
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 
 from attrs import evolve
 
-from clusterproof.models.kubernetes.objects import PodSpec
+from clusterproof.models.kubernetes.api import PodSpec
 
 AS_WRITTEN: Mapping[str, int] = {}
 """No defaults: a container without a request requests nothing."""

@@ -11,8 +11,8 @@ from functools import cached_property
 from attrs import Factory, field
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Labels, LabelSelector, NodeSpec, PodSpec, Taint
 from clusterproof.models.kubernetes.decisions.scheduling.requests import NONZERO_REQUESTS, pod_requests, sum_requests
-from clusterproof.models.kubernetes.objects import Labels, LabelSelector, NodeSpec, PodSpec, Taint
 
 MAX_NODE_SCORE = 100
 """Source: staging/src/k8s.io/kube-scheduler/framework/interface.go, MaxNodeScore"""

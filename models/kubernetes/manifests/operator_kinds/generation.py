@@ -6,11 +6,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM, Maker
 from clusterproof.models.kubernetes.manifests.operator_kinds.expressions import Scope, expand, paths_in, text_of
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import OperatorKind
 from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
-from clusterproof.models.kubernetes.objects.operators import FAILOVER, LEADER, PREFIX, QUORUM, Maker
 
 Yaml = dict[str, Any]
 

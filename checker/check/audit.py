@@ -1,0 +1,231 @@
+"""Audits proofs that used a reduction, by seeded random runs of the system without any: see docs/reductions.md."""
+
+from __future__ import annotations
+
+import math
+import random
+import time
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+import attrs
+from attrs import field
+
+from clusterproof.checker.check.selection import instances_of, out_of_scope, result_for, selected, with_traces
+from clusterproof.checker.results.audit import Audit
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.replay.replay import START_SEED
+from clusterproof.checker.search.shared.answers import Answer, Counterexample, located
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.shared.monitor import LIVENESS
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.stopping import Cut, Watchdog, deferred_interrupts
+from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.fair_suffix import fair_suffix, liveness_violations
+from clusterproof.checker.search.walks.shrink import shrunk
+from clusterproof.checker.search.walks.starts import Starts
+from clusterproof.checker.search.walks.swarm import STRATEGIES, SwarmConfig
+from clusterproof.checker.search.walks.walk import Walk, Walker
+from clusterproof.data_classes import define
+from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.system import Bounds, System
+
+MIN_STEPS = 2_000
+"""The least number of steps. They take a tenth of the time that a check needs to start."""
+
+STEPS_PER_CALL = 2
+"""An uncached call of a function takes as long as this many steps."""
+
+MIN_LENGTH = 300
+"""A run may take this many steps, or twice the depth of the proof if that is more."""
+
+RUNS_PER_START = 2
+"""Runs share an initial state, because a deployment takes as long as a run."""
+
+OVERTIME = 0.05
+"""If the search for other properties has used up the time limit, the audit may take this share of it in addition."""
+
+SHORTENING_SECONDS, SHORTENING_STATES = 5.0, 1_000
+
+REPORT_IT = "the audit found this after a proof: please report it as a bug of clusterproof"
+CONTRADICTED = "the audit contradicts another proof of this check; add --reductions off"
+
+
+def audited(result: CheckResult, system: System[Any], bounds: Bounds) -> CheckResult:
+    """Audit the proofs of a result, and return the new result.
+
+    If a run breaks a property, that is REFUTED, and the other proofs that used a reduction become UNDETERMINED.
+    bounds: only the seconds and the memory apply.
+    """
+    started = time.monotonic()
+    if bounds.seconds is not None:
+        bounds = attrs.evolve(bounds, seconds=max(bounds.seconds, OVERTIME * result.seconds))
+    until = math.inf if bounds.seconds is None else started + bounds.seconds
+    with deferred_interrupts() as interrupted:
+        watchdog = Watchdog(Options(bounds=bounds, until=until), interrupted)
+        compiled = Compiled(system)
+        runs = _Runs(compiled, _proved(compiled, result.properties), watchdog, max(MIN_LENGTH, 2 * result.depth))
+        found, cut = runs.take(steps_for(result))
+    audit = Audit(runs=runs.count, steps=runs.steps, failed=bool(found), cut=cut)
+    properties = _corrected(result.properties, found) if found else result.properties
+    return attrs.evolve(result, properties=properties, audit=audit, seconds=result.seconds + time.monotonic() - started)
+
+
+def steps_for(result: CheckResult) -> int:
+    """The number of steps that take about a tenth of the time of a check, estimated from its counts.
+
+    A call that is learned costs as much as ten steps. Transitions cost less the more there are: the largest searches
+    are those with the smallest states.
+    """
+    return MIN_STEPS + sum(one.calls for one in result.statistics) + 3 * math.isqrt(result.transitions)
+
+
+def _proved(compiled: Compiled, results: Sequence[PropertyResult]) -> list[PropertyInstance]:
+    """The properties and objects to audit. A result may be that of a whole property, or of one of its functions."""
+    keys = {(one.name, one.object_name) for one in results if one.needs_audit}
+    others = {_part(one) for one in results if one.verdict not in (Verdict.PROVED, None)}
+    return [
+        instance
+        for instance in instances_of(compiled, selected(compiled.system, None))
+        if instance.key in keys and (*instance.key, instance.prop.kind, instance.prop.doc) not in others
+        if instance.prop.kind not in ("reachable", "promise") and out_of_scope(compiled, instance) is None
+    ]
+
+
+def _part(result: PropertyResult) -> tuple[str, str, str, str]:
+    return result.name, result.object_name, result.kind, result.doc
+
+
+def _corrected(results: Sequence[PropertyResult], found: Sequence[PropertyResult]) -> tuple[PropertyResult, ...]:
+    """Replace the audited proofs: by a finding of the audit, or else by UNDETERMINED."""
+    findings = {(one.name, one.object_name): one for one in found}
+
+    def corrected(one: PropertyResult) -> PropertyResult:
+        undetermined = attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=CONTRADICTED)
+        return attrs.evolve(findings.pop((one.name, one.object_name), undetermined), reductions=one.reductions)
+
+    return tuple(corrected(one) if one.needs_audit else one for one in results)
+
+
+@define(eq=False)
+class _Runs:
+    """The random runs of an audit."""
+
+    compiled: Compiled
+    property_instances: Sequence[PropertyInstance]
+    watchdog: Watchdog
+    length: int
+    """The maximum number of steps of a run, and of its fair continuation."""
+    count: int = field(init=False, default=0)
+    """The number of runs that have begun."""
+    seeds: dict[str, int] = field(init=False, factory=dict)
+    """The seed that drew each initial row."""
+    starts: Starts = field(init=False)
+    walker: Walker = field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self.starts = Starts(self.compiled, self._poll)
+        self.walker = Walker(WalkContext(self.compiled, self.property_instances, self._poll))
+
+    @property
+    def _contexts(self) -> list[WalkContext]:
+        return [each for each in (self.starts.context, self.walker.context) if each is not None]
+
+    @property
+    def steps(self) -> int:
+        """The number of steps so far."""
+        return sum(each.steps for each in self._contexts)
+
+    def _cost(self) -> int:
+        """The work so far, in steps. The first call of each action is free, or short audits would end after one run."""
+        calls = sum(max(each.memo.calls - len(each.instances), 0) for each in self._contexts)
+        return self.count + self.steps + STEPS_PER_CALL * calls
+
+    def _poll(self) -> None:
+        self.watchdog.poll(states=0, frontier=0, depth=0, refuted=False)
+
+    def take(self, steps: int) -> tuple[list[PropertyResult], str]:
+        """Take runs until one breaks a property or they have cost `steps`.
+
+        Returns the findings of the last run, and the reason if the runs were cut short.
+        """
+        try:
+            while self.property_instances and self._cost() < steps:
+                self._poll()
+                if found := self._run():
+                    return found, ""
+        except Cut as cut:
+            return [], NO_TIME if cut.why.by is StoppedBy.SECONDS else cut.why
+        return [], ""
+
+    def _run(self) -> list[PropertyResult]:
+        """Take one more run, and return its findings."""
+        context, seed = self.walker.context, self.count
+        self.count += 1
+        if seed % RUNS_PER_START == 0:
+            row = self.starts.drawn(seed)
+            context.starts = [] if row is None else [row]
+        if not context.starts:
+            return []
+        self.seeds.setdefault(context.starts[0], seed - seed % RUNS_PER_START)
+        chance = random.Random(seed)  # noqa: S311  (a sample, not a secret)
+        config = SwarmConfig(
+            strategy=chance.choice(STRATEGIES),
+            changes=chance.randrange(4),
+            disturbance_rate=chance.choice((0.3, 0.1, 0.02)),
+            restart_rate=0.3,
+        )
+        context.trim_caches()
+        is_brief = seed % 4 == 3  # so that some runs end before every fault has happened
+        walk = self.walker.walk(config, chance, int(self.length ** chance.random()) if is_brief else self.length)
+        found = walk.found or self._endings(walk, chance)
+        if found:
+            return [self._broken(found[0])]
+        return (
+            []
+            if walk.error is None
+            else [_error(instance, walk.error, walk.path) for instance in self.property_instances]
+        )
+
+    def _endings(self, walk: Walk, chance: random.Random) -> list[Counterexample]:
+        """The liveness properties that a run breaks if it continues fairly, without further faults."""
+        if walk.error is not None or not any(instance.prop.kind in LIVENESS for instance in self.property_instances):
+            return []
+        try:
+            way = fair_suffix(walk, chance, self.length)
+            walk.context.steps += len(way.steps)
+            return liveness_violations(walk, way)
+        except (UserCodeError, ImpureError):  # a later run may meet it, and say after which steps
+            return []
+
+    def _broken(self, found: Counterexample) -> PropertyResult:
+        """The result for a counterexample, or for the steps after which its property raised an exception."""
+        context, compiled, row = self.walker.context, self.compiled, found.path.rows[0]
+        error = next(each.error for each in context.monitor.statuses if each.instance is found.instance)
+        if error is not None:
+            return _error(found.instance, error, found.path)
+        context.poll, context.starts = lambda: None, [row]
+        until = min(time.monotonic() + SHORTENING_SECONDS, self.watchdog.options.until)
+        found = shrunk(context, found, until, self.watchdog.interrupted, SHORTENING_STATES)
+        drawn = {} if row in compiled.initial_rows() else {START_SEED: self.seeds[row]}
+        compiled.starts = [row] if drawn else compiled.starts
+        shown, reason = (attrs.evolve(found, shortest=False),), f"{found.says}; {REPORT_IT}"
+        answer = Answer(instance=found.instance, verdict=Verdict.REFUTED, reason=reason, counterexamples=shown)
+        result = with_traces(compiled, answer, len(context.visited.rows))
+        return attrs.evolve(result, traces=tuple(_marked(trace, drawn) for trace in result.traces))
+
+
+def _marked(trace: Trace, start: Mapping[str, int]) -> Trace:
+    """Add the request for a bug report to a trace. start: its seed, if its first state is not one of the proof."""
+    why = trace.why and attrs.evolve(trace.why, notes=(*trace.why.notes, REPORT_IT))
+    return attrs.evolve(trace, why=why, run={**trace.run, **start})
+
+
+def _error(instance: PropertyInstance, error: Exception, path: Path) -> PropertyResult:
+    """The result if a function raises an exception at the end of a path that the proof left out."""
+    return result_for(instance, Verdict.ERROR, located(error, path.steps))

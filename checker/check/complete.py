@@ -1,0 +1,173 @@
+"""A complete check: choose the properties, search, and combine the answers."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.check.assumptions import assumptions_of, declared_marks
+from clusterproof.checker.check.run import Run
+from clusterproof.checker.check.selection import OnRefuted, unchecked_warnings
+from clusterproof.checker.results.audit import Audit
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.statistics import joined_statistics
+from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, stopped_by
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines.choice import AUTO, engine_named
+from clusterproof.checker.search.engines.verification import Verification
+from clusterproof.checker.search.shared.checkpoints import Checkpoints
+from clusterproof.checker.search.shared.memory import peak_mib
+from clusterproof.checker.search.shared.options import Options, Progress
+from clusterproof.errors import SpecError
+from clusterproof.system import Bounds, System
+
+AUTO_ORDERS, ALL_ORDERS, MERGED_ORDERS = "auto", "all", "merged"
+"""Whether simultaneous steps are taken in every order, or with partial-order reduction; "merged" is "auto"."""
+
+
+def check_system(
+    system: System[Any],
+    *,
+    properties: Iterable[str] | None = None,
+    bounds: Bounds | None = None,
+    engine: str = AUTO,
+    stop_at_first: bool = False,
+    sliced: bool | None = None,
+    symmetry: bool | None = None,
+    progress: Callable[[Progress], None] | None = None,
+    memo: bool = True,
+    verify: int = 0,
+    machine_code: bool = True,
+    fingerprint_bits: int = 64,
+    more_seconds: float = 60.0,
+    whole_first: int = 0,  # noqa: ARG001  (older programs pass it)
+    checkpoints: Checkpoints | None = None,
+    orders: str = AUTO_ORDERS,
+    workers: int = 1,
+    on_refuted: OnRefuted | None = None,
+    fewer_faults: bool = False,
+    remote: object = None,  # noqa: ARG001  (older programs pass it)
+    reductions: bool = True,
+    audit: bool = True,
+) -> CheckResult:
+    """Search all states of a system, and return a verdict for each property. A refuted one raises no exception.
+
+    Args:
+        properties: the names of the properties to check; default: all. A named one that makes no claim is UNDETERMINED.
+        bounds: when to stop; default: the bounds of the system.
+        engine: "auto", "reference" or "learned". The result says which one ran.
+        stop_at_first: whether to stop at the first counterexample.
+        more_seconds: how long to go on with other properties after the first counterexample.
+        reductions: False searches every state in every order, whatever the other arguments say.
+        symmetry: whether the learned engine may use symmetry reduction; default: as the system says.
+        orders: "auto" uses partial-order reduction. "all" turns it off, and so does `sliced=False`.
+        audit: whether to test proofs that used a reduction by random runs without any.
+        verify: how many states the reference engine searches again, calling functions twice. A difference is an ERROR.
+        memo: whether to cache the calls of functions, which changes no result.
+        machine_code: whether the learned engine, with its compiled loops, may be used.
+        fingerprint_bits: 64 or 96 (128 means 96). 64 becomes 96 if the chance of a missed state exceeds 1 in 1,000.
+        workers: the number of cores to use, which changes no result.
+        checkpoints: where to save the progress.
+        progress: a callback that gets the progress about twice a second.
+        on_refuted: a callback that gets refuted properties early. The result may have more objects for them.
+        fewer_faults: whether to leave out faults that only make a counterexample shorter.
+        whole_first, remote: have no effect.
+
+    Raises SpecError for a wrong specification or an unknown name, and CheckpointError if a check cannot be resumed.
+    """
+    _reject_contradictions(engine, orders, checkpoints)
+    options = Options(
+        bounds=bounds or system.bounds,
+        stop_at_first=stop_at_first,
+        more_seconds=more_seconds,
+        memo=memo,
+        machine_code=machine_code,
+        fingerprint_bits=min(fingerprint_bits, 96),
+        progress=progress,
+        workers=workers,
+        symmetry=reductions and (system.symmetry if symmetry is None else symmetry),
+        postpones=orders != ALL_ORDERS and sliced is not False,
+        merge_at_once=symmetry is not None,
+        reductions=reductions,
+    )
+    run = Run(
+        system=system, engine=engine_named(engine), options=options, on_refuted=on_refuted, fewer_faults=fewer_faults
+    )
+    result = _run_check(run, properties, engine, checkpoints, verify)
+    return with_audit(result, system, attrs.evolve(options.bounds, seconds=run.time.left())) if audit else result
+
+
+def _run_check(
+    run: Run, properties: Iterable[str] | None, engine: str, checkpoints: Checkpoints | None, verify: int
+) -> CheckResult:
+    """Run the searches and the verification, and return the result before the audit."""
+    chosen = None if properties is None else list(properties)
+    if checkpoints is not None:
+        run.use_checkpoints(checkpoints, chosen, engine)
+    results = run.check(chosen)
+    taken = (run.summary.engine or engine) if engine == AUTO else engine
+    verified = run.verify(chosen, verify, taken) if verify and not run.summary.interrupted else None
+    seconds = time.monotonic() - run.time.started
+    return _result_of(run, results, verified, engine=run.summary.engine or engine, seconds=seconds)
+
+
+def with_audit(result: CheckResult, system: System[Any], bounds: Bounds) -> CheckResult:
+    """The result after an audit, if a proof needs one. bounds: the memory, and the seconds that are left."""
+    if not any(one.needs_audit for one in result.properties):
+        return result
+    reasons = [*(one.cut for one in result.explorations), *(one.reason for one in result.properties)]
+    if StoppedBy.USER not in map(stopped_by, reasons):
+        with suppress(KeyboardInterrupt):
+            from clusterproof.checker.check.audit import audited  # noqa: PLC0415  (small systems use no reduction)
+
+            return audited(result, system, bounds)
+    return attrs.evolve(result, audit=Audit(cut=INTERRUPTED))
+
+
+def _result_of(
+    run: Run, results: list[PropertyResult], verified: Verification | None, *, engine: str, seconds: float
+) -> CheckResult:
+    """The result of a check that has ended."""
+    warnings = (*run.summary.warnings, *run.whole.schema.types.warnings, *unchecked_warnings(run.system, results))
+    return CheckResult(
+        engine=engine,
+        timing=run.system.timing,
+        properties=(*results, *verification_results(verified)),
+        verified=str(verified) if verified is not None and verified.succeeded else "",
+        seconds=seconds,
+        explorations=tuple(run.summary.explorations),
+        assumptions=tuple(dict.fromkeys((*assumptions_of(run.whole), *run.summary.assumptions))),
+        never_fired=run.never_fired(fault=False),
+        never_struck=run.never_fired(fault=True),
+        marks=tuple(sorted(run.summary.marks)),
+        marks_missing=tuple(
+            m for m in declared_marks(run.whole) if m not in run.summary.marks | run.summary.possible_marks
+        ),
+        diagnostics=tuple(dict.fromkeys(run.summary.diagnostics)),
+        warnings=tuple(dict.fromkeys(warnings)),
+        statistics=joined_statistics(run.summary.statistics),
+        unmerged=tuple(dict.fromkeys(run.unmerged)),
+        peak_mib=max(run.summary.peak_mib, peak_mib()),
+    )
+
+
+def _reject_contradictions(engine: str, orders: str, checkpoints: Checkpoints | None) -> None:
+    """Raise SpecError for unknown options, and for options that exclude each other."""
+    if engine == "explore":
+        raise SpecError("a random search is not a check.\n  write explore_system(...), or clusterproof explore")
+    if checkpoints is not None and engine == "reference":
+        raise SpecError("the reference engine cannot save checkpoints.\n  leave out the engine")
+    if orders not in (AUTO_ORDERS, ALL_ORDERS, MERGED_ORDERS):
+        raise SpecError(f"orders: {orders!r} is unknown.\n  write {AUTO_ORDERS} or {ALL_ORDERS}")
+
+
+def verification_results(verified: Verification | None) -> list[PropertyResult]:
+    """The result that a failed or incomplete verification adds; none if it succeeded."""
+    if verified is None or verified.succeeded:
+        return []
+    verdict = Verdict.ERROR if verified.difference else Verdict.UNDETERMINED
+    return [PropertyResult(name="verification", verdict=verdict, reason=str(verified))]

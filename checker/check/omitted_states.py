@@ -1,0 +1,68 @@
+"""Downgrades verdicts to UNDETERMINED if they may be wrong in initial states that the system omits."""
+
+from __future__ import annotations
+
+import attrs
+
+from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.symmetry.exchanged import MAX_STATES, may_depend_on_names
+from clusterproof.checker.search.symmetry.renaming import hints_of, is_one_of
+from clusterproof.equal_names import is_all_built_in
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.system import Representatives
+
+
+def for_all_initial_states(
+    whole: Compiled, results: dict[PropertyInstance, PropertyResult]
+) -> dict[PropertyInstance, PropertyResult]:
+    """The results, with UNDETERMINED for each one that may not hold in an omitted initial state.
+
+    An omitted state permutes interchangeable objects. So a verdict for one object holds only if all objects that are
+    interchangeable with it have the same verdict.
+    """
+    initial = whole.system.initial
+    if isinstance(initial, Representatives) and initial.missing:
+        return {instance: _undetermined(result, initial.missing) for instance, result in results.items()}
+    if not whole.system.exchanged:
+        return results
+    acting = may_depend_on_names(whole.system)
+    differing = {_orbit_key(whole, instance): result for instance, result in results.items() if _may_differ(result)}
+
+    def checked(instance: PropertyInstance, result: PropertyResult) -> PropertyResult:
+        who, other = (
+            acting or ("" if is_all_built_in(instance.prop) else "it"),
+            differing.get(_orbit_key(whole, instance)),
+        )
+        if not (who or other):
+            return result
+        if other is None:
+            why = (
+                f"{who} may tell equal objects apart, which have over {MAX_STATES:,} initial states; use fewer objects"
+            )
+        else:
+            why = f"see {other.object_name}: initial states that only exchange the two were left out"
+        return _undetermined(result, why)
+
+    return {instance: checked(instance, result) for instance, result in results.items()}
+
+
+def _undetermined(result: PropertyResult, why: str) -> PropertyResult:
+    """The result as UNDETERMINED, if another state could change its verdict."""
+    return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=why) if result.rests_on_every_state else result
+
+
+def _may_differ(result: PropertyResult) -> bool:
+    """Whether the search found a trace for the object, or ended without deciding it."""
+    return result.verdict is not None and not result.rests_on_every_state
+
+
+def _orbit_key(whole: Compiled, instance: PropertyInstance) -> object:
+    """A key that is equal for the instances of a property whose ids are interchangeable."""
+
+    def first(argument: object, hint: object) -> object:
+        groups = (ids for of, groups in whole.system.exchanged.items() if is_one_of(hint, of) for ids in groups)
+        return next((ids[0] for ids in groups if argument in ids), argument)
+
+    return instance.prop, tuple(map(first, instance.arguments, hints_of(instance.prop)))

@@ -1,0 +1,206 @@
+"""A check in progress: the main search, then searches with one fault each if time is left."""
+
+from __future__ import annotations
+
+import contextlib
+import math
+import time
+from collections.abc import Collection, Sequence
+from functools import partial
+from typing import Any
+
+import attrs
+from attrs import field
+
+from clusterproof.checker.check.constraint import (
+    constraint_assumptions,
+    refuse_empty_constraint,
+    with_leaving,
+    without_leaving,
+)
+from clusterproof.checker.check.omitted_states import for_all_initial_states
+from clusterproof.checker.check.selection import (
+    OnRefuted,
+    instances_of,
+    out_of_scope,
+    report_refuted,
+    selected,
+    undetermined_if_unchecked,
+    with_traces,
+    without_instances,
+)
+from clusterproof.checker.check.single_faults import TIME_SHARE, SingleFaults
+from clusterproof.checker.check.summary import SearchSummary, unused_symmetry
+from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.results.stop_reason import (
+    FIRST_REFUTATION,
+    INTERRUPTED,
+    StoppedBy,
+    stopped_by,
+)
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines.choice import Engine, engine_named
+from clusterproof.checker.search.engines.verification import Verification, verify_engine
+from clusterproof.checker.search.shared.answers import Answer, EngineRun
+from clusterproof.checker.search.shared.checkpoints import CheckpointDirectory, Checkpoints
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.time_left import TimeLeft
+from clusterproof.checker.search.symmetry.declared import check_symmetry
+from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
+from clusterproof.data_classes import define
+from clusterproof.errors import SpecError, UserCodeError
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.runtime.shared_cache import SharedCache
+from clusterproof.system import System
+
+LIMITS = {StoppedBy.SECONDS, StoppedBy.STATES, StoppedBy.MEMORY, StoppedBy.REFUTATION}
+"""The reasons for stopping that mean that the search was too large."""
+
+Results = dict[PropertyInstance, PropertyResult]
+
+
+@define(eq=False, kw_only=True)
+class Run:
+    """One check of a system."""
+
+    system: System[Any]
+    engine: Engine
+    options: Options
+    on_refuted: OnRefuted | None
+    fewer_faults: bool
+    """Whether to remove faults that only make a counterexample shorter."""
+    whole: Compiled = field(init=False)
+    summary: SearchSummary = field(factory=SearchSummary)
+    unmerged: list[str] = field(factory=list)
+    """The obstacles to partial-order reduction."""
+    time: TimeLeft = field(init=False)
+    single_faults: SingleFaults = field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self.time = TimeLeft(self.options.bounds.seconds, self.options.more_seconds)
+        self.system = with_exchanged_states(self.system, always=not self.options.reductions)
+        self.whole = Compiled(self.system)
+        self.single_faults = SingleFaults(self.whole)
+        if self.options.bounds.seconds is not None:
+            self.options = attrs.evolve(self.options, until=self.time.started + self.options.bounds.seconds)
+
+    def use_checkpoints(self, wanted: Checkpoints, chosen: Sequence[str] | None, engine: str) -> None:
+        """Save checkpoints from now on.
+
+        engine: the name of the engine.
+        """
+        if self.system.constraint is not None:
+            message = "a check with a constraint cannot save checkpoints.\n"
+            raise SpecError(message + "  leave out the checkpoints, or limit the actions with require(...)")
+        from clusterproof.checker.search.engines.learned.machine_code.model_hash import model_hash  # noqa: PLC0415  (few runs need it)
+
+        options = self.options
+        settings = (engine, options.reductions, options.stop_at_first, options.symmetry, options.fingerprint_bits)
+        check = model_hash(self.whole, instances_of(self.whole, selected(self.system, chosen)), settings)
+        self.options = attrs.evolve(options, checkpoints=CheckpointDirectory.opened(wanted, check))
+
+    def check(self, chosen: Sequence[str] | None) -> list[PropertyResult]:
+        """The results, in the declared order of the properties."""
+        if self.system.constraint is not None:
+            refuse_empty_constraint(self.whole)
+        elif self.single_faults.are_several and self.options.bounds.seconds and self.options.checkpoints is None:
+            self.time.share = 1.0 - TIME_SHARE
+        wanted = instances_of(self.whole, selected(self.system, chosen))
+        results = {instance: out for instance in wanted if (out := out_of_scope(self.whole, instance)) is not None}
+        inside = [instance for instance in wanted if instance not in results]
+        if inside or not wanted:
+            with contextlib.suppress(UserCodeError):  # the search finds it too, and says after which steps
+                # A checkpoint depends on which values were met, and the time limit may end this test.
+                tested = self.whole if self.options.checkpoints is None else Compiled(self.system)
+                check_symmetry(tested, until=self.options.until)
+            results |= self._search(inside)
+            if self.time.share < 1:
+                self._try_single_faults(results)
+        if not wanted and self.summary.error:  # with a property, the property reports it
+            return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=self.summary.error)]
+        results = for_all_initial_states(self.whole, results)
+        found = [*(results[a] for a in wanted), *without_instances(selected(self.system, chosen), wanted)]
+        checked = {one.name for one in found if one.verdict is not None}
+        return [
+            one if one.name in checked else undetermined_if_unchecked(one, by_name=chosen is not None) for one in found
+        ]
+
+    def _search(self, property_instances: Sequence[PropertyInstance]) -> Results:
+        """Let the engine answer the properties."""
+        bounds = attrs.evolve(self.options.bounds, seconds=self.time.left())
+        options = attrs.evolve(self.options, bounds=bounds, on_refuted=partial(self._report_early, property_instances))
+        self.whole.shared_cache = (
+            SharedCache() if self.system.recomputes else None
+        )  # such a system is searched several times
+        run = without_leaving(self.engine(self.whole, with_leaving(self.whole, property_instances), options))
+        self.whole.shared_cache = None
+        self.unmerged += run.unmerged
+        self.time.note(refuted=any(a.verdict is Verdict.REFUTED for a in run.answers), resumed=run.resumed)
+        self.summary = SearchSummary.of(self.whole, run)
+        self.summary.warnings = [*self.summary.warnings, *unused_symmetry(self.whole, run, self.options)]
+        self.summary.assumptions[:0] = constraint_assumptions(self.whole, run)
+        results = {answer.instance: self._with_traces(answer, run.states_behind(answer)) for answer in run.answers}
+        report_refuted(results.values(), self.on_refuted)
+        return results
+
+    def _with_traces(self, answer: Answer, states_seen: int) -> PropertyResult:
+        return with_traces(self.whole, answer, states_seen, fewer_faults=self.fewer_faults)
+
+    def _report_early(
+        self, property_instances: Collection[PropertyInstance], refuted: Sequence[Answer], states: int
+    ) -> None:
+        """Report the refutations of one search before the engine has finished."""
+        wanted = [answer for answer in refuted if answer.instance in property_instances]
+        self.time.note(refuted=bool(wanted), resumed=False)
+        report_refuted((self._with_traces(answer, states) for answer in wanted), self.on_refuted)
+
+    def _try_single_faults(self, results: Results) -> None:
+        """Use the remaining time to check the undetermined properties with one kind of fault at a time."""
+        self.time.share = 1.0
+        unknown = [instance for instance, result in results.items() if result.verdict is Verdict.UNDETERMINED]
+        if (
+            not unknown
+            or self._stop_reason()
+            or not any(stopped_by(one.cut) in LIMITS for one in self.summary.explorations)
+        ):
+            return
+
+        def search(part: Compiled, property_instances: Sequence[PropertyInstance], later: int) -> EngineRun:
+            seconds = (self.time.left() or 0.0) / (later + 1)
+            bounds = attrs.evolve(self.options.bounds, seconds=seconds)
+            own = attrs.evolve(self.options, bounds=bounds, until=time.monotonic() + seconds, postpones=False)
+            return self.engine(part, property_instances, own)
+
+        decided, notes = self.single_faults.search(unknown, search)
+        for instance, text in notes.items():
+            known = results[instance]
+            results[instance] = attrs.evolve(known, reason=f"{known.reason}; {text}")
+        found = {instance: self._with_traces(answer, 0) for instance, answer in decided.items()}
+        results |= found
+        report_refuted(found.values(), self.on_refuted)
+
+    def _stop_reason(self) -> str:
+        """The reason why no further search may start; empty if one may."""
+        if self.summary.interrupted:
+            return INTERRUPTED
+        if self.options.stop_at_first and self.time.refuted_at is not None:
+            return FIRST_REFUTATION
+        return self.time.over() if self.time.left() == 0 else ""
+
+    def verify(self, chosen: Sequence[str] | None, states: int, engine: str) -> Verification:
+        """Compare an engine with the reference engine on the first states, without partial-order reduction."""
+        wanted = instances_of(self.whole, selected(self.system, chosen))
+        inside = [instance for instance in wanted if out_of_scope(self.whole, instance) is None]
+        options = attrs.evolve(self.options, until=math.inf, postpones=False)
+        return verify_engine(self.whole, inside, options, states=states, engine=engine_named(engine), called=engine)
+
+    def never_fired(self, *, fault: bool) -> tuple[str, ...]:
+        """The actions (or faults) that never changed anything."""
+        names = dict.fromkeys(f"{i.component}.{i.name}" for i in self.whole.instances if i.fault is fault)
+        for action in (action for component in self.system.components for action in component.actions):
+            if action.fault is fault and self.system.budgets.get(action) != 0 and not is_built_in(action.function):
+                empty = any(self.system.domains.get(hint) == () for hint in action.parameters.values())
+                names |= {str(action): None} if empty else {}  # it has no instances
+        return tuple(name for name in names if name not in self.summary.fired) if self.summary.explorations else ()

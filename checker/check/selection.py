@@ -1,0 +1,139 @@
+"""Selects the property instances to check, and turns their answers into results."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.check.fewer_faults import with_fewer_faults
+from clusterproof.checker.results.reductions import Reduction
+from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.replay.building import build_trace
+from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.shared.answers import Answer, Counterexample, alternatives, plain
+from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
+from clusterproof.claims import Property
+from clusterproof.errors import ImpureError, SpecError, UserCodeError
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.system import Representatives, System
+
+OnRefuted = Callable[[Sequence[PropertyResult]], object]
+"""A callback that gets refuted properties before the check has ended."""
+
+
+def report_refuted(results: Iterable[PropertyResult], on_refuted: OnRefuted | None) -> None:
+    """Call `on_refuted` with the refuted results, if there are any."""
+    if on_refuted is None:
+        return
+    refuted = [result for result in results if result.verdict is Verdict.REFUTED]
+    if refuted:
+        on_refuted(refuted)
+
+
+def selected(system: System[Any], chosen: Sequence[str] | None) -> list[Property[Any]]:
+    """The properties with these names. Raises SpecError for an unknown name, with a similar one."""
+    known: dict[str, list[Property[Any]]] = {}
+    if system.deadlock == "forbidden":
+        known[NO_DEADLOCK.name] = [NO_DEADLOCK]
+    for prop in system.properties:  # properties with the same name are parts of one property
+        known.setdefault(prop.name, []).append(prop)
+    if chosen is None:
+        return [prop for parts in known.values() for prop in parts]
+    for name in chosen:
+        if plain(name) not in known:
+            near = difflib.get_close_matches(plain(name), known, 1, 0.5)
+            hint = f"did you mean {near[0]}?" if near else f"there are {', '.join(known) or 'none'}"
+            raise SpecError(f"there is no property {name!r}.\n  {hint}")
+    names = set(map(plain, chosen))
+    return [prop for name, parts in known.items() if name in names for prop in parts]
+
+
+def instances_of(compiled: Compiled, properties: Iterable[Property[Any]]) -> list[PropertyInstance]:
+    """The instances of the properties: one for each object."""
+    return [
+        instance
+        for prop in properties
+        for instance in ([PropertyInstance(prop=prop)] if prop is NO_DEADLOCK else compiled.property_instances(prop))
+    ]
+
+
+def out_of_scope(compiled: Compiled, instance: PropertyInstance) -> PropertyResult | None:
+    """The result for a property that does not apply to this scope; None for one that has to be checked."""
+    prop = instance.prop
+    if prop.timed_only and compiled.system.timing != "timed":
+        return attrs.evolve(result_for(instance, None, "not applicable in untimed scope"), needs="timing: timed")
+    names = set(map(plain, compiled.action_names))
+    missing = [need for need in prop.needs if names.isdisjoint(alternatives(need))]
+    if missing:
+        return attrs.evolve(result_for(instance, None, f"needs {', '.join(missing)}"), needs=", ".join(missing))
+    return None
+
+
+def result_for(instance: PropertyInstance, verdict: Verdict | None, reason: str) -> PropertyResult:
+    """The result for one property and object, without traces."""
+    prop = instance.prop
+    return PropertyResult(
+        name=prop.name,
+        object_name=instance.object_name,
+        kind=prop.kind,
+        doc=prop.doc,
+        verdict=verdict,
+        reason=reason,
+    )
+
+
+def without_instances(properties: Iterable[Property[Any]], wanted: Iterable[PropertyInstance]) -> list[PropertyResult]:
+    """A result for each property of the user that has no instance, so that it does not vanish from the report."""
+    names = {instance.prop.name for instance in wanted}
+    missing = (prop for prop in properties if prop.name not in names and not is_built_in(prop.function))
+    return [result_for(PropertyInstance(prop=prop), None, "one of its parameters has no values") for prop in missing]
+
+
+def unchecked_warnings(system: System[Any], results: Sequence[PropertyResult]) -> list[str]:
+    """A warning for each property of the user that was checked for no object."""
+    own = {prop.name for prop in system.properties if not (is_built_in(prop.function) or prop.timed_only)}
+    unchecked = own - {one.name for one in results if one.verdict is not None}
+    return [f"{one.name} was not checked: {one.reason}" for one in results if one.name in unchecked]
+
+
+def undetermined_if_unchecked(result: PropertyResult, *, by_name: bool) -> PropertyResult:
+    """The result, as UNDETERMINED if it was not checked although the user named it, or although it is a goal."""
+    if (by_name or (result.kind == "reachable" and result.vacuous)) and result.verdict is None:
+        return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=f"vacuous: {result.reason}")
+    return result
+
+
+def with_traces(part: Compiled, answer: Answer, states_seen: int, *, fewer_faults: bool = False) -> PropertyResult:
+    """The result for an answer, with its traces. It is an ERROR if a counterexample does not replay.
+
+    fewer_faults: remove the faults that only make a trace shorter.
+    """
+    result = result_for(answer.instance, answer.verdict, answer.reason)
+    try:
+        traces = tuple(_trace(part, found, states_seen, fewer_faults=fewer_faults) for found in answer.counterexamples)
+    except (ReplayError, ImpureError, UserCodeError) as error:
+        return attrs.evolve(result, verdict=Verdict.ERROR, reason=f"the counterexample cannot be replayed: {error}")
+    used = answer.reductions | _reductions_of(part)
+    return attrs.evolve(result, needs=answer.needs, vacuous=answer.verdict is None, traces=traces, reductions=used)
+
+
+def _reductions_of(part: Compiled) -> set[Reduction]:
+    """The reductions that were applied to a system before its search."""
+    used = {
+        Reduction.DEPLOYMENT_ORDER: isinstance(part.system.initial, Representatives),
+        Reduction.PLACEMENT_SYMMETRY: part.system.exchanged,
+    }
+    return {reduction for reduction, is_used in used.items() if is_used}
+
+
+def _trace(part: Compiled, found: Counterexample, states_seen: int, *, fewer_faults: bool) -> Trace:
+    shown = with_fewer_faults(part, found) if fewer_faults else found
+    trace = build_trace(part, shown, states_seen)
+    return trace if shown is found and found.shortest else attrs.evolve(trace, shortest=False)

@@ -1,0 +1,126 @@
+"""Checks properties with one kind of fault at a time.
+
+A search that is too large with all faults together may end in seconds for each fault alone.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Collection, Iterator, Sequence
+from copy import copy
+
+import attrs
+from attrs import field
+
+from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.shared.answers import Answer, Counterexample, EngineRun, plain
+from clusterproof.checker.search.shared.fixed_claims import may_claim_more
+from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
+from clusterproof.data_classes import define
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.runtime.schema import patch
+
+TIME_SHARE = 0.1
+"""The fraction of the time limit that is reserved for these searches."""
+
+SearchFor = Callable[[Compiled, Sequence[PropertyInstance], int], EngineRun]
+"""Searches a system for some properties. The last argument is the number of searches that follow."""
+
+
+@define(eq=False)
+class SingleFaults:
+    """The faults of a system, and a search for each one alone.
+
+    A search for one fault starts with the budgets of all other faults at zero.
+    """
+
+    whole: Compiled
+    _slots: dict[str, int] = field(init=False)
+    """The budget slot of each fault; negative for an unlimited fault."""
+
+    def __attrs_post_init__(self) -> None:
+        slots = {(each.component, plain(each.name)): each.budget_slot for each in self.whole.instances if each.fault}
+        uses = Counter(name for _, name in slots)
+        self._slots = {
+            name if uses[name] == 1 else f"{component}.{name}": slot for (component, name), slot in slots.items()
+        }
+
+    @property
+    def are_several(self) -> bool:
+        """Whether there are several faults and all have a budget. An unlimited fault cannot be turned off."""
+        return len(self._slots) > 1 and min(self._slots.values()) >= 0
+
+    def search(
+        self, property_instances: Collection[PropertyInstance], search: SearchFor
+    ) -> tuple[dict[PropertyInstance, Answer], dict[PropertyInstance, str]]:
+        """Search with each fault alone.
+
+        Returns the answers that also hold with all faults. For the other properties, it returns a sentence that names
+        the faults which do not break them.
+        """
+        decided: dict[PropertyInstance, Answer] = {}
+        harmless: dict[PropertyInstance, list[str]] = {}
+        proved: set[str] = set()
+        for number, fault in enumerate(self._slots, start=1):
+            left = [
+                instance
+                for instance in property_instances
+                if instance not in decided and instance.prop is not NO_DEADLOCK
+            ]
+            if not left:
+                break
+            run = search(self._only(fault), left, len(self._slots) - number)
+            for answer in run.answers:
+                prop = answer.instance.prop
+                if _decides(answer):
+                    decided[answer.instance] = self._with_all_budgets(answer, fault)
+                elif prop.kind != "reachable" and answer.verdict in (Verdict.PROVED, None):
+                    harmless.setdefault(answer.instance, []).append(
+                        fault
+                    )  # without a verdict there was nothing to break
+                    proved |= {prop.name} if answer.verdict else set()
+            if stopped_by(run.cut) is StoppedBy.USER:
+                break
+        notes = {
+            instance: self._describe(faults) for instance, faults in harmless.items() if instance.prop.name in proved
+        }
+        return decided, {instance: text for instance, text in notes.items() if instance not in decided}
+
+    def _describe(self, faults: Sequence[str]) -> str:
+        if len(faults) == len(self._slots):
+            return "PROVED for each fault alone"
+        return f"PROVED if the only fault is {' or '.join(faults)}"
+
+    def _others(self, fault: str) -> Iterator[int]:
+        return (slot for name, slot in self._slots.items() if name != fault)
+
+    def _only(self, fault: str) -> Compiled:
+        """The system in which only this fault can happen."""
+        used_up = tuple((slot, self.whole.schema.encode(slot, 0)) for slot in self._others(fault))
+        part = copy(self.whole)
+        part.starts = tuple(dict.fromkeys(patch(row, used_up) for row in self.whole.initial_rows()))
+        return part
+
+    def _with_all_budgets(self, answer: Answer, fault: str) -> Answer:
+        """The same executions in the whole system, where the other faults could happen but do not."""
+        first = self.whole.initial_rows()[0]
+        unused = tuple((slot, first[slot]) for slot in self._others(fault))
+
+        def whole(found: Counterexample) -> Counterexample:
+            rows = tuple(patch(row, unused) for row in found.path.rows)
+            return attrs.evolve(found, path=attrs.evolve(found.path, rows=rows))
+
+        return attrs.evolve(answer, counterexamples=tuple(map(whole, answer.counterexamples)))
+
+
+def _decides(answer: Answer) -> bool:
+    """Whether an answer for one fault also holds with all faults, because a single execution shows it.
+
+    A `reachable` property may make more claims after several faults than after one.
+    """
+    prop = answer.instance.prop
+    if prop.kind == "reachable":
+        return answer.verdict is Verdict.PROVED and not may_claim_more(prop)
+    return answer.verdict is Verdict.REFUTED

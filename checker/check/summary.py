@@ -1,0 +1,103 @@
+"""The counts, warnings and assumptions that searches produce besides their answers."""
+
+from __future__ import annotations
+
+from typing import Self
+
+from attrs import field
+
+from clusterproof.checker.results.result import Exploration
+from clusterproof.checker.results.statistics import FunctionStatistics
+from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.search.shared.answers import EngineRun
+from clusterproof.checker.search.shared.memory import peak_mib
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.data_classes import define
+from clusterproof.runtime.compiled import Compiled
+
+
+@define(eq=False)
+class SearchSummary:
+    """A summary of the searches of a check. CheckResult explains the fields that it shares."""
+
+    explorations: list[Exploration] = field(factory=list)
+    diagnostics: list[str] = field(factory=list)
+    warnings: list[str] = field(factory=list)
+    fired: set[str] = field(factory=set)
+    """The actions that changed a state, as `component.action`."""
+    marks: set[str] = field(factory=set)
+    possible_marks: set[str] = field(factory=set)
+    """The marks that may have been reached in orders that the search skipped."""
+    assumptions: list[str] = field(factory=list)
+    """The assumptions that the searches add to those of the system."""
+    statistics: list[FunctionStatistics] = field(factory=list)
+    engine: str = ""
+    error: str = ""
+    """The exception that an action raised."""
+    interrupted: bool = False
+    peak_mib: float = 0.0
+
+    @classmethod
+    def of(cls, part: Compiled, run: EngineRun) -> Self:
+        """The summary of an engine's run."""
+        explorations = [
+            Exploration(
+                properties=tuple(dict.fromkeys(answer.instance.prop.name for answer in one.answers)),
+                symmetry=one.symmetry,
+                full_states=one.full_states,
+                states=one.states,
+                transitions=one.transitions,
+                stuttering=one.stuttering,
+                depth=one.depth,
+                seconds=one.seconds,
+                cut=one.cut,
+                exhausted=one.exhausted,
+                first_look=one.first_look,
+                chance_missed=one.chance_missed,
+                resumed=one.resumed,
+                beyond=one.beyond,
+                disk_bytes=one.disk_bytes,
+                merged=one.postponed,
+            )
+            for one in (*run.earlier, run)
+        ]
+        return cls(
+            explorations=explorations,
+            diagnostics=list(run.diagnostics),
+            warnings=part.schema.types.warnings,
+            fired={f"{instance.component}.{instance.name}" for instance in run.fired},
+            marks=set(run.marks),
+            possible_marks=set(run.possible_marks),
+            assumptions=_promised_symmetry(part, run),
+            statistics=list(run.statistics),
+            engine=run.engine,
+            error=run.error,
+            interrupted=stopped_by(run.cut) is StoppedBy.USER,
+            peak_mib=peak_mib(),
+        )
+
+
+def _promised_symmetry(part: Compiled, run: EngineRun) -> list[str]:
+    """An assumption for each declared symmetry that was used: large sets of ids have too many orders to test."""
+    names = _declared(part, run, merged=True)
+    return [f"no function depends on the order of {name}s, as symmetric=[{name}] says" for name in names]
+
+
+def unused_symmetry(part: Compiled, run: EngineRun, options: Options) -> list[str]:
+    """A warning if the system declares a symmetry and the options allow it, but the search did not use it."""
+    names = _declared(part, run, merged=False)
+    if not names or not options.symmetry:
+        return []
+    if run.engine == "reference":
+        why = "only --engine learned merges states"
+    elif options.merge_at_once:
+        why = "the properties need every state, or the time ran out before"
+    else:
+        why = "merging states would take longer here; --symmetry on does it anyway"
+    return [f"symmetric=[{', '.join(names)}] was not used: {why}"]
+
+
+def _declared(part: Compiled, run: EngineRun, *, merged: bool) -> list[str]:
+    """The names of the declared id types that symmetry reduction used, or with `merged=False` did not use."""
+    used = {hint for one in (*run.earlier, run) for hint in one.merged}
+    return [getattr(hint, "__name__", str(hint)) for hint in part.system.symmetric if (hint in used) is merged]

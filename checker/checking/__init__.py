@@ -1,1 +1,0 @@
-"""The stages of a check: select the properties, search, and list the assumptions of the verdicts."""

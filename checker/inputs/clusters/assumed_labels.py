@@ -1,0 +1,130 @@
+"""Gives assumed nodes the labels that pods and their volumes require."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.workloads import FIELDS, Workload, template_of, with_template, workloads_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.manifests.names import LABEL_KEY
+
+LabelRequirement = tuple[str, tuple[str, ...]]
+"""The key of a node label and its allowed values."""
+
+MIN_DOMAINS = 2
+"""A topology key gets at least this many values, so that pods can spread."""
+
+
+def with_wanted_labels(topology: objects.Topology, manifests: objects.Manifests) -> objects.Topology:
+    """Add the labels that pods require to the workers, for example the label of a node pool."""
+    wanted: dict[str, dict[str, None]] = {}
+    for key, values in wanted_labels(manifests):
+        wanted.setdefault(key, {}).update(dict.fromkeys(values))
+    workers = [node for node in topology.nodes if node.role == "worker"] or topology.nodes
+    for key, domains in _topology_keys(manifests):
+        if LABEL_KEY(key) and key not in wanted and not any(key in node.labels for node in workers):
+            name = key.rpartition("/")[2]
+            wanted[key] = dict.fromkeys(f"{name}-{number}" for number in range(1, min(domains, len(workers)) + 1))
+    labelled = tuple(workers)
+    for key, found in wanted.items():
+        labelled = _with_label(labelled, key, list(found))
+    changed = {node.name: node for node in labelled}
+    return attrs.evolve(topology, nodes=tuple(changed.get(node.name, node) for node in topology.nodes))
+
+
+def contested_labels(manifests: objects.Manifests) -> frozenset[str]:
+    """The label keys for which workloads require different values. These mark node pools of unknown size."""
+    wanted: dict[str, set[frozenset[str]]] = {}
+    for spec in _pod_specs(manifests):
+        for key, values in _pod_requirements(spec):
+            wanted.setdefault(key, set()).add(frozenset(values))
+    return frozenset(key for key, found in wanted.items() if len(found) > 1 and key not in (HOSTNAME, ZONE))
+
+
+def without_labels(manifests: objects.Manifests, keys: Collection[str]) -> objects.Manifests:
+    """Remove the requirements on these node labels from all workloads."""
+
+    def term_without(term: objects.NodeSelectorTerm) -> objects.NodeSelectorTerm:
+        return attrs.evolve(term, match_expressions=tuple(e for e in term.match_expressions if e.key not in keys))
+
+    def indifferent(workload: Workload) -> Workload:
+        template = template_of(workload)
+        before = template.spec.required_node_affinity
+        terms = None if before is None else tuple(map(term_without, before))
+        if terms != before and not all(each.match_expressions or each.match_fields for each in terms or ()):
+            terms = None  # a term that asked for nothing else is met by every node
+        selector = {key: value for key, value in template.spec.node_selector.items() if key not in keys}
+        spec = attrs.evolve(template.spec, node_selector=selector, required_node_affinity=terms)
+        return with_template(workload, attrs.evolve(template, spec=spec))
+
+    changed: dict[str, Any] = {name: tuple(map(indifferent, getattr(manifests, name))) for name in FIELDS if keys}
+    return attrs.evolve(manifests, **changed)
+
+
+def _pod_requirements(spec: objects.PodSpec) -> Iterator[LabelRequirement]:
+    yield from ((key, (value,)) for key, value in spec.node_selector.items())
+    yield from _term_requirements(spec.required_node_affinity)
+
+
+def _pod_specs(manifests: objects.Manifests) -> Iterator[objects.PodSpec]:
+    """The specs of all pods, including those of Jobs and CronJobs."""
+    yield from (template_of(each).spec for each in workloads_of(manifests))
+    yield from (each.template.spec for each in manifests.jobs)
+    yield from (each.job.template.spec for each in manifests.cron_jobs)
+
+
+def _topology_keys(manifests: objects.Manifests) -> Iterator[tuple[str, int]]:
+    """The topology keys of hard spread constraints and pod affinity, each with the number of domains it needs."""
+    for spec in _pod_specs(manifests):
+        yield from ((each.topology_key, max(each.min_domains or 0, MIN_DOMAINS)) for each in hard_constraints(spec))
+        yield from ((each.topology_key, MIN_DOMAINS) for each in spec.required_pod_affinity)
+
+
+def wanted_labels(manifests: objects.Manifests) -> Iterator[LabelRequirement]:
+    """The labels without which some pod or its volume fits on no node."""
+    for spec in _pod_specs(manifests):
+        yield from _pod_requirements(spec)
+    claims = any(spec.claims for spec in _pod_specs(manifests))
+    if claims or any(each.volume_claim_templates for each in manifests.stateful_sets):
+        for volume in manifests.persistent_volumes:
+            yield from _term_requirements(volume.nodes)
+        for storage_class in manifests.storage_classes:
+            yield from _term_requirements(storage_class.allowed_nodes)
+
+
+def _term_requirements(terms: Sequence[objects.NodeSelectorTerm] | None) -> Iterator[LabelRequirement]:
+    """The requirements of the first term that can match. Terms are alternatives, so one is enough."""
+    possible = (each for each in terms or () if each.match_expressions or each.match_fields)
+    first = next((each for each in possible if all(map(is_well_formed, each.match_expressions))), None)
+    for requirement in first.match_expressions if first else ():
+        if requirement.operator in ("In", "Exists"):
+            yield requirement.key, requirement.values or ("",)
+        elif requirement.operator in ("Gt", "Lt"):
+            bound = int(requirement.values[0])
+            yield requirement.key, (str(bound + (1 if requirement.operator == "Gt" else -1)),)
+
+
+def _with_label(nodes: Sequence[objects.NodeSpec], key: str, wanted: Sequence[str]) -> tuple[objects.NodeSpec, ...]:
+    """Give the nodes the wanted values of a label.
+
+    Existing values are renamed if there are enough of them, so zones and host names stay distinct.
+    """
+    present = list(dict.fromkeys(node.labels[key] for node in nodes if key in node.labels))
+    missing = [value for value in wanted if value not in present]
+    if not missing:
+        return tuple(nodes)
+    free = [value for value in present if value not in wanted]
+    if len(missing) > len(free):
+        values = [wanted[number % len(wanted)] for number in range(len(nodes))]
+    else:
+        renamed = dict(zip(free, missing, strict=False))
+        values = [renamed.get(node.labels.get(key, ""), node.labels.get(key, "")) for node in nodes]
+    return tuple(
+        attrs.evolve(node, labels={**node.labels, key: value}) for node, value in zip(nodes, values, strict=True)
+    )

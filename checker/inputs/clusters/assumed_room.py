@@ -1,0 +1,51 @@
+"""Makes assumed nodes large enough for all pods."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.room import shortage
+from clusterproof.checker.inputs.clusters.workloads import replicas_of, template_of, workloads_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import pod_requests, room_of
+
+RESOURCES = ("cpu", "memory")
+MAX_POD_REQUESTS = {"cpu": 64_000, "memory": 2**40}
+"""Few machines have room for a pod of more than 64 cores or 1 TiB. It is probably a mistake, such as 100 for 100m."""
+
+
+def with_room(topology: objects.Topology, manifests: objects.Manifests) -> objects.Topology:
+    """Keep the nodes if all pods fit. Otherwise enlarge each node until it holds all pods, even during a rollout."""
+    pods = [(Counter(pod_requests(spec)), count) for spec, count in _pods(manifests)]
+    found = shortage(manifests, topology.nodes)
+    if (found is None or found.lost) and all(_fits(requests, node) for requests, _ in pods for node in topology.nodes):
+        return topology
+    wanted: Counter[str] = Counter()
+    for requests, count in pods:
+        if all(requests[name] <= limit for name, limit in MAX_POD_REQUESTS.items()):
+            wanted.update({name: 2 * count * amount for name, amount in requests.items()})
+    nodes = topology.nodes
+    while not all(_fits(wanted, node) for node in nodes):
+        nodes = tuple(attrs.evolve(node, allocatable=_larger(node, wanted)) for node in nodes)
+    return attrs.evolve(topology, nodes=nodes)
+
+
+def _larger(node: objects.NodeSpec, wanted: Counter[str]) -> dict[str, int]:
+    """Twice the CPU and memory of a node, plus the wanted devices such as GPUs."""
+    twice = {name: 2 * node.allocatable[name] for name in RESOURCES}
+    return {**node.allocatable, **{name: amount for name, amount in wanted.items() if "/" in name}, **twice}
+
+
+def _pods(manifests: objects.Manifests) -> Iterator[tuple[objects.PodSpec, int]]:
+    """The pod spec of each workload and Job, with the most pods that one node may have to run."""
+    yield from ((template_of(each).spec, replicas_of(each) or 1) for each in workloads_of(manifests))
+    jobs = (*manifests.jobs, *(each.job for each in manifests.cron_jobs))
+    yield from ((each.template.spec, each.parallelism) for each in jobs)
+
+
+def _fits(requests: Counter[str], node: objects.NodeSpec) -> bool:
+    room = room_of(node)
+    return all(amount <= room.get(name, 0) for name, amount in requests.items() if name in RESOURCES or "/" in name)

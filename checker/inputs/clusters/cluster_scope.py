@@ -1,0 +1,152 @@
+"""Turns a request into the scope of a check: faults, user actions and the behaviour of the cluster."""
+
+from __future__ import annotations
+
+import attrs
+
+from clusterproof.checker.inputs.clusters import node_pools
+from clusterproof.checker.inputs.clusters.inputs import Inputs, modelled
+from clusterproof.checker.inputs.clusters.parameters import SIZES
+from clusterproof.checker.inputs.clusters.traffic import DELAYS, TIMES, traffic_of
+from clusterproof.checker.inputs.clusters.user_actions import IMMORTAL_NAMESPACES, user_actions
+from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.python_targets import checked_choice
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.startup import DEFAULT, startup_seconds
+from clusterproof.components import unbounded
+from clusterproof.models.kubernetes.api import Topology
+from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, FaultBudget, Scope
+from clusterproof.models.kubernetes.components import user_commands
+from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
+from clusterproof.models.kubernetes.manifests.limits import REPLACED_TWICE
+from clusterproof.models.kubernetes.setup.constants.autoscalers import build_autoscalers
+from clusterproof.models.kubernetes.state.names import qualified
+from clusterproof.models.kubernetes.state.scope import SchedulerChoice
+from clusterproof.properties.catalogue import NEED_DELAYS
+
+DRAIN_FLAGS = ("ignore_daemonsets", "delete_emptydir_data", "force")
+"""The flags of `kubectl drain`. Each is on unless its setting is false."""
+SETTINGS = (
+    "timing",
+    "start",
+    "kubernetes_version",
+    "control_plane",
+    "workers",
+    "zones",
+    *SIZES,
+    *DRAIN_FLAGS,
+    "scheduler",
+    "startup",
+    DELAYS,
+    *TIMES,
+    "dependencies",
+    *node_pools.SETTINGS,
+)
+SCHEDULERS = ("any-feasible-node", "highest-score")
+STARTS = ("deployed", "apply", "sampled")
+
+POD_REPLACING_ACTIONS = ("apply", "delete", "drain", "rollout", "rollout_undo")
+"""Actions of the user after which new pods replace others."""
+
+
+def refuse_unknown_settings(request: Request) -> None:
+    """Raise UsageError for an unknown setting. Keys with a slash are parameters of objects, and are checked later."""
+    for key in request.settings:
+        if key not in SETTINGS and "/" not in key:
+            raise unknown("setting", key, SETTINGS, request.place("scope", key))
+
+
+def cluster_scope(request: Request, inputs: Inputs) -> Scope:
+    """The scope that a request asks for. Raises UsageError for unknown names and values."""
+    faults: dict[str, FaultBudget] = {}
+    for name, choice in request.faults.items():
+        if name not in FAULTS:
+            raise unknown("fault", name, FAULTS, request.place("faults", name))
+        if not choice.heals and name not in HEALS:
+            raise UsageError(f"{request.place('faults', name)}: {name} never heals; leave heals out")
+        budget = unbounded if choice.budget == "unbounded" else choice.budget
+        faults[name] = FaultBudget(budget=budget, heals=choice.heals)
+    settings = request.settings
+    flags = {
+        flag: checked_choice(request, flag, settings.get(flag, "true"), ("true", "false")) == "true"
+        for flag in DRAIN_FLAGS
+    }
+    allowed = user_actions(request.actions, _object_names(inputs), **flags)
+    if _may_replace_twice(request):
+        allowed["user_actions"] = attrs.evolve(allowed["user_actions"], pods_per_replica=REPLACED_TWICE)
+    needs_delays = not NEED_DELAYS.isdisjoint(map(dashed, request.properties))
+    return Scope(
+        faults=faults,
+        timing=checked_choice(request, "timing", settings.get("timing", "timed"), ("timed", "untimed")),
+        start=checked_choice(request, "start", settings.get("start", "deployed"), STARTS),
+        scheduler=_scheduler(request, inputs.topology),
+        startup_seconds=_startup_seconds(request),
+        traffic=traffic_of(request, inputs.applied, default_on=needs_delays),
+        as_in_first_release=request.older,
+        reductions=request.reductions,
+        **allowed,
+    )
+
+
+def _may_replace_twice(request: Request) -> bool:
+    """Whether pods may be replaced while others are still being replaced, by two actions or by one and a lost node.
+
+    Traces of older versions have no names for so many pods.
+    """
+    replacing = sum(choice.budget for choice in request.actions if choice.action in POD_REPLACING_ACTIONS)
+    lost = "crash-node" in request.faults and bool(request.actions)
+    return not request.older and (lost or replacing > 1)
+
+
+def _object_names(inputs: Inputs) -> dict[str, list[str]]:
+    """The names that commands accept, by kind. Pods are missing because their names are not known in advance."""
+    nodes = inputs.topology.nodes
+    return {
+        **{kind: _names(inputs, kind) for kind in user_commands.API_KINDS if kind != "Pod"},
+        user_commands.NAMESPACE: _namespaces(inputs),
+        user_commands.SCALED: _autoscaled_workloads(inputs),
+        user_commands.NODE: [node.name for node in nodes],
+        user_commands.CONTROL_PLANE_NODE: [node.name for node in nodes if node.role == "control-plane"],
+        user_commands.WORKER: [node.name for node in nodes if node.role == "worker"],
+    }
+
+
+def _scheduler(request: Request, topology: Topology) -> SchedulerChoice:
+    """How the scheduler chooses among the feasible nodes."""
+    given: SchedulerChoice = checked_choice(
+        request, "scheduler", request.settings.get("scheduler", SCHEDULERS[0]), SCHEDULERS
+    )
+    why = why_not_scored(len(topology.nodes), topology.kubernetes_version)
+    if given == "highest-score" and why:
+        place = request.place("scope", "scheduler") or f"--set scheduler={given}"
+        raise UsageError(f"{place}: {why}; write any-feasible-node")
+    return given
+
+
+def _startup_seconds(request: Request) -> int:
+    """The seconds that a container needs before it listens, unless its workload has its own setting."""
+    text = request.settings.get("startup", DEFAULT)
+    return startup_seconds(text, request.place("scope", "startup") or f"--set startup={text}")
+
+
+def _namespaces(inputs: Inputs) -> list[str]:
+    """The namespaces that contain something and can be deleted."""
+    found = (each.metadata.namespace for manifests in inputs.applied for _, each in modelled(manifests))
+    return [name for name in dict.fromkeys(found) if name and name not in IMMORTAL_NAMESPACES]
+
+
+def _autoscaled_workloads(inputs: Inputs) -> list[str]:
+    """The workloads with a HorizontalPodAutoscaler, such as deployment/web."""
+    targets = (each.target for each in build_autoscalers(inputs.applied).values())
+    return list(dict.fromkeys(f"{kind.lower()}/{name}" for kind, name in targets))
+
+
+def _names(inputs: Inputs, kind: str) -> list[str]:
+
+    found = [
+        qualified(each.metadata.namespace, each.metadata.name)
+        for manifests in inputs.applied
+        for each_kind, each in modelled(manifests)
+        if each_kind == kind
+    ]
+    return list(dict.fromkeys(found))

@@ -1,0 +1,61 @@
+"""Dependencies in `check` and `explore`, where they are off unless the user asks for them."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import attrs
+
+from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
+from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
+from clusterproof.checker.inputs.clusters.dependencies.modelled import needs_of, with_needs
+from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.targets.python_targets import checked_choice
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.models.kubernetes import api as objects
+
+SETTING = "dependencies"
+_MERGED_FIELDS = (
+    "deployments",
+    "stateful_sets",
+    "daemon_sets",
+    "replica_sets",
+    "pods",
+    "services",
+    "written",
+    "omitted",
+)
+
+
+def with_dependencies(inputs: Inputs, request: Request) -> Inputs:
+    """Add the needs of probes and of start-up to the inputs. If the setting is off, list them as assumptions.
+
+    All versions of a workload get the needs of the last one, so that a need alone starts no rollout.
+    """
+    switch = request.settings.get(SETTING, "off")
+    is_on = checked_choice(request, SETTING, {"true": "on", "false": "off"}.get(switch, switch), ("on", "off")) == "on"
+    parts: dict[str, Any] = {
+        name: tuple(each for one in inputs.applied for each in getattr(one, name)) for name in _MERGED_FIELDS
+    }
+    everything = objects.Manifests(**parts)
+    found = find_dependencies(everything, request, with_guesses=False)
+    needs = needs_of(everything, found, {})
+    if not is_on:
+        unmet = (f"{name} has what its probes and its start need, unless you --set {SETTING}=on" for name in needs)
+        return attrs.evolve(inputs, assumed=(*inputs.assumed, *map(SpecificAssumption, unmet)))
+    assumed = [
+        "a needed Service is away for all pods at once, and only while it answers no connection",
+        *map(SpecificAssumption, found.warnings),
+    ]
+    if request.settings.get("start") != "apply":
+        assumed.append("pods had what they need while the cluster was deployed; --start apply checks that, too")
+    assumed += [
+        SpecificAssumption(
+            f"{each.workload} answers without {each.service}, because only the drill follows needs for requests"
+        )
+        for each in found.edges
+        if each.purpose is Purpose.REQUESTS
+    ]
+    applied = tuple(with_needs(each, needs) for each in inputs.applied)
+    return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, *assumed))

@@ -1,0 +1,152 @@
+"""Finds all dependencies in manifests, and applies the user's declarations, which confirm or reject them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from attrs import Factory
+
+from clusterproof.checker.inputs.clusters.dependencies.containers import named_by_containers
+from clusterproof.checker.inputs.clusters.dependencies.declarations import QUORUM, Declaration, declarations
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
+from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts
+from clusterproof.checker.inputs.clusters.dependencies.infrastructure import (
+    dns_service,
+    needs_of_dns,
+    needs_of_registries,
+    needs_of_webhooks,
+)
+from clusterproof.checker.inputs.clusters.dependencies.namesakes import namesakes
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
+from clusterproof.checker.inputs.targets.errors import unknown
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.components.prober import probes_of
+from clusterproof.models.kubernetes.decisions.selectors import matches_labels
+from clusterproof.models.kubernetes.manifests.written import WrittenObject
+from clusterproof.models.kubernetes.state.names import qualified
+
+
+@frozen(kw_only=True)
+class Dependencies:
+    """The dependencies of all workloads in some manifests."""
+
+    edges: tuple[Dependency, ...] = ()
+    """One edge for each workload, Service and purpose. A certain edge replaces a guess."""
+    services_of: Mapping[str, Sequence[str]] = Factory(dict)
+    """The Services that select each workload."""
+    declared: frozenset[tuple[str, str]] = frozenset()
+    """The (workload, Service) pairs that the user has declared or rejected."""
+    needs_quorum: Mapping[str, bool] = Factory(dict)
+    """Whether readiness needs a quorum, for each workload that declares it."""
+    warnings: tuple[str, ...] = ()
+    """A line for each declaration that has no effect."""
+
+
+def find_dependencies(manifests: objects.Manifests, request: Request, *, with_guesses: bool = True) -> Dependencies:
+    """The dependencies in manifests and in the check file. Raises UsageError for a wrong declaration."""
+    workloads = {full_name(each): each for each in workloads_of(manifests)}
+    written = {name: each for each in manifests.written if (name := _name(each)) in workloads}
+    hosts, own = Hosts(manifests.services), _services_of(manifests)
+    is_partial = bool(request.namespace or manifests.omitted)
+    declared = _ResolvedDeclarations(workloads, hosts, [*map(service_name, manifests.services)])
+    for each in declarations(written, request, is_partial=is_partial):
+        declared.add(each)
+    named = [*named_by_containers(written, manifests.written, hosts, own, with_guesses=with_guesses)]
+    by_name = namesakes(manifests, workloads, {each.service for each in named if each.purpose is Purpose.REQUESTS})
+    named += (each for each in by_name if each.workload in written and each.service not in own[each.workload])
+    calls = [*declared.edges(), *filter(declared.keeps, named)]
+    dns = dns_service(manifests)
+    clients = {name: each for name, each in written.items() if dns not in own[name]}
+    implicit = [*needs_of_dns(dns, calls, clients), *needs_of_webhooks(manifests)]
+    implicit += needs_of_registries(manifests, hosts)
+    edges = _merged([*calls, *filter(declared.keeps, implicit)])
+    return Dependencies(
+        edges=tuple(each for each in edges if each.is_certain or with_guesses),
+        services_of=own,
+        declared=frozenset(declared.pairs),
+        needs_quorum=declared.quorums,
+        warnings=tuple(declared.warnings),
+    )
+
+
+def _name(written: WrittenObject) -> str:
+    return f"{written.kind}/{qualified(written.metadata.namespace, written.metadata.name)}"
+
+
+def _services_of(manifests: objects.Manifests) -> dict[str, list[str]]:
+    index = WorkloadIndex(workloads_of(manifests))
+    found: dict[str, list[str]] = {full_name(each): [] for each in index.workloads}
+    for service in manifests.services:
+        labels = service.selector if service.type != "ExternalName" else None
+        selector = objects.LabelSelector(match_labels=labels) if labels else None
+        for workload in index.candidates(service.metadata.namespace, selector):
+            if any(matches_labels(labels or {}, each) for each in labels_of_pods(workload)):
+                found[full_name(workload)].append(service_name(service))
+    return found
+
+
+def _merged(found: Iterable[Dependency]) -> Iterable[Dependency]:
+    """Keep one edge for each purpose. At start-up, an init container or probe is more precise than a declaration."""
+    best: dict[tuple[str, str, Purpose], Dependency] = {}
+    for each in found:
+        known = best.setdefault((each.workload, each.service, each.purpose), each)
+        is_more_precise = (
+            known.origin is Origin.DECLARED and each.purpose is Purpose.START and each.origin is not Origin.WEBHOOK
+        )
+        if each.is_certain and (is_more_precise or not known.is_certain):
+            best[each.workload, each.service, each.purpose] = each
+    return best.values()
+
+
+class _ResolvedDeclarations:
+    """The declarations, resolved to Services. A later one for the same pair replaces the earlier one."""
+
+    def __init__(self, workloads: Mapping[str, Workload], hosts: Hosts, services: Sequence[str]) -> None:
+        self._workloads, self._hosts, self._services = workloads, hosts, services
+        self.pairs: dict[tuple[str, str], Declaration] = {}
+        self.quorums: dict[str, bool] = {}
+        self.warnings: list[str] = []
+
+    def add(self, declaration: Declaration) -> None:
+        """Record a declaration, or a warning that says why it has no effect."""
+        workload = self._workloads[declaration.workload]
+        *namespace, name = declaration.service.removeprefix("Service/").split("/")
+        service = self._hosts.service(name, namespace[-1] if namespace else workload.metadata.namespace)
+        if service is not None:
+            self.pairs[declaration.workload, service_name(service)] = declaration
+        elif declaration.service == QUORUM:
+            self.quorums[declaration.workload] = Purpose.READINESS in declaration.purposes
+        elif declaration.purposes:
+            known = [each.partition("/")[2] for each in self._services]
+            missing = str(unknown("Service", declaration.service, known))
+            self._warn(declaration, f"needs a Service that is assumed to answer, because {missing}")
+        spec = template_of(workload).spec
+        probes = {Purpose.READINESS: probes_of(spec, "readiness"), Purpose.LIVENESS: probes_of(spec, "liveness")}
+        for purpose in declaration.purposes:
+            if purpose in probes and not probes[purpose]:
+                self._warn(declaration, f"has no {purpose.value} probe that could ask {declaration.service}")
+
+    def _warn(self, declaration: Declaration, text: str) -> None:
+        self.warnings.append(f"{declaration.source}: {declaration.workload} {text}{'' if text.endswith('?') else '.'}")
+
+    def edges(self) -> Iterator[Dependency]:
+        """The declared dependencies."""
+        for (workload, service), declaration in self.pairs.items():
+            for purpose in declaration.purposes:
+                yield Dependency(
+                    workload=workload,
+                    service=service,
+                    purpose=purpose,
+                    origin=Origin.DECLARED,
+                    is_certain=True,
+                    evidence="declared",
+                    source=declaration.source,
+                )
+
+    def keeps(self, found: Dependency) -> bool:
+        """Whether a discovered dependency stays. A declaration overrides guesses, and `nothing` overrides all."""
+        declaration = self.pairs.get((found.workload, found.service))
+        return declaration is None or (found.is_certain and bool(declaration.purposes))

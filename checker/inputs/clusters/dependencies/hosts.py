@@ -1,0 +1,150 @@
+"""Finds the Services that a text names as hosts.
+
+Source of the names: https://kubernetes.io/docs/concepts/services-networking/dns-pod-service/
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api as objects
+
+_NAME = re.compile(r"(?<![\w.$-])[a-z0-9][a-z0-9.-]{0,252}(?![\w.-])", re.ASCII)
+_IN_URL = re.compile(r"(?:(?<!file:)//|dns:///|:\S*@|/dev/tcp/|tcp\()\Z")
+_PORT = re.compile(r":(\d{1,5}(?![\w.-])|\$)")
+_KEY = re.compile(r"""([\w.-]+)["']?[ \t]*[:= \t][ \t\["']*\Z""")
+_HOST_KEY = re.compile(
+    r"^-h$|(?:host(?:name)?|addr(?:ess)?|server|endpoint|broker|backend|upstream|seed|node|ur[il]|svc|proxy_pass)e?s?$"
+    r"|(?<!otel.)(?<!dd.)service$",
+    re.IGNORECASE,
+)
+"""The names of settings whose value is a host, also if it is a bare word."""
+_NOT_NEEDED = re.compile(
+    r"cors|origin|redirect|callback|no_?proxy|allowed|trusted|advertis|public|otel|otlp|jaeger|zipkin|tracing|statsd"
+    r"|sentry|telemetry|pushgateway|collector",
+    re.IGNORECASE,
+)
+"""The names of settings that allow a caller, or that say where telemetry goes: requests work without these."""
+_COMMENT = re.compile(r"^[ \t]*(?:#|//|;).*", re.MULTILINE)
+_CONTEXT = 80
+
+_CLIENTS = re.compile(
+    r"nc|ncat|netcat|telnet|curl|wget|grpcurl|grpc.health.probe|pg_isready|psql|mysql(?:admin)?|mariadb(?:-admin)?"
+    r"|(?:redis|valkey)-cli|mongo(?:sh)?|cqlsh|sqlcmd|dockerize|wait4x|wait.?for[\w.-]*|kafka-topics(?:\.sh)?"
+)
+"""Programs that fail unless the host that they are given answers."""
+_LOOKUPS = re.compile(r"nslookup|dig|getent|host")
+"""Programs that only query DNS. A Service with a cluster IP resolves even while it has no pods."""
+_BEFORE_PROGRAM = re.compile(r"until|while|if|then|do|else|exec|eval|timeout|env|busybox|!|\[\[?|-\S*|\d+s?|\w+=\S*|")
+_NO_HOST_FLAG = re.compile(r"(?<!\S)(?:-[UudanD]|--(?:user(?:name)?|dbname|database|pass(?:word)?))[ =]+[\"']?\Z")
+_OWN_NAMESPACE = re.compile(r"\$\(cat /[\w./]{0,80}/namespace\)")
+_SEPARATOR = re.compile(r"[|`]|&&|\$\(")
+_IGNORES_FAILURE = re.compile(rf"\|\|\s*(?:true|:|exit 0|echo|{_CLIENTS.pattern})(?!\w)")
+"""Matches a command whose failure is ignored, or that falls back to another host."""
+_STOPS_ON_FAILURE = re.compile(r"(?:set|sh) -[a-z]{0,8}e|errexit|exit [1-9$]|\bbreak\b")
+"""Without one of these, a shell goes on after a command has failed."""
+_LOOP = re.compile(r"\b(?:until|while)\b|wait.?for|wait4x")
+
+
+@frozen
+class Call:
+    """A connection from a script to a Service."""
+
+    service: objects.Service
+    is_certain: bool
+    """Whether a known client program connects, and the script does not ignore its failure."""
+
+
+class Hosts:
+    """The Services of a cluster by their names in DNS."""
+
+    def __init__(self, services: Iterable[objects.Service]) -> None:
+        self._services = {(each.metadata.namespace, each.metadata.name): each for each in services}
+
+    def service(self, host: str, namespace: str) -> objects.Service | None:
+        """The Service that a host name means in a namespace, also through an ExternalName or the name of a pod."""
+        found = self._resolved(host, namespace)
+        if found is not None and found.type == "ExternalName":
+            found = self._resolved(found.external_name, namespace) if ".svc" in found.external_name else None
+        return found
+
+    def _resolved(self, host: str, namespace: str) -> objects.Service | None:
+        labels = host.rstrip(".").split(".")
+        if "svc" in labels[2:]:
+            end = labels.index("svc", 2)
+            return self._services.get((labels[end - 1], labels[end - 2]))
+        of_pod = len(labels) > 1 and labels[0].rpartition("-")[2].isdecimal()
+        for name, *rest in (labels, labels[1:]) if of_pod else (labels,):
+            found = self._services.get((rest[0] if rest else namespace, name)) if len(rest) < 2 else None
+            if found is not None:
+                return found
+        return None
+
+    def named(self, key: str, text: str, namespace: str) -> Iterator[objects.Service]:
+        """The Services that appear as hosts in the value of a setting or in a file."""
+        if _NOT_NEEDED.search(key) or "scrape_configs" in text:
+            return
+        text = _COMMENT.sub("", text)
+        for match, service in self._matches(text, namespace):
+            before = text[max(match.start() - _CONTEXT, 0) : match.start()].rpartition("\n")[2]
+            inner = _KEY.search(before)
+            is_whole = match[0] in (each.strip() for each in text[:_CONTEXT].split(","))
+            name = key if is_whole else inner[1] if inner else ""
+            is_host = _is_host(match, before, service) or _HOST_KEY.search(name)
+            if is_host and not _NOT_NEEDED.search(before.rpartition(" -")[2]):
+                yield service
+
+    def called(self, script: str, namespace: str) -> Iterator[Call]:
+        """The Services that a script connects to, or at least names as hosts."""
+        script = _COMMENT.sub("", _OWN_NAMESPACE.sub(namespace, script)).replace("\\\n", " ")
+        statements, stops_on_failure = re.split(r"[\n;]", script.rstrip("; \n")), _STOPS_ON_FAILURE.search(script)
+        for number, statement in enumerate(statements, 1):
+            sets_exit_code = stops_on_failure or number == len(statements) or waits(statement)
+            is_certain = bool(sets_exit_code) and not _IGNORES_FAILURE.search(statement)
+            for command in _SEPARATOR.split(statement):
+                words = (word.strip("\"'(") for word in command.split())
+                program = next((word for word in words if not _BEFORE_PROGRAM.fullmatch(word)), "").rpartition("/")[2]
+                yield from self._called(program, command, namespace, is_certain=is_certain)
+
+    def _called(self, program: str, command: str, namespace: str, *, is_certain: bool) -> Iterator[Call]:
+        is_lookup = _LOOKUPS.fullmatch(program)
+        if not (is_lookup or _CLIENTS.fullmatch(program) or "/dev/tcp/" in command):
+            named = () if program in ("echo", "printf") else self.named("", command, namespace)
+            yield from (Call(service, is_certain=False) for service in named)
+            return
+        start = command.find(program) + len(program) if "/dev/tcp/" not in command else 0
+        hosts, words = list[objects.Service](), list[objects.Service]()
+        for match, service in self._matches(command, namespace):
+            before = command[max(match.start() - _CONTEXT, 0) : match.start()]
+            key = _KEY.search(before)
+            if _is_host(match, before, service) or (key and _HOST_KEY.search(key[1])):
+                hosts.append(service)
+            elif match.start() > start and before.rstrip("\"'").endswith(" ") and not _NO_HOST_FLAG.search(before):
+                words.append(service)
+        takes_a_word = not re.search(r"sql|pg_|maria|-cli|mongo", program)  # for these a bare word is a database
+        for service in hosts or (words if takes_a_word else ()):
+            yield Call(service, is_certain=is_certain and (not is_lookup or service.cluster_ip == "None"))
+
+    def _matches(self, text: str, namespace: str) -> Iterator[tuple[re.Match[str], objects.Service]]:
+        for match in _NAME.finditer(text):
+            service = self.service(match[0], namespace)
+            if service is not None:
+                yield match, service
+
+
+def waits(script: str) -> bool:
+    """Whether a script tries again until it succeeds, instead of failing."""
+    return bool(_LOOP.search(script))
+
+
+def _is_host(match: re.Match[str], before: str, service: objects.Service) -> bool:
+    """Whether a name can only be a host: it has a domain, it is in a URL, or a port of the Service follows."""
+    after = match.string[match.end() : match.end() + _CONTEXT]
+    if re.match(r"://|(?::[^\s/@,]*)?@", after):  # the scheme or the user of a URL
+        return False
+    port = _PORT.match(after)
+    ports = {"$", *(str(number) for each in service.ports for number in (each.port, each.target_port))}
+    has_port = port is not None and (port[1] in ports or not service.ports) and not before.endswith("/")
+    return ".svc" in match[0] or has_port or bool(_IN_URL.search(before))

@@ -1,0 +1,83 @@
+"""Turns certain dependencies of probes and of start-up into the needs that the model simulates."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Mapping
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
+from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.workloads import (
+    FIELDS,
+    Workload,
+    full_name,
+    template_of,
+    with_template,
+    workloads_of,
+)
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.needs import Effect, Need
+
+_PROBE_EFFECTS: Mapping[Purpose, Effect] = {Purpose.READINESS: "readiness", Purpose.LIVENESS: "liveness"}
+_START_EFFECTS: Mapping[Origin, Effect] = {
+    Origin.DECLARED: "exits",
+    Origin.PROBE: "startup",
+    Origin.WAITING_INIT_CONTAINER: "init-waits",
+    Origin.FAILING_INIT_CONTAINER: "init-fails",
+}
+"""Webhooks have no entry, because the model's admission calls them anyway."""
+_QUORUM_PROBES = re.compile(r"cockroach\S* /health\?ready=1|etcd\S* /(?:health|readyz)")
+"""The images and paths of readiness probes that fail without a quorum.
+
+Sources: cockroachdb/cockroach-operator#262, etcd-io/etcd#16784
+"""
+
+
+def effect_of(dependency: Dependency) -> Effect | None:
+    """The effect of a dependency in the model; None if the model ignores it."""
+    if not dependency.is_certain:
+        return None
+    is_start = dependency.purpose is Purpose.START
+    return _START_EFFECTS.get(dependency.origin) if is_start else _PROBE_EFFECTS.get(dependency.purpose)
+
+
+def readiness_needs_quorum(workload: Workload, dependencies: Dependencies) -> bool:
+    """Whether the pods of a StatefulSet are ready only while most of them run: declared, or by a known probe."""
+    if not isinstance(workload, objects.StatefulSet) or workload.replicas < 2:
+        return False
+    probed = ((each.image.rpartition("/")[2], each.readiness_probe) for each in workload.template.spec.containers)
+    is_known = any(probe and _QUORUM_PROBES.fullmatch(f"{image} {probe.path}") for image, probe in probed)
+    return dependencies.needs_quorum.get(full_name(workload), is_known)
+
+
+def needs_of(
+    manifests: objects.Manifests, dependencies: Dependencies, quorums: Mapping[str, int]
+) -> Mapping[str, tuple[Need, ...]]:
+    """The needs of each workload that has any. quorums: how many pods a workload or Service needs to answer."""
+    found: defaultdict[str, list[Need]] = defaultdict(list)
+    for each in dependencies.edges:
+        if (effect := effect_of(each)) is not None:
+            pods = quorums.get(each.service, 1)
+            found[each.workload].append(Need(target=each.service, effect=effect, pods=pods, container=each.container))
+    for workload in workloads_of(manifests):
+        if isinstance(workload, objects.StatefulSet) and readiness_needs_quorum(workload, dependencies):
+            name = full_name(workload)
+            pods = quorums.get(name, workload.replicas // 2 + 1)
+            found[name].append(Need(target=name, effect="readiness", pods=pods))
+    return {name: tuple(needs) for name, needs in found.items()}
+
+
+def with_needs(manifests: objects.Manifests, needs: Mapping[str, tuple[Need, ...]]) -> objects.Manifests:
+    """Add the needs to the pod templates of their workloads."""
+
+    def changed(workload: Workload) -> Workload:
+        if full_name(workload) not in needs:
+            return workload
+        template = template_of(workload)
+        spec = attrs.evolve(template.spec, needs=needs[full_name(workload)])
+        return with_template(workload, attrs.evolve(template, spec=spec))
+
+    return attrs.evolve(manifests, **{field: tuple(map(changed, getattr(manifests, field))) for field in FIELDS})  # type: ignore[arg-type]  # each field keeps its kind

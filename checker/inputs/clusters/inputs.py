@@ -1,0 +1,216 @@
+"""Reads the description of a cluster: manifests and nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
+from types import MappingProxyType
+from typing import Any
+
+import attrs
+
+from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_labels
+from clusterproof.checker.inputs.clusters.assumed_room import with_room
+from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
+from clusterproof.checker.inputs.clusters.parameters import (
+    SIZES,
+    with_node_size,
+    with_parameters,
+    with_workers,
+    with_zones,
+)
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.omissions import choices, sentence
+from clusterproof.checker.inputs.targets.programs import STANDARD_INPUT
+from clusterproof.checker.inputs.targets.python_targets import checked_choice
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.stages import stage
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Manifests, Topology
+from clusterproof.models.kubernetes.api.versions import known_version
+from clusterproof.models.kubernetes.manifests.load import load_manifests
+from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
+from clusterproof.models.kubernetes.manifests.node_list import load_nodes, read_nodes
+from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
+from clusterproof.models.kubernetes.manifests.topology import load_topology
+
+CONTROL_PLANES = ("kind", "managed")
+LONG_TEXT = 4 * 2**20
+"""Reading this many characters takes about a second."""
+MAX_ASSUMED = 5
+"""A check assumes at most this many workers."""
+
+
+@frozen(kw_only=True)
+class Inputs:
+    """The manifests and the nodes of a cluster."""
+
+    applied: tuple[Manifests, ...]
+    """The manifests that kubectl applies, in order."""
+    topology: Topology
+    assumed: tuple[str, ...] = ()
+    """The assumptions about nodes and dependencies, as lines for the report."""
+
+
+def read_inputs(
+    request: Request,
+    custom: Mapping[tuple[str, str], Any] = MappingProxyType({}),
+    *,
+    keep_going: bool = False,
+    operator_kinds: Table = MappingProxyType({}),
+) -> Inputs:
+    """Read the manifests and the nodes. Raises UsageError or ManifestError, each with one line.
+
+    custom: the readers for custom kinds.
+    keep_going: leave out the objects that Kubernetes would refuse, instead of failing.
+    """
+    _announce_reading(request)
+    topology = read_topology(request)
+    later = [choice for choice in request.actions if choice.action == "apply"]
+    if len(later) > 1:
+        raise UsageError(f"{later[1].place}: one apply per check; put the manifests into one file or directory")
+    applied = [
+        load_manifests(
+            paths,
+            custom=custom,
+            namespace=request.namespace,
+            texts=request.texts,
+            rendered=request.rendered,
+            keep_going=keep_going,
+            operator_kinds=operator_kinds,
+        )
+        for paths in (request.manifests, *([c.object_name] for c in later))
+    ]
+    applied = with_parameters(applied, request)
+    applied[0] = attrs.evolve(
+        applied[0], warnings=(*request.warnings, *applied[0].warnings), omitted=(*request.omitted, *applied[0].omitted)
+    )
+    if not any(modelled(applied[0])) and not (keep_going and applied[0].omitted):
+        others = [
+            f"{other.kind}/{other.metadata.name} ({other.api_version}) is not modelled" for other in applied[0].others
+        ]
+        raise _nothing_to_check(request, (*map(sentence, applied[0].omitted), *applied[0].warnings, *others))
+    return Inputs(applied=tuple(applied), topology=topology)
+
+
+def _announce_reading(request: Request) -> None:
+    size = sum(map(len, request.texts.values()))
+    for name in {*request.manifests, request.nodes} - request.texts.keys():
+        with suppress(OSError, ValueError):  # its reader will say what is wrong
+            size += Path(name).stat().st_size
+    is_long = size >= LONG_TEXT
+    stage(f"reading {size >> 20} MiB" if is_long else "reading", is_long=is_long)
+
+
+def with_enough_workers(inputs: Inputs, request: Request) -> tuple[Inputs, Request]:
+    """Add workers until the rules that separate pods can be met, unless the user describes the nodes.
+
+    Nothing changes if more than MAX_ASSUMED are needed, because every worker makes a check longer.
+    """
+    present = sum(node.role == "worker" for node in inputs.topology.nodes)
+    needed = max(workers_and_zones(inputs.applied[0], spare=0))
+    if request.nodes or request.cluster or "workers" in request.settings or not present < needed <= MAX_ASSUMED:
+        return inputs, request
+    request = attrs.evolve(request, settings={**request.settings, "workers": str(needed)})
+    assumed = SpecificAssumption(
+        "number of workers: unknown without --workers, so there are enough for pods that keep apart"
+    )
+    return attrs.evolve(inputs, topology=read_topology(request), assumed=(*inputs.assumed, assumed)), request
+
+
+def with_assumed_nodes(inputs: Inputs, request: Request) -> Inputs:
+    """Give the nodes the capacity and the labels that pods require, unless the user describes them."""
+    topology, manifests, assumed = inputs.topology, inputs.applied[0], [*inputs.assumed]
+    if not (request.nodes or SIZES.keys() & request.settings.keys()):
+        larger = with_room(topology, manifests)
+        if larger != topology:
+            assumed.append(
+                SpecificAssumption("size of the nodes: unknown without --nodes, so each has room for all pods")
+            )
+        topology = larger
+    if not (request.nodes or request.cluster):
+        labelled = with_wanted_labels(topology, manifests)
+        new: dict[str, set[str]] = {}
+        for old, node in zip(topology.nodes, labelled.nodes, strict=True):
+            for key, value in node.labels.items() - old.labels.items():
+                new.setdefault(key, set()).add(value)
+        labels = ", ".join(f"{key}={'|'.join(sorted(values))}" for key, values in sorted(new.items()))
+        if labels:
+            why = "unknown without --cluster or --nodes, so they have those that pods ask for"
+            assumed.append(SpecificAssumption(f"labels of the workers: {why}: {labels}"))
+        topology = labelled
+    return attrs.evolve(inputs, topology=topology, assumed=tuple(assumed))
+
+
+def _nothing_to_check(request: Request, skipped: Sequence[str]) -> UsageError:
+    files = ", ".join("standard input" if name == STANDARD_INPUT else name for name in request.manifests)
+    where = f" in namespace {request.namespace}" if request.namespace else ""
+    why = f"; {skipped[0].removesuffix('.')}" if skipped else ""
+    return UsageError(f"{files}: nothing{where} that can be checked, such as a Deployment{why}")
+
+
+def read_topology(request: Request) -> Topology:
+    """The nodes, from a file or from the settings."""
+    given = checked_choice(request, "control_plane", request.settings.get("control_plane", "kind"), CONTROL_PLANES)
+    version = _version(request)
+    if request.nodes in request.texts:
+        topology = read_nodes(request.texts[request.nodes], request.nodes, version)
+    elif request.nodes:
+        topology = load_nodes(request.nodes, version)
+    elif request.cluster or given == "kind":
+        topology = load_topology(request.cluster or None)
+    else:
+        topology = managed_topology()
+    topology = with_node_size(with_zones(with_workers(topology, request), request), request)
+    return attrs.evolve(topology, kubernetes_version=version or topology.kubernetes_version)
+
+
+def _version(request: Request) -> str:
+    """The requested version of Kubernetes; empty if there is none."""
+    text = request.settings.get("kubernetes_version")
+    if text is None:
+        return ""
+    try:
+        return known_version(text)
+    except ValueError as error:
+        place = request.place("scope", "kubernetes_version") or f"--set kubernetes_version={text}"
+        raise UsageError(f"{place}: {error}") from None
+
+
+def modelled(manifests: Manifests) -> list[tuple[str, Any]]:
+    """The objects that are modelled, each with its kind."""
+    kinds = (
+        ("Deployment", manifests.deployments),
+        ("ReplicaSet", manifests.replica_sets),
+        ("StatefulSet", manifests.stateful_sets),
+        ("DaemonSet", manifests.daemon_sets),
+        ("Job", manifests.jobs),
+        ("CronJob", manifests.cron_jobs),
+        ("Pod", manifests.pods),
+        ("PodDisruptionBudget", manifests.pod_disruption_budgets),
+        ("HorizontalPodAutoscaler", manifests.autoscalers),
+        ("ResourceQuota", manifests.resource_quotas),
+        *((each.kind, (each,)) for each in manifests.webhook_configurations),
+        ("Service", manifests.services),
+        ("ConfigMap", manifests.config_maps),
+    )
+    return [(kind, each) for kind, objects in kinds for each in objects]
+
+
+def file_warnings(inputs: Inputs) -> tuple[str, ...]:
+    """Notes on the user's files: skipped parts, choices made while reading, and probable mistakes."""
+    missing = (f"not checked: {sentence(each)}" for manifests in inputs.applied for each in manifests.omitted)
+    chosen = (line for manifests in inputs.applied for each in manifests.folders for line in choices(each))
+    return (
+        *missing,
+        *chosen,
+        *(line for manifests in inputs.applied for line in dict.fromkeys((*manifests.misspelt, *manifests.warnings))),
+    )
+
+
+def not_modelled(inputs: Inputs) -> tuple[str, ...]:
+    """The parts of the manifests that are not modelled."""
+    lines = [f"{o.kind}/{o.metadata.name} is not modelled ({o.source})" for m in inputs.applied for o in m.others]
+    return (*lines, *(line for manifests in inputs.applied for line in manifests.not_modelled))

@@ -1,0 +1,150 @@
+"""Finds out how the workers are replaced, from node labels, a Karpenter NodePool or the user's settings."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from math import ceil
+from typing import Any, Literal
+
+import attrs
+
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.python_targets import checked_choice
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.startup import duration_seconds
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import NodeSpec
+from clusterproof.models.kubernetes.manifests.written import WrittenObject
+
+
+@frozen(kw_only=True)
+class Replacement:
+    """How the workers of a pool are replaced."""
+
+    by: str = ""
+    """The name of the provider; empty if it is unknown."""
+    new_nodes_first: Literal["all", "each", "none"] = "each"
+    """The new nodes that are ready before an old one is drained. "all" also cordons every old node at once."""
+    nodes_at_a_time: int | str = 1
+    """A number, or a share of the pool such as 10%, which is rounded up."""
+    drain_limit: int | None = None
+    """The timeout of a drain in seconds; None for no timeout."""
+    force_drain: bool = False
+    """Whether the remaining pods are deleted after the timeout. Otherwise the replacement stops."""
+    keeps_grace_period: bool = False
+    """Whether the machine waits for the pods that were deleted by force. Otherwise it is shut down at once."""
+    pause_seconds: int = 0
+    """The time between two drains."""
+    leaves_load_balancers: bool = False
+    """Whether a node is taken out of load balancers when it is cordoned."""
+
+    def at_a_time(self, nodes: int) -> int:
+        """The number of nodes that are drained together in a pool of this size."""
+        amount = self.nodes_at_a_time
+        return max(amount if isinstance(amount, int) else ceil(nodes * int(amount.removesuffix("%")) / 100), 1)
+
+
+PROVIDERS: Mapping[str, Replacement] = {
+    # kubernetes-sigs/karpenter: pkg/apis/v1/nodepool.go, pkg/controllers/node/termination/terminator/terminator.go
+    "karpenter": Replacement(by="Karpenter", nodes_at_a_time="10%", leaves_load_balancers=True),
+    # https://docs.aws.amazon.com/eks/latest/userguide/managed-node-update-behavior.html
+    "eks": Replacement(by="EKS", new_nodes_first="all", drain_limit=900, pause_seconds=60, leaves_load_balancers=True),
+    # https://cloud.google.com/kubernetes-engine/docs/concepts/node-pool-upgrade-strategies#surge
+    "gke": Replacement(by="GKE", drain_limit=3600, force_drain=True),
+    # https://learn.microsoft.com/azure/aks/upgrade-aks-node-pools-rolling
+    "aks": Replacement(by="AKS", drain_limit=1800),
+}
+_POOL_LABELS = {
+    "karpenter.sh/nodepool": "karpenter",
+    "eks.amazonaws.com/nodegroup": "eks",
+    "cloud.google.com/gke-nodepool": "gke",
+    "kubernetes.azure.com/agentpool": "aks",
+}
+"""The labels that name the pool of a node. Karpenter comes first, because its nodes have those of their cloud, too."""
+
+SETTINGS = ("replacement", "new_nodes_first", "nodes_at_a_time", "drain_limit", "force_drain")
+_AMOUNT = re.compile(r"[0-9]{1,4}%?")
+
+Pools = Mapping[str, tuple[str, Replacement]]
+"""The name and the replacement of the pool of each worker that is replaced."""
+
+
+def pools_of(request: Request, nodes: Sequence[NodeSpec], written: Sequence[WrittenObject], *, is_asked: bool) -> Pools:
+    """The pools of the workers whose provider is known. Raises UsageError for wrong settings.
+
+    is_asked: whether the user asked for a replacement. If no provider is known, all workers then form one pool.
+    """
+    node_pools = {
+        e.metadata.name: e for e in written if e.kind == "NodePool" and e.api_version.startswith("karpenter.sh/")
+    }
+    workers = [node for node in nodes if node.role == "worker"]
+    found = {}
+    for node in workers:
+        if label := next((each for each in _POOL_LABELS if each in node.labels), None):
+            pool, provider = node.labels[label], _POOL_LABELS[label]
+            is_described = provider == "karpenter" and pool in node_pools
+            found[node.name] = pool, _karpenter_replacement(node_pools[pool]) if is_described else PROVIDERS[provider]
+    if not found and (node_pools or is_asked or request.settings.keys() & SETTINGS):
+        how = next(map(_karpenter_replacement, node_pools.values()), Replacement())
+        found = {node.name: ("", how) for node in workers}
+    chosen, overrides = _chosen_provider(request), _overrides(request)
+    return {name: (pool, attrs.evolve(chosen or how, **overrides)) for name, (pool, how) in found.items()}
+
+
+def _karpenter_replacement(pool: WrittenObject) -> Replacement:
+    """Karpenter's replacement of drifted nodes. The strictest budget without a schedule applies."""
+    how = PROVIDERS["karpenter"]
+    limit, budgets = pool.value("spec.template.spec.terminationGracePeriod"), pool.value("spec.disruption.budgets")
+    if isinstance(limit, str):
+        seconds = sum(int(n) * {"h": 3600, "m": 60, "s": 1}[unit] for n, unit in re.findall(r"(\d{1,9})([hms])", limit))
+        how = attrs.evolve(how, drain_limit=seconds, force_drain=True, keeps_grace_period=True)
+    always = (each for each in budgets if _applies_to_drift(each)) if isinstance(budgets, list) else ()
+    amounts = [_amount(text) for each in always if _AMOUNT.fullmatch(text := str(each.get("nodes")))]
+    return min((attrs.evolve(how, nodes_at_a_time=each) for each in amounts), key=_at_a_time_of_ten, default=how)
+
+
+def _at_a_time_of_ten(how: Replacement) -> int:
+    return how.at_a_time(10)
+
+
+def _applies_to_drift(budget: object) -> bool:
+    if not isinstance(budget, dict) or budget.get("schedule"):
+        return False
+    return not isinstance(budget.get("reasons"), list) or "Drifted" in budget["reasons"]
+
+
+def _amount(text: str) -> int | str:
+    return text if text.endswith("%") else int(text)
+
+
+def _choice(request: Request, key: str, known: tuple[str, ...]) -> Any:
+    return checked_choice(request, key, request.settings[key], known)
+
+
+def _chosen_provider(request: Request) -> Replacement | None:
+    if "replacement" not in request.settings:
+        return None
+    return PROVIDERS[_choice(request, "replacement", tuple(PROVIDERS))]
+
+
+def _overrides(request: Request) -> dict[str, Any]:
+    """The fields that the user sets."""
+    settings, found = request.settings, dict[str, Any]()
+
+    def place(key: str) -> str:
+        return request.place("scope", key) or f"--set {key}={settings[key]}"
+
+    if "new_nodes_first" in settings:
+        found["new_nodes_first"] = _choice(request, "new_nodes_first", ("all", "each", "none"))
+    if "force_drain" in settings:
+        found["force_drain"] = _choice(request, "force_drain", ("true", "false")) == "true"
+    if "drain_limit" in settings:
+        text = settings["drain_limit"]
+        found["drain_limit"] = None if text == "none" else duration_seconds(text, place("drain_limit"))
+    if "nodes_at_a_time" in settings:
+        text = settings["nodes_at_a_time"]
+        if not _AMOUNT.fullmatch(text) or not int(text.removesuffix("%")):
+            raise UsageError(f"{place('nodes_at_a_time')}: {text!r} is no number of nodes; write for example 2 or 10%")
+        found["nodes_at_a_time"] = _amount(text)
+    return found

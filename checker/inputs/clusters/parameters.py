@@ -1,0 +1,182 @@
+"""Parameters of a cluster in the scope: the numbers of workers and zones, and some fields of the manifests.
+
+`--set workers=3`, `--set deployment/web.replicas=4`; `clusterproof explore` also takes ranges such as `2..4`.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.object_names import KINDS, name_among
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.startup import startup_seconds
+from clusterproof.models.kubernetes.api import Manifests, NodeSpec, Topology
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.manifests.quantity import resource_amount
+from clusterproof.models.kubernetes.state.names import qualified
+
+SIZES = {"node_cpu": "cpu", "node_memory": "memory"}
+"""The settings for the resources of each node."""
+MAX_WORKERS = 5000
+MAX_REPLICAS = 1000
+_KINDS = {
+    "deployment": "deployments",
+    "replicaset": "replica_sets",
+    "statefulset": "stateful_sets",
+    "daemonset": "daemon_sets",
+    "poddisruptionbudget": "pod_disruption_budgets",
+    "pod": "pods",
+}
+_FIELDS = {
+    "deployment": {
+        "replicas": "replicas",
+        "maxSurge": "max_surge",
+        "maxUnavailable": "max_unavailable",
+        "minReadySeconds": "min_ready_seconds",
+    },
+    "replicaset": {"replicas": "replicas", "minReadySeconds": "min_ready_seconds"},
+    "statefulset": {
+        "replicas": "replicas",
+        "partition": "partition",
+        "maxUnavailable": "max_unavailable",
+        "minReadySeconds": "min_ready_seconds",
+    },
+    "daemonset": {
+        "maxSurge": "max_surge",
+        "maxUnavailable": "max_unavailable",
+        "minReadySeconds": "min_ready_seconds",
+    },
+    "poddisruptionbudget": {"minAvailable": "min_available", "maxUnavailable": "max_unavailable"},
+    "pod": {},
+}
+_STARTUP = "startup"
+"""The seconds that a container needs before it listens. Every kind with pods has this parameter."""
+
+_PERCENT = re.compile(r"[0-9]{1,3}%", re.ASCII)
+
+
+def with_parameters(applied: list[Manifests], request: Request) -> list[Manifests]:
+    """Set the parameters in each of the manifests that has their object. Raises UsageError for unknown ones."""
+    for key, text in request.settings.items():
+        if "/" in key:
+            applied = _with_parameter(applied, request, key, text)
+    return applied
+
+
+def _with_parameter(applied: list[Manifests], request: Request, key: str, text: str) -> list[Manifests]:
+    place = request.place("scope", key) or f"--set {key}={text}"
+    written, _, rest = key.partition("/")
+    name, _, field = rest.rpartition(".")
+    kind = KINDS.get(written.lower(), written).lower()
+    if kind not in _KINDS:
+        raise unknown("kind with parameters", written, _KINDS, place)
+    fields = (*_FIELDS[kind], *([_STARTUP] if kind != "poddisruptionbudget" else []))
+    if field not in fields:
+        raise unknown(f"parameter of a {kind}", field, fields, place)
+    names = dict.fromkeys(_qualified(each) for manifests in applied for each in getattr(manifests, _KINDS[kind]))
+    name = name_among(kind, name, names, place)
+
+    def changed(manifests: Manifests) -> Manifests:
+        objects: Any = tuple(
+            _with_field(each, kind, field, text, place) if _qualified(each) == name else each
+            for each in getattr(manifests, _KINDS[kind])
+        )
+        return attrs.evolve(manifests, **{_KINDS[kind]: objects})
+
+    return [*map(changed, applied)]
+
+
+def _with_field(each: Any, kind: str, field: str, text: str, place: str) -> Any:
+    """Set one field of an object, or the start-up time of its pods."""
+    if field == _STARTUP:
+        pods = each if kind == "pod" else each.template
+        pods = attrs.evolve(pods, spec=attrs.evolve(pods.spec, startup_seconds=startup_seconds(text, place)))
+        return pods if kind == "pod" else attrs.evolve(each, template=pods)
+    changed: dict[str, int | str | None] = {_FIELDS[kind][field]: _value(field, text, place)}
+    if kind == "poddisruptionbudget":  # one of the two is set, never both
+        changed = {"min_available": None, "max_unavailable": None, **changed}
+    return attrs.evolve(each, **changed)
+
+
+def _qualified(each: Any) -> str:
+
+    return qualified(each.metadata.namespace, each.metadata.name)
+
+
+def _value(field: str, text: str, place: str) -> int | str:
+    if _PERCENT.fullmatch(text) and field not in ("replicas", "partition", "minReadySeconds"):
+        return text
+    if not text.isascii() or not text.isdecimal() or len(text) > 9 or int(text) > MAX_REPLICAS:
+        raise UsageError(f"{place}: invalid {field} {text!r}; use a number up to {MAX_REPLICAS}")
+    return int(text)
+
+
+def with_workers(topology: Topology, request: Request) -> Topology:
+    """The topology with the number of workers in the setting `workers`: the first ones, or copies of the last one."""
+    text = request.settings.get("workers")
+    if text is None:
+        return topology
+    wanted = _count(request, "workers", text, MAX_WORKERS)
+    workers = [node for node in topology.nodes if node.role == "worker"]
+    if not workers:
+        place = request.place("scope", "workers") or f"--set workers={text}"
+        raise UsageError(f"{place}: the cluster has no workers, so their number cannot change")
+    others = [node for node in topology.nodes if node.role != "worker"]
+    prefix = "worker-" if topology.is_managed else f"{topology.name}-worker"
+    copies = [_copy(workers[-1], f"{prefix}{number}") for number in range(len(workers) + 1, wanted + 1)]
+    kept = [*workers[:wanted], *copies]
+    names = {node.name for node in (*others, *kept)}
+    mappings = tuple(mapping for mapping in topology.port_mappings if mapping.node in names)
+    return attrs.evolve(topology, nodes=(*others, *kept), port_mappings=mappings)
+
+
+def with_node_size(topology: Topology, request: Request) -> Topology:
+    """The topology with the `node_cpu` and `node_memory` of the settings for every node."""
+    size: dict[str, int] = {}
+    for setting, resource in SIZES.items():
+        text = request.settings.get(setting)
+        if text is None:
+            continue
+        place = request.place("scope", setting) or f"--set {setting}={text}"
+        try:
+            size[resource] = resource_amount(resource, text)
+        except ValueError as error:
+            raise UsageError(f"{place}: {text!r} {error}") from None
+    nodes = (attrs.evolve(node, allocatable={**node.allocatable, **size}) for node in topology.nodes)
+    return attrs.evolve(topology, nodes=tuple(nodes))
+
+
+def with_zones(topology: Topology, request: Request) -> Topology:
+    """The topology with its workers spread evenly over the zones in the setting `zones`."""
+    text = request.settings.get("zones")
+    if text is None:
+        return topology
+    zones = _count(request, "zones", text, MAX_WORKERS)
+    place = request.place("scope", "zones") or f"--zones {text}"
+    workers = [node for node in topology.nodes if node.role == "worker"]
+    if any(ZONE in node.labels for node in workers):
+        raise UsageError(f"{place}: the nodes already have zones; leave it out")
+    if zones > len(workers):
+        present = f"{len(workers)} worker{'s' * (len(workers) != 1)}"
+        raise UsageError(f"{place}: the cluster has {present}; write at most {len(workers)}")
+    zone_of = {node.name: f"zone-{number % zones + 1}" for number, node in enumerate(workers)}
+    nodes = tuple(
+        attrs.evolve(node, labels={**node.labels, ZONE: zone_of[node.name]}) if node.name in zone_of else node
+        for node in topology.nodes
+    )
+    return attrs.evolve(topology, nodes=nodes)
+
+
+def _count(request: Request, key: str, text: str, limit: int) -> int:
+    if not text.isascii() or not text.isdecimal() or not 1 <= int(text[:9]) <= limit:
+        place = request.place("scope", key) or f"--set {key}={text}"
+        raise UsageError(f"{place}: invalid number of {key} {text!r}; use 1 to {limit}")
+    return int(text)
+
+
+def _copy(node: NodeSpec, name: str) -> NodeSpec:
+    return attrs.evolve(node, name=name, labels={**node.labels, HOSTNAME: name})

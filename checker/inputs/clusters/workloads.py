@@ -1,0 +1,99 @@
+"""Uniform access to workloads of every kind."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import attrs
+
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, PodId, ReplicaSetId, StatefulSetId
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+
+Workload = objects.Deployment | objects.StatefulSet | objects.DaemonSet | objects.ReplicaSet | objects.Pod
+
+FIELDS = {
+    "deployments": "Deployment",
+    "stateful_sets": "StatefulSet",
+    "daemon_sets": "DaemonSet",
+    "replica_sets": "ReplicaSet",
+    "pods": "Pod",
+}
+"""The fields of Manifests that hold long-running workloads, each with its kind."""
+
+
+def kind_of(workload: Workload) -> str:
+    """The kind of a workload, as manifests name it."""
+    return type(workload).__name__
+
+
+def full_name(workload: Workload) -> str:
+    """Such as `Deployment/web`, with the namespace where that is not `default`."""
+    return f"{kind_of(workload)}/{name_of(workload)}"
+
+
+def bare_name(name: str) -> str:
+    """A full name without its kind and namespace, such as `web`."""
+    return name.rpartition("/")[2]
+
+
+def workloads_of(manifests: objects.Manifests) -> Iterator[Workload]:
+    """The long-running workloads: all except Jobs and CronJobs."""
+    for field in FIELDS:
+        yield from getattr(manifests, field)
+
+
+def template_of(workload: Workload) -> objects.PodTemplate:
+    """The pod template of a workload."""
+    if isinstance(workload, objects.Pod):
+        return objects.PodTemplate(labels=workload.metadata.labels, spec=workload.spec)
+    return workload.template
+
+
+def selector_of(workload: Workload) -> objects.LabelSelector:
+    """The selector of a workload. Unlike the labels of its pods, it stays the same in the next release."""
+    if isinstance(workload, objects.Pod):
+        return objects.LabelSelector(match_labels=dict(workload.metadata.labels))
+    return workload.selector
+
+
+def with_template(workload: Workload, template: objects.PodTemplate) -> Workload:
+    """The same workload with another template."""
+    if isinstance(workload, objects.Pod):
+        return attrs.evolve(workload, spec=template.spec)
+    return attrs.evolve(workload, template=template)
+
+
+def replicas_of(workload: Workload) -> int | None:
+    """The desired number of pods; None for a DaemonSet."""
+    if isinstance(workload, objects.DaemonSet):
+        return None
+    return 1 if isinstance(workload, objects.Pod) else workload.replicas
+
+
+def pods_of(scope: ClusterScope, workload: Workload) -> tuple[PodId, ...]:
+    """The ids of all pods that a workload may have."""
+    name = name_of(workload)
+    match workload:
+        case objects.Deployment():
+            return scope.pods_of_deployment[DeploymentId(name)]
+        case objects.StatefulSet():
+            return scope.stateful_sets[StatefulSetId(name)].all_pods
+        case objects.DaemonSet():
+            return scope.daemon_sets[DaemonSetId(name)].all_pods
+        case objects.ReplicaSet():
+            return scope.replica_sets[ReplicaSetId(name)].pods
+        case objects.Pod():
+            return (PodId(name),)
+
+
+def waits_for_deletion(workload: Workload) -> bool:
+    """Whether a new release replaces a pod only when somebody deletes it: the strategy OnDelete."""
+    return isinstance(workload, objects.StatefulSet | objects.DaemonSet) and workload.strategy == "OnDelete"
+
+
+def owners_of(scope: ClusterScope, name: str) -> tuple[str, ...]:
+    """The ids of the objects that create and delete the pods of a workload. name: as `full_name` gives it."""
+    kind, _, own = name.partition("/")
+    return scope.replica_sets_of(DeploymentId(own)) if kind in ("Deployment", "Rollout") else (own,)

@@ -1,0 +1,242 @@
+"""Finds what may be deployed in a folder: charts, kustomizations that nothing includes, and plain files."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from collections.abc import Set as AbstractSet
+from contextlib import suppress
+from pathlib import Path
+
+from attrs import Factory
+
+from clusterproof.checker.inputs.repository.charts import CHART_FILE
+from clusterproof.checker.inputs.repository.environments import Alternative, stage_of
+from clusterproof.checker.inputs.repository.kustomizations import (
+    NAMES,
+    Kustomization,
+    Kustomizations,
+    kustomization_in,
+)
+from clusterproof.checker.inputs.repository.plain_files import CHECK_FILE, TEMPLATE, WORKLOAD, text_of
+from clusterproof.checker.inputs.repository.units import (
+    CHART,
+    FILES,
+    KUSTOMIZATION,
+    UNREADABLE,
+    Skipped,
+    Unit,
+)
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+
+MIN_ASSEMBLED = 3
+"""An example that includes this many kustomizations from outside the examples counts as the real installation."""
+MIN_STAGED = 4
+"""A chart with this many values files named after stages is assumed to have one file for each installation."""
+
+_EXAMPLES = {"example", "examples", "sample", "samples"}
+_TESTS = {"e2e", "fixtures", "test", "test-data", "testdata", "testing", "tests", "__tests__"}
+_SET_ASIDE = {"archive", "archived", "cue.mod", "deprecated", "experimental", "starters", "third_party", "vendor"}
+_FIXTURES = _EXAMPLES | _TESTS | _SET_ASIDE
+_FIXTURES_AT_THE_TOP = {
+    "benchmarks",
+    "ci",
+    "contrib",
+    "demo",
+    "demos",
+    "doc",
+    "docs",
+    "extras",
+    "hack",
+    "scripts",
+    "tutorials",
+}
+"""The names that mark a fixture only at the top level. In deeper folders they may be names of applications."""
+_IN_A_CHART = {"charts", "ci", "crds", "files", "templates", "values"}
+_FLUX, _ARGO = "kustomize.toolkit.fluxcd.io/v", "argoproj.io/v1alpha1"
+_APPLIED = re.compile(r"\b(?:kubectl +apply +-k|kubectl +kustomize|kustomize +build) +[\"']?([\w./:-]+)")
+_APPLICATION = re.compile(r"^kind: *[\"']?Application(Set)?\b", re.MULTILINE)
+
+
+@frozen(eq=False)
+class Candidate:
+    """A unit before it is rendered."""
+
+    unit: Unit
+    path: Path
+    files: Sequence[Path]
+    """The manifests or templates of the unit."""
+    kustomization: Kustomization | None = None
+
+
+@define(eq=False)
+class Candidates:
+    """The units that a folder may deploy."""
+
+    kustomizations: Kustomizations
+    found: list[Candidate] = Factory(list)
+    skipped: dict[Unit, Skipped] = Factory(dict)
+    """The units that are ruled out before anything is rendered."""
+    installers: list[Candidate] = Factory(list)
+    """The examples that count as the real installation: see MIN_ASSEMBLED."""
+    _deploys: dict[Path, bool] = Factory(dict)
+
+    def search(self, files: Sequence[Path]) -> None:
+        """Find the candidates among the files of the folder, whose paths are absolute."""
+        charts = {each.parent: [*_templates(each.parent)] for each in files if each.name == CHART_FILE}
+        charts = {folder: templates for folder, templates in charts.items() if self._is_chart(folder, templates)}
+        free = [each for each in files if not _is_in_chart(each, charts.keys())]
+        folders = dict.fromkeys(each.parent for each in (*free, *(each for each in files if each.name in NAMES)))
+        written = [self.kustomizations.of(file) for file in map(kustomization_in, folders) if file is not None]
+        self._add_kustomizations(written)
+        self._add_charts(charts)
+        named = {file for each in written for one in each.tree() for file in one.files.values()}
+        self._add_files([each for each in free if each.resolve() not in named], {each.folder for each in written})
+        self.found.sort(key=lambda each: each.path)
+
+    def is_fixture(self, path: Path) -> bool:
+        """Whether a path is in a folder whose name marks tests, examples or other files that are not deployed."""
+        parts = self._parts(path)
+        return bool(_FIXTURES.intersection(parts) or _FIXTURES_AT_THE_TOP.intersection(parts[:1]))
+
+    def is_part_of_chart(self, folder: Path) -> bool:
+        """Whether a folder is below a chart. If the chart is the whole repository, only its own folders count."""
+        charts = {each.path for each in self.found if each.unit.kind == CHART}
+        inner = charts - {self.kustomizations.workspace.folder}
+        return not inner.isdisjoint(folder.parents) or (folder not in charts and _is_in_chart(folder / "-", charts))
+
+    def deploys(self, candidate: Candidate) -> bool:
+        """Whether a candidate seems to have Kustomizations of Flux or Applications of Argo CD."""
+        return any(map(self._has_deployer, candidate.files))
+
+    def runs_pods(self, candidate: Candidate) -> bool:
+        """Whether a candidate may have workloads. Only then does its name say something about environments."""
+        return candidate.unit.kind != FILES or any(WORKLOAD.search(text_of(each)) for each in candidate.files)
+
+    def clusters(self) -> dict[Path, Alternative]:
+        """The clusters that Flux bootstraps, by folder: clusters/prod/eu/flux-system is the cluster prod/eu."""
+        found: dict[Path, Alternative] = {}
+        for each in self.found:
+            top = next((above for above in each.path.parents if above.name == "clusters"), None)
+            if top is not None and each.kustomization is not None and self._begins_flux(each):
+                cluster = each.path.parent if each.path.name == "flux-system" else each.path
+                if cluster != top and self.kustomizations.workspace.folder in cluster.parents:
+                    found[cluster] = Alternative(top, cluster.relative_to(top).as_posix())
+        return found
+
+    def _begins_flux(self, candidate: Candidate) -> bool:
+        with suppress(ManifestError):
+            files = filter(self._has_deployer, candidate.files)
+            objects = (each for file in files for each in self.kustomizations.workspace.resources(file))
+            return any((each.kind, each.name) == ("Kustomization", "flux-system") for each in objects)
+        return False
+
+    def _has_deployer(self, file: Path) -> bool:
+        if file not in self._deploys:
+            text = text_of(file)
+            self._deploys[file] = _FLUX in text or (_ARGO in text and bool(_APPLICATION.search(text)))
+        return self._deploys[file]
+
+    def _parts(self, path: Path) -> list[str]:
+        folder = self.kustomizations.workspace.folder
+        return [each.lower() for each in path.relative_to(folder).parts] if path.is_relative_to(folder) else []
+
+    def _unit(self, kind: str, path: Path) -> Unit:
+        return Unit(kind, self.kustomizations.workspace.shown(path), path)
+
+    def _add_kustomizations(self, written: list[Kustomization]) -> None:
+        """Add the kustomizations that no other one includes. Inclusion by a test or an example does not count."""
+        included = {one for each in written if not self.is_fixture(each.folder) for one in each.below.values()}
+        in_fixtures = {one for each in written for one in each.below.values() if self.is_fixture(one.folder)}
+        if variants := self._documented_variants([each for each in written if each not in included]):
+            wanted = Path(self.kustomizations.workspace.settings.environment).resolve()
+            chosen = next((each for each in variants if each.folder == wanted), variants[0])
+            others = [each for each in variants if each is not chosen]
+            self.skipped |= {self._unit(KUSTOMIZATION, each.folder): Skipped.VARIANT for each in others}
+            included = {*included, *others} - {chosen}
+        for each in written:
+            if each in included or each in in_fixtures or each.is_component:
+                continue
+            files = [file for one in each.tree() for file in one.manifests]
+            self.found.append(Candidate(self._unit(KUSTOMIZATION, each.folder), each.folder, files, each))
+            assembled = [one for one in each.below.values() if not self.is_fixture(one.folder)]
+            if _EXAMPLES.intersection(self._parts(each.folder)[-1:]) and len(assembled) >= MIN_ASSEMBLED:
+                self.installers.append(self.found[-1])
+
+    def _documented_variants(self, tops: list[Kustomization]) -> list[Kustomization]:
+        """The base that the README applies first and its sibling overlays, if there are several that only patch it."""
+        folder = self.kustomizations.workspace.folder
+        found = _APPLIED.search(text_of(folder / "README.md"))
+        named = Path(found[1] if found else "").parts
+        bases = {one for each in tops for one in each.below.values() if folder in one.folder.parents}
+        for base in (one for one in bases if named[-len(parts := one.folder.relative_to(folder).parts) :] == parts):
+            overlays = [each for each in tops if base in each.below.values() and not self.is_fixture(each.folder)]
+            if len(overlays) > 1 and all(_only_changes(each, base) for each in overlays):
+                return [base, *overlays]
+        return []
+
+    def _is_chart(self, folder: Path, templates: list[Path]) -> bool:
+        """A chart without any braces and dependencies consists of plain manifests."""
+        has_parts = "dependencies:" in text_of(folder / CHART_FILE) or (folder / "requirements.yaml").exists()
+        return has_parts or any(TEMPLATE.search(text_of(each)) for each in templates)
+
+    def _add_charts(self, charts: dict[Path, list[Path]]) -> None:
+        """Add the charts, except library charts and the dependencies of other charts."""
+        parts = {folder for folder in charts if _is_in_chart(folder / CHART_FILE, charts.keys() - {folder})}
+        for folder in charts:
+            with suppress(*UNREADABLE):
+                chart = self.kustomizations.workspace.document(folder / CHART_FILE)
+                if chart.text("type") == "library":
+                    parts.add(folder)
+                named = (each.text("repository") for each in chart.items("dependencies") if not self.is_fixture(folder))
+                parts |= {(folder / each[len("file://") :]).resolve() for each in named if each.startswith("file://")}
+        self.found += (Candidate(self._unit(CHART, each), each, charts[each]) for each in charts if each not in parts)
+
+    def _add_files(self, files: list[Path], kustomized: set[Path]) -> None:
+        """Add a unit for each folder of files. A workload file that is named after a stage is a unit of its own."""
+        folders: dict[Path, list[Path]] = {}
+        for file in (each for each in files if each.name not in NAMES and not each.name.endswith(CHECK_FILE)):
+            if kustomized.isdisjoint(file.parents):
+                is_apart = stage_of(file.stem) and WORKLOAD.search(text_of(file))
+                folders.setdefault(file if is_apart else file.parent, []).append(file)
+            elif not self.is_fixture(file) and _has_whole_workload(text_of(file)):
+                self.skipped[self._unit(FILES, file)] = Skipped.UNUSED
+        self.found += (Candidate(self._unit(FILES, path), path, inside) for path, inside in folders.items())
+
+
+def values_of(chart: Path) -> dict[Alternative, Path]:
+    """The values files of a chart that are named after a stage: values-prod.yaml, values/prod.yaml.
+
+    If there are at least MIN_STAGED of them, the other values files count as environments, too.
+    """
+    found: dict[Alternative, Path] = {}
+    for file in sorted((*chart.glob("*.y*ml"), *chart.glob("*/*.y*ml"), *chart.glob("*/*/values.y*ml"))):
+        *folders, _ = file.relative_to(chart).parts
+        if folders[:1] in ([], ["values"], ["env"], ["envs"], ["environments"]):
+            name = re.sub(r"^values[-._]?|[-._]values$", "", file.stem) or "".join(folders[-1:])
+            if name and (folders or name != file.stem):
+                found.setdefault(Alternative(chart, name, optional=True), file)
+    staged = {alternative: file for alternative, file in found.items() if stage_of(alternative.name)}
+    return found if len(staged) >= MIN_STAGED else staged
+
+
+def _only_changes(overlay: Kustomization, base: Kustomization) -> bool:
+    """Whether an overlay is a sibling of its only base, is not an environment, and keeps names and namespace."""
+    is_copy = any(map(overlay.written.text, ("namespace", "namePrefix", "nameSuffix")))
+    is_neighbour = overlay.folder.parent == base.folder.parent and len(overlay.below) == 1
+    return is_neighbour and not (is_copy or stage_of(overlay.folder.name))
+
+
+def _has_whole_workload(text: str) -> bool:
+    """Whether a text has a complete workload. A patch has no selector."""
+    return bool(WORKLOAD.search(text)) and "selector" in text
+
+
+def _templates(chart: Path) -> Iterator[Path]:
+    return (each for each in sorted((chart / "templates").rglob("*")) if each.is_file())
+
+
+def _is_in_chart(file: Path, charts: AbstractSet[Path]) -> bool:
+    """Whether a file is beside a Chart.yaml, or in one of the folders of a chart."""
+    return file.parent in charts or any(each.name in _IN_A_CHART and each.parent in charts for each in file.parents)

@@ -1,0 +1,233 @@
+"""Collects rendered units, and follows the objects of Flux and Argo CD in them to further units."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+
+from attrs import Factory, field
+
+from clusterproof.checker.inputs.repository.application_sets import APPLICATION_SET, applications_of
+from clusterproof.checker.inputs.repository.argo import APPLICATION, Argo, sources_of
+from clusterproof.checker.inputs.repository.charts import CHART_FILE
+from clusterproof.checker.inputs.repository.environments import Environments
+from clusterproof.checker.inputs.repository.flux import HELM_RELEASE, KUSTOMIZATION, Flux, artifacts_of
+from clusterproof.checker.inputs.repository.kustomizations import Kustomizations
+from clusterproof.checker.inputs.repository.units import (
+    CHART,
+    FILES,
+    UNREADABLE,
+    NotRenderedError,
+    Rendered,
+    Skipped,
+    Unit,
+)
+from clusterproof.checker.inputs.repository.variants import WORKLOADS, repeated_by
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.written import canonical, plain
+
+DEPLOYERS = (KUSTOMIZATION, APPLICATION_SET, APPLICATION, HELM_RELEASE)
+"""The kinds that deploy other objects, by group and kind."""
+MAX_UNITS = 5_000
+"""The limit that stops a chart which keeps creating Applications of itself under new names."""
+
+_IDENTIFYING = {*WORKLOADS, "Service", "HelmRelease", "Application"}
+"""Units that describe an object of these kinds differently are variants of each other."""
+
+Key = tuple[str, str, str]
+"""Kind, namespace and name."""
+
+
+def is_deployer(resource: Resource) -> bool:
+    """Whether an object still has to deploy others. One from a cluster dump has done so already."""
+    return (resource.group, resource.kind) in DEPLOYERS and not resource.text("metadata", "uid")
+
+
+def rendered(unit: Unit, source: Source | None, render: Callable[[Rendered], None]) -> Rendered:
+    """Render a unit. If that fails, the result has no objects, and an omission that says why."""
+    found = Rendered(unit)
+    try:
+        render(found)
+    except (NotRenderedError, *UNREADABLE) as error:
+        failure = error if isinstance(error, NotRenderedError) else NotRenderedError(Reason.FAILED, str(error))
+        charts = {each for each in found.folders if (each / CHART_FILE).is_file()}  # not to be read with other values
+        return Rendered(unit, omitted=[failure.omission(unit, source)], folders=charts)
+    return found
+
+
+@define(eq=False)
+class UnitTree:
+    """The units that are deployed together."""
+
+    kustomizations: Kustomizations
+    environments: Environments
+    parents: dict[Rendered, Rendered | None] = Factory(dict)
+    """Each accepted unit, with the unit whose object deploys it; None for a top-level unit."""
+    skipped: dict[Unit, Skipped] = Factory(dict)
+    _objects: dict[Key, tuple[Resource, Rendered]] = field(init=False, factory=dict)
+    _pending: list[tuple[Resource, Rendered]] = field(init=False, factory=list)
+    _followed: dict[Key, Rendered] = field(init=False, factory=dict)
+
+    def add(self, new: Rendered, parent: Rendered | None = None) -> None:
+        """Accept a unit, unless it is a variant of an earlier one. A chart with workloads replaces plain Services."""
+        is_product = new.unit.kind == CHART and any(each.kind in WORKLOADS for each in new.resources)
+        while is_product and (loose := self._variant_of(new)) and _has_only_services(loose):
+            self._remove(loose)
+            self.skipped[loose.unit] = Skipped.VARIANT
+        other = self._variant_of(new) or (None if parent else repeated_by(new, self.parents))
+        if other is not None:
+            self._skip_variant(new, other)
+            return
+        self.parents[new] = parent
+        for resource in new.resources:
+            self._objects.setdefault(_key(resource), (resource, new))
+            self._objects |= dict.fromkeys(artifacts_of(resource), (resource, new))
+            if is_deployer(resource) and not _is_patch(resource):
+                self._pending.append((resource, new))
+
+    def follow(self) -> None:
+        """Render what the Flux and Argo CD objects deploy, until no new unit appears."""
+        while self._pending:
+            deployer, parent = self._pending.pop(self._next())
+            if _key(deployer) in self._followed:
+                continue
+            unit = Unit(deployer.kind, deployer.name, self._folder(deployer))
+            if self._is_of_another_environment(deployer, unit, parent):
+                self.skipped[unit] = Skipped.ENVIRONMENT
+                continue
+            self.kustomizations.workspace.settings.progress(f"{unit.kind} {unit.name}")
+            new = rendered(unit, deployer.source, partial(self._render, deployer))
+            tops = [each for each, above in self.parents.items() if above is None]
+            for replaced in (each for each in tops if new.resources and each.is_in(new)):
+                self._remove(replaced)
+            self._followed[_key(deployer)] = new
+            self.add(new, parent if parent in self.parents else new)
+
+    def _render(self, deployer: Resource, into: Rendered) -> None:
+        if len(self.parents) > MAX_UNITS:
+            raise NotRenderedError(Reason.FAILED, f"there are more than {MAX_UNITS:,} units")
+        flux, argo = Flux(self.kustomizations, self._lookup), Argo(self.kustomizations)
+        if deployer.kind == APPLICATION_SET[1]:
+            into.resources += applications_of(argo, deployer)
+        elif deployer.kind == APPLICATION[1]:
+            argo.render(deployer, into)
+        elif deployer.kind == KUSTOMIZATION[1]:
+            flux.render_kustomization(deployer, into)
+        else:
+            flux.render_helm_release(deployer, into)
+
+    def _next(self) -> int:
+        """The index of the next deployer. One that renders a known unit again goes first; HelmReleases go last.
+
+        HelmReleases may need values that other units deploy.
+        """
+        flux = Flux(self.kustomizations, self._lookup)
+        tops = [each.unit.path for each, above in self.parents.items() if above is None and each.unit.path]
+        waiting: list[tuple[bool, bool, int]] = []
+        for number, (deployer, _) in enumerate(self._pending):
+            is_release = deployer.kind == HELM_RELEASE[1]
+            folder = self._folder(deployer) if tops and not is_release else None
+            renders_again = folder is not None and any(each.is_relative_to(folder) for each in tops)
+            if renders_again and _key(deployer) not in self._followed and flux.is_ready(deployer):
+                return number
+            waiting.append((is_release, not flux.is_ready(deployer), number))
+        return min(waiting)[2]
+
+    def _folder(self, deployer: Resource) -> Path | None:
+        """The user's folder that a Kustomization or Application renders."""
+        workspace = self.kustomizations.workspace
+        with suppress(NotRenderedError, *UNREADABLE), workspace.offline():
+            if deployer.kind == KUSTOMIZATION[1]:
+                return Flux(self.kustomizations, self._lookup).folder(deployer)
+            for source in sources_of(deployer) if deployer.kind == APPLICATION[1] else ():
+                if source.text("path"):
+                    return Argo(self.kustomizations).folder(source)
+        return None
+
+    def _is_of_another_environment(self, deployer: Resource, unit: Unit, parent: Rendered) -> bool:
+        """Whether to skip a deployer. It inherits its top unit's environment; a shared unit may deploy several."""
+        top = self._top(parent).unit.path
+        if top is not None and (self.environments.name_of(top) or self.environments.chosen_in(top)):
+            return False
+        if unit.path is not None and self.environments.excludes(unit.path):
+            return True
+        return self._has_other_values(deployer) and (
+            self.environments.has_requested_environment or self._has_chosen_values()
+        )
+
+    def _has_other_values(self, application: Resource) -> bool:
+        files = (each.text() for source in sources_of(application) for each in source.items("helm", "valueFiles"))
+        return any(map(self.environments.excludes_values, files))
+
+    def _has_chosen_values(self) -> bool:
+        """Whether any Helm Application is in the chosen environment. If none is, the others are all there is."""
+        for each, _ in self._objects.values():
+            if each.kind == APPLICATION[1] and not self._has_other_values(each):
+                folder = self._folder(each)
+                if any(one.keys("helm") for one in sources_of(each)) or (folder and (folder / CHART_FILE).is_file()):
+                    return True
+        return False
+
+    def _top(self, unit: Rendered) -> Rendered:
+        """The unit at the top of those that deploy this one."""
+        while (above := self.parents.get(unit)) not in (None, unit):
+            assert above is not None
+            unit = above
+        return unit
+
+    def _lookup(self, kind: str, namespace: str, name: str) -> Resource | None:
+        found = self._objects.get((kind, namespace, name)) or self._objects.get((kind, "", name))
+        return found[0] if found else None
+
+    def _remove(self, old: Rendered) -> None:
+        """Forget a unit, and all that it deploys."""
+        del self.parents[old]
+        self._pending = [each for each in self._pending if each[1] is not old]
+        self._followed = {key: each for key, each in self._followed.items() if each is not old}
+        self._objects = {key: each for key, each in self._objects.items() if each[1] is not old}
+        for child in [each for each, above in self.parents.items() if above is old]:
+            self._remove(child)
+
+    def _variant_of(self, new: Rendered) -> Rendered | None:
+        for resource in new.resources:
+            known, other = self._objects.get(_key(resource), (None, None))
+            if known is not None and resource.kind in _IDENTIFYING and _content(known) != _content(resource):
+                return other
+        return None
+
+    def _skip_variant(self, new: Rendered, other: Rendered) -> None:
+        """Skip a variant. For plain files, also skip the whole folder in which the two paths diverge."""
+        self.skipped[new.unit] = Skipped.VARIANT
+        mine, theirs = new.unit.path, other.unit.path
+        if mine is None or theirs is None or {new.unit.kind, other.unit.kind} != {FILES}:
+            return
+        above = Path(os.path.commonpath([mine, theirs]))
+        if above not in (mine, theirs):
+            self.environments.exclude(above / mine.relative_to(above).parts[0])
+            for each in [each for each in self.parents if each.unit.kind == FILES]:
+                if each.unit.path and self.environments.excludes(each.unit.path):
+                    self._remove(each)
+                    self.skipped[each.unit] = Skipped.VARIANT
+
+
+def _has_only_services(unit: Rendered) -> bool:
+    return unit.unit.kind == FILES and all(each.kind == "Service" for each in unit.resources)
+
+
+def _is_patch(deployer: Resource) -> bool:
+    """A Kustomization without a source is only a patch for another one."""
+    return deployer.kind == KUSTOMIZATION[1] and {"sourceRef", "path"}.isdisjoint(deployer.keys("spec"))
+
+
+def _key(resource: Resource) -> Key:
+    return resource.kind, resource.namespace, resource.name
+
+
+def _content(resource: Resource) -> str:
+    return canonical(plain(resource.node))

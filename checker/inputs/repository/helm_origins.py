@@ -1,0 +1,154 @@
+"""Finds the template lines from which Helm rendered an object, and the keys of the values that set its fields.
+
+A template is not valid YAML, so its keys are recognised by their indentation. Named templates are not followed.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from attrs import Factory, evolve, field
+
+from clusterproof.checker.inputs.repository.charts import CHART_FILE
+from clusterproof.checker.inputs.repository.workspace import Workspace
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.files import read_text
+from clusterproof.models.kubernetes.manifests.resources import Resource, node_at
+from clusterproof.models.kubernetes.manifests.setters import FieldPath
+from clusterproof.models.kubernetes.manifests.yaml_tree import Entry, ListNode, MapNode, Node, ScalarNode
+
+_KEY = re.compile(r"( *(?:- +)?)([\w./-]+):(?: +(.*))?$")
+_VALUE = re.compile(r"\.Values((?:\.\w+)+)")
+_WITH = re.compile(r"\s*{{-?\s*with\b")
+_PRINTS = re.compile(r"\s*{{-?+\s*+(?!if\b|else\b|end\b|range\b|with\b|/\*|\$\w+ *:?=)\S")
+_DOT = re.compile(r"(?:toYaml|tpl|{{-?) \.[ )]")
+
+Aliases = tuple[str, ...]
+"""A chart, by the names of the subcharts that lead to it."""
+
+
+@define
+class _Outline:
+    """The fields of one document of a template."""
+
+    kind: str = ""
+    lines: dict[FieldPath, int] = Factory(dict)
+    keys: dict[FieldPath, FieldPath] = Factory(dict)
+    """The key in the values that each field is set to."""
+
+
+@define
+class Templates:
+    """The templates of a `Release`, with its values."""
+
+    workspace: Workspace
+    folders: Mapping[Aliases, Path]
+    values: Sequence[Resource]
+    examples: Sequence[Resource]
+    declared: Source
+    _outlines: dict[Path, list[_Outline]] = field(init=False, factory=dict)
+    _defaults: dict[Aliases, Resource] = field(init=False, factory=dict)
+
+    def file_of(self, template: str) -> str:
+        """The user's file for a template as Helm names it."""
+        file = self._find(template)[1]
+        return self.workspace.shown(file) if file and not self.workspace.is_downloaded(file) else self.declared.file
+
+    def placed(self, node: Node, template: str) -> Resource:
+        """An object that Helm printed, with the lines of its template."""
+        aliases, file = self._find(template)
+        outline = self._outline(file, Resource(node, "").kind) if file else _Outline()
+        setters = {path: self._place(aliases, key) for path, key in outline.keys.items()}
+        if file is None or self.workspace.is_downloaded(file):
+            return Resource(_with_lines(node, {}, (), self.declared.line), self.declared.file, setters)
+        first = min(outline.lines.values(), default=1)
+        return Resource(_with_lines(node, outline.lines, (), first), self.workspace.shown(file), setters)
+
+    def value(self, aliases: Aliases, key: FieldPath) -> object:
+        """The value that a chart sees for a key, None if there is none."""
+        return next(
+            (found for each, path in self._layers(aliases, key) if (found := each.value(*path)) is not None), None
+        )
+
+    def _find(self, template: str) -> tuple[Aliases, Path | None]:
+        """The chart and the file of a name such as shop/charts/db/templates/service.yaml; no file if it is packed."""
+        aliases, parts = Aliases(), template.split("/")[1:]
+        while parts[:1] == ["charts"] and len(parts) > 2:
+            aliases, parts = (*aliases, parts[1]), parts[2:]
+        file = self.folders[aliases].joinpath(*parts) if aliases in self.folders else None
+        return aliases, file if file and file.is_file() else None
+
+    def _outline(self, file: Path, kind: str) -> _Outline:
+        if file not in self._outlines:
+            self._outlines[file] = [_Outline()]
+            with suppress(ManifestError):
+                self._outlines[file] = _outlines(read_text(file))
+        return max(self._outlines[file], key=lambda each: (each.kind == kind, len(each.lines)))
+
+    def _layers(self, aliases: Aliases, key: FieldPath) -> Iterator[tuple[Resource, FieldPath]]:
+        """All values in falling precedence, each with the path that a chart's key has there."""
+        inside = () if key[0] == "global" else aliases
+        yield from ((each, (*inside, *key)) for each in reversed((*self.examples, *self.values)) if each.keys())
+        for depth in range(len(aliases) + 1):
+            chart = aliases[:depth]
+            if chart not in self._defaults and chart in self.folders:
+                file = self.folders[chart] / "values.yaml"
+                self._defaults[chart] = self.workspace.document(file) if file.is_file() else Resource.empty("")
+            if chart in self._defaults:
+                yield self._defaults[chart], (*inside[depth:], *key)
+
+    def _place(self, aliases: Aliases, key: FieldPath) -> Source:
+        """The line at which to change a key. The user's values are preferred, because others may share the chart."""
+        layers = [each for each in self._layers(aliases, key) if each[0] not in self.examples]
+        own = [each for each in layers if each[0] in self.values]
+        if not own and (self.workspace.is_downloaded(self.folders[()]) or not self.declared.file.endswith(CHART_FILE)):
+            return evolve(self.declared, key=".".join(layers[0][1]))
+        values, path = next((each for each in own or layers if node_at(each[0].node, *each[1])), layers[0])
+        return evolve(values.place(path) if values.file else self.declared, key=".".join(path))
+
+
+def _outlines(text: str) -> list[_Outline]:
+    """The documents of a template."""
+    found, above = [_Outline()], list[tuple[int, str]]()
+    dot: FieldPath = ()  # the key of the latest `with`
+    waiting: FieldPath = ()  # the field whose value has not begun
+    for number, line in enumerate(text.splitlines(), 1):
+        named = _VALUE.search(line)
+        key = tuple(named[1].split(".")[1:]) if named else dot if _DOT.search(line) else ()
+        if line.startswith("---"):
+            found.append(_Outline())
+            above = []
+        elif match := _KEY.match(line):
+            above = [*(each for each in above if each[0] < len(match[1])), (len(match[1]), match[2])]
+            path = tuple(name for _, name in above)
+            found[-1].lines.setdefault(path, number)
+            found[-1].kind = match[3] or "" if path == ("kind",) else found[-1].kind
+            waiting = () if match[3] else path
+            if key:
+                found[-1].keys.setdefault(path, key)
+        elif _WITH.match(line):
+            dot = key
+        elif waiting and key and _PRINTS.match(line):
+            found[-1].keys.setdefault(waiting, key)
+    return found
+
+
+def _with_lines(node: Node, lines: Mapping[FieldPath, int], path: FieldPath, line: int) -> Node:
+    """A node with the lines of its keys. line: the default for keys that are not in the template."""
+    match node:
+        case ScalarNode():
+            return ScalarNode(node.value, node.text, line)
+        case ListNode():
+            items = tuple(_with_lines(each, lines, path, line) for each in node.items)
+            return ListNode(items, line, node.size, node.height)
+        case MapNode():
+            entries: dict[str, Entry] = {}
+            for name, entry in node.entries.items():
+                own = lines.get((*path, name), line)
+                entries[name] = Entry(own, _with_lines(entry.node, lines, (*path, name), own))
+            return MapNode(entries, line, node.size, node.height)

@@ -1,0 +1,71 @@
+"""Recognises the files of deployment tools that clusterproof does not run, so that the report can name them."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from clusterproof.checker.inputs.repository.plain_files import text_of
+from clusterproof.checker.inputs.repository.units import NotRenderedError, Rendered, Unit
+from clusterproof.checker.inputs.repository.workspace import Workspace
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.omissions import Reason
+
+_KINDS = r"(Deployment|StatefulSet|DaemonSet)\b"
+
+
+@frozen
+class Tool:
+    """A deployment tool."""
+
+    name: str
+    unit: str
+    """The report's word for a folder of its files."""
+    files: str
+    """A pattern for the paths of its files."""
+    workload: str
+    """A pattern for a workload in such a file."""
+    is_generator: bool = False
+    """Whether its output is usually in the repository, too."""
+
+
+_TOOLS = (
+    Tool(
+        "helmfile", "helmfile project", r"(.*/)?helmfile(\.d/)?[^/]*\.(ya?ml|gotmpl)", r"^(releases|helmfiles|bases):"
+    ),
+    Tool(
+        "Terraform",
+        "Terraform module",
+        r".*\.(tf|tofu)",
+        r'^resource +"(helm_release|kube(ctl|rnetes)_(manifest|deployment|stateful_set|daemon_?set))',
+    ),
+    Tool("Fleet", "Fleet bundle", r".*/fleet\.ya?ml", r"^helm:"),
+    Tool("Pulumi", "Pulumi program", r".*/(index\.ts|__main__\.py|main\.go)", r"pulumi[-_/]kubernetes"),
+    Tool("Tanka", "Tanka environment", r".*/spec\.json", r"tanka\.dev/"),
+    Tool("cdk8s", "cdk8s program", r".*/cdk8s\.yaml", r"^app:", is_generator=True),
+    Tool("Jsonnet", "Jsonnet program", r".*\.(jsonnet|libsonnet)", rf"{_KINDS}|\bdeployment\.new", is_generator=True),
+    Tool("CUE", "CUE package", r".*\.cue", _KINDS, is_generator=True),
+    Tool(
+        "a template engine",
+        "template folder",
+        r".*\.(ya?ml[.-](j2|jinja2?|erb|tm?pl|tftpl|template|envsubst|in)|j2)",
+        rf"^kind: *{_KINDS}",
+    ),
+)
+
+
+def tool_of(file: Path) -> Tool | None:
+    """The tool that deploys workloads with a file, if there is one."""
+    for tool in _TOOLS:
+        is_named = re.fullmatch(tool.files, f"{file.parent.name}/{file.name}") and file.is_file()
+        if is_named and re.search(tool.workload, text_of(file), re.MULTILINE):
+            return tool
+    return None
+
+
+def unit_of(workspace: Workspace, file: Path, tool: Tool) -> Rendered:
+    """The folder of a file as a unit that says which tool it needs."""
+    unit = Unit(tool.unit, workspace.shown(file.parent), file.parent)
+    omission = NotRenderedError(Reason.TOOL, tool.name).omission(unit, Source(workspace.shown(file), 1))
+    return Rendered(unit, omitted=[omission])

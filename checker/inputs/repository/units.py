@@ -1,0 +1,90 @@
+"""Deployable units, and the results of rendering them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from enum import Enum
+from pathlib import Path
+
+from attrs import Factory
+
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.resources import Resource
+
+FILES, KUSTOMIZATION, CHART = "files", "kustomization", "chart"
+MAX_NAMES = 3
+UNREADABLE = (ManifestError, OSError, ValueError, RuntimeError)
+"""The errors that users' files can cause. ValueError: a NUL in a name. RuntimeError: a link loop or deep nesting."""
+
+
+def listed(names: Sequence[str], shown: int = MAX_NAMES) -> str:
+    """The first names, and the number of the others."""
+    return ", ".join(names[:shown]) + (f" and {len(names) - shown} more" if len(names) > shown else "")
+
+
+@frozen
+class Unit:
+    """A folder, chart or GitOps object that is deployed as a whole."""
+
+    kind: str
+    """FILES, KUSTOMIZATION, CHART, or the kind of a Flux or Argo CD object."""
+    name: str
+    """The folder as the user would type it, or the name of the object."""
+    path: Path | None = None
+    """The folder or file that it renders; None if that is not in the user's files."""
+
+
+class Skipped(Enum):
+    """Why a unit is not read."""
+
+    FIXTURE = "a test or an example"
+    ENVIRONMENT = "another environment"
+    VARIANT = "another variant of the same workloads"
+    UNUSED = "nothing deploys it"
+
+
+@define(eq=False)
+class Rendered:
+    """The objects of a unit."""
+
+    unit: Unit
+    resources: list[Resource] = Factory(list)
+    omitted: list[Omission] = Factory(list)
+    """The parts that could not be rendered."""
+    errors: list[ManifestError] = Factory(list)
+    """The errors of the files that cannot be read."""
+    warnings: list[str] = Factory(list)
+    values: list[str] = Factory(list)
+    """The values files that were chosen for a chart."""
+    folders: set[Path] = Factory(set)
+    """The folders of the kustomizations, charts and manifests that were read."""
+    project: str = ""
+    """The name of a standalone chart, if the repository has the same name."""
+    placeholders: str = ""
+    """The values.yaml of a standalone chart that is one of several units and gets no other values."""
+
+    def is_in(self, other: Rendered) -> bool:
+        """Whether another unit has read the same files."""
+        path = self.unit.path
+        return path is not None and (path.parent if path.is_file() else path) in other.folders
+
+
+class NotRenderedError(Exception):
+    """A unit cannot be rendered. detail: what it needs, or what went wrong, in one line."""
+
+    def __init__(self, reason: Reason, detail: str) -> None:
+        super().__init__(detail)
+        self.reason = reason
+        self.detail = detail
+
+    @property
+    def advice(self) -> str:
+        """The advice for the user."""
+        return self.omission(Unit("", ""), None).advice
+
+    def omission(self, unit: Unit, source: Source | None) -> Omission:
+        """The error as an omission for the report."""
+        return Omission(kind=unit.kind, name=unit.name, reason=self.reason, detail=self.detail, source=source)

@@ -1,0 +1,168 @@
+"""The resources that all renderers share: the parsed files of the repository, the programs and a scratch folder."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+from collections.abc import Callable, Generator, Mapping, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+
+from attrs import Factory, evolve, field
+
+from clusterproof.checker.inputs.repository.units import NotRenderedError
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.manifests.allowance import Allowance
+from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
+from clusterproof.models.kubernetes.manifests.files import read_text
+from clusterproof.models.kubernetes.manifests.lists import flatten
+from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
+
+MAX_PROGRAM_SECONDS = 600
+"""The timeout for helm, kustomize and git. A template can loop forever."""
+
+_INSTALL = {
+    "helm": "https://helm.sh/docs/intro/install/",
+    "kustomize": "https://kubectl.docs.kubernetes.io/installation/kustomize/",
+    "git": "https://git-scm.com/downloads",
+}
+_NO_NETWORK = {
+    **dict.fromkeys(("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"), "http://127.0.0.1:0"),
+    **dict.fromkeys(("NO_PROXY", "no_proxy"), ""),
+    "GIT_ALLOW_PROTOCOL": "none",
+}
+"""Remote references are removed before a program runs. Should one be overlooked, its request fails."""
+_NETWORK = {"GIT_ALLOW_PROTOCOL": "https:http:ssh", "GIT_TERMINAL_PROMPT": "0"}
+
+
+@frozen(kw_only=True)
+class Settings:
+    """The user's options for reading a repository."""
+
+    programs: bool = False
+    """Whether helm and kustomize may run."""
+    fetch: bool = False
+    """Whether remote charts and bases may be downloaded."""
+    environment: str = ""
+    values: tuple[str, ...] = ()
+    """The values files for charts."""
+    namespace: str = ""
+    """The namespace for charts."""
+    components: Mapping[Path, Path] = Factory(dict)
+    """The components to add to kustomizations, by the folder of the kustomization."""
+    progress: Callable[[str], None] = lambda _: None
+    """Called with the name of each unit before it is rendered."""
+
+
+@define(eq=False)
+class Workspace:
+    """The folder that is being read. All paths except `given_path` are absolute and resolved."""
+
+    given_path: Path
+    """The folder as the user typed it."""
+    settings: Settings
+    allowance: Allowance = Factory(Allowance)
+    folder: Path = field(init=False)
+    root: Path = field(init=False)
+    """The root of the git repository, or the folder itself outside a repository."""
+    ran_programs: bool = field(init=False, default=False)
+    downloads: dict[tuple[str, ...], Path] = field(init=False, factory=dict)
+    _resources: dict[Path, list[Resource]] = field(init=False, factory=dict)
+    _scratch: Path | None = field(init=False, default=None)
+
+    def __attrs_post_init__(self) -> None:
+        self.folder = self.given_path.resolve()
+        self.root = next((p for p in (self.folder, *self.folder.parents) if (p / ".git").exists()), self.folder)
+
+    def shown(self, path: Path) -> str:
+        """A path as the user would type it."""
+        if path.is_relative_to(self.folder):
+            return str(self.given_path / path.relative_to(self.folder))
+        return str(path) if self.given_path.is_absolute() else os.path.relpath(path)
+
+    def is_downloaded(self, path: Path) -> bool:
+        """Whether a file is in the scratch folder, and so not one of the user's."""
+        return self._scratch is not None and path.is_relative_to(self._scratch)
+
+    def inside(self, path: Path) -> Path:
+        """Resolve a path that a file references. Raises NotRenderedError if it leaves the repository."""
+        found = path.resolve()
+        if not (found.is_relative_to(self.root) or self.is_downloaded(found)):
+            raise NotRenderedError(Reason.FAILED, f"{self.shown(found)} is outside of {self.shown(self.root)}")
+        return found
+
+    def resources(self, path: Path, text: str | None = None) -> list[Resource]:
+        """The objects of a file. text: if it was read already. Raises ManifestError."""
+        if path not in self._resources:
+            file = self.shown(path)
+            documents = parse_manifests(read_text(Path(file)) if text is None else text, file, self.allowance)
+            self._resources[path] = [Resource(node, file) for each in documents for node in flatten(each, file)]
+        return self._resources[path]
+
+    def document(self, path: Path) -> Resource:
+        """The whole first document of a file of settings, null if it is empty. Raises ManifestError."""
+        file = self.shown(path)
+        documents = parse_documents(read_text(Path(file)), file)
+        return Resource(documents[0], file) if documents else Resource.empty(file)
+
+    @contextmanager
+    def offline(self) -> Generator[None]:
+        """Forbid downloads inside the block."""
+        allowed, self.settings = self.settings, evolve(self.settings, fetch=False)
+        try:
+            yield
+        finally:
+            self.settings = allowed
+
+    def new_folder(self) -> Path:
+        """An empty folder that `close` removes."""
+        self._scratch = self._scratch or Path(tempfile.mkdtemp(prefix="clusterproof-")).resolve()
+        return Path(tempfile.mkdtemp(dir=self._scratch))
+
+    def close(self) -> None:
+        """Remove all scratch folders."""
+        if self._scratch is not None:
+            shutil.rmtree(self._scratch, ignore_errors=True)
+
+    def command(self, *choices: Sequence[str]) -> list[str]:
+        """The first command whose program is installed. Raises NotRenderedError if none may or can run."""
+        wanted = choices[0][0]
+        if not self.settings.programs:
+            raise NotRenderedError(Reason.NOT_ALLOWED, wanted)
+        for program, *words in choices:
+            if found := shutil.which(program):
+                return [str(Path(found).absolute()), *words]
+        raise NotRenderedError(Reason.NO_PROGRAM, f"{wanted} is not installed (see {_INSTALL[wanted]})")
+
+    def run(self, words: Sequence[str], folder: Path, *, network: bool = False) -> str:
+        """The output of a command that runs in a scratch folder. Raises NotRenderedError if it fails."""
+        self.ran_programs, program = True, Path(words[0]).name
+        plugins = {"HELM_PLUGINS": str(folder / "no-plugins")}
+        environment = {**os.environ, **plugins, **(_NETWORK if network else _NO_NETWORK)}
+        try:
+            ran = subprocess.run(
+                words,
+                cwd=folder,
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                timeout=MAX_PROGRAM_SECONDS,
+                check=False,
+            )
+        except subprocess.TimeoutExpired:
+            raise NotRenderedError(Reason.FAILED, f"{program} did not end in {MAX_PROGRAM_SECONDS} s") from None
+        if ran.returncode:
+            message = _last_error(ran.stderr.decode(errors="replace")).replace(str(folder), "")
+            raise NotRenderedError(Reason.FAILED, f"{program}: {message or f'exit code {ran.returncode}'}")
+        return ran.stdout.decode(errors="replace")
+
+
+def _last_error(text: str) -> str:
+    """A program's output after `Error:`, without earlier warnings and without Helm's hint about --debug."""
+    error = re.split(r"^[Ee]rror: ", text, flags=re.MULTILINE)[-1]
+    return " ".join(error.partition("Use --debug flag")[0].split())

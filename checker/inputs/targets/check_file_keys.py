@@ -1,0 +1,157 @@
+"""The keys of check files, each with its values as a JSON Schema: the parser and `clusterproof schema` use them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from clusterproof.checker.inputs.targets.bound_keys import BOUNDS, Schema
+from clusterproof.data_classes import frozen
+
+NOTHING: Schema = {"type": "null"}
+TEXT: Schema = {"type": "string"}
+PATH: Schema = {"type": "string", "minLength": 1}
+TIMES: Schema = {
+    "anyOf": [
+        {"const": "unbounded"},
+        {"type": "integer", "minimum": 0, "maximum": 999_999_999},
+        {"type": "string", "pattern": "^[0-9]{1,9}$"},
+    ]
+}
+SCALAR: Schema = {"type": ["string", "number", "boolean", "null"]}
+
+UNDETERMINED = ("allow", "forbid")
+SWITCH = ("on", "off")
+
+
+@frozen
+class Key:
+    """A key of a check file."""
+
+    description: str
+    """Its meaning, which editors show."""
+    schema: Callable[[], Schema]
+    """Returns the schema of its values."""
+
+
+def _one_or_more(one: Schema) -> Schema:
+    return {"anyOf": [one, {"type": "array", "items": one}, NOTHING]}
+
+
+def _names_or_text(names: Callable[[], Any]) -> Callable[[], Schema]:
+    """A name or several. Editors propose the known ones, but systems in Python have others."""
+
+    def schema() -> Schema:
+        one = {"anyOf": [{"enum": list(names())}, TEXT]}
+        return {"anyOf": [*one["anyOf"], {"type": "array", "items": one}, NOTHING]}
+
+    return schema
+
+
+def _properties() -> Any:
+    from clusterproof.properties.catalogue import CATALOGUE
+
+    return CATALOGUE
+
+
+def _events() -> Any:
+    from clusterproof.checker.drill.events import BY_NAME
+
+    return BY_NAME
+
+
+FAULT: Mapping[str, Schema] = {"budget": TIMES, "heals": {"type": ["boolean", "null"]}}
+"""The keys of a fault with more than a budget."""
+
+DRILL: Mapping[str, Key] = {
+    "events": Key("the only events", lambda: _one_or_more({"enum": list(_events())})),
+    "accept": Key("accepted outages, such as worker-lost<=60s", lambda: _one_or_more(TEXT)),
+    "kinds": Key("files that say what operators make of further kinds", lambda: _one_or_more(TEXT)),
+    "twice": Key("workloads that may get a second pod, or all", lambda: _one_or_more(TEXT)),
+    "once": Key("workloads that may run only once", lambda: _one_or_more(TEXT)),
+}
+
+
+def _drill() -> Schema:
+    return _mapping({name: {"description": key.description, **key.schema()} for name, key in DRILL.items()})
+
+
+def _needs() -> Schema:
+    one = {"anyOf": [{"enum": ["requests", "readiness", "liveness", "start", "nothing"]}, TEXT]}
+    return {
+        "type": ["object", "null"],
+        "additionalProperties": {"type": ["object", "null"], "additionalProperties": _one_or_more(one)},
+    }
+
+
+def _mapping(properties: Mapping[str, Schema]) -> Schema:
+    return {"type": ["object", "null"], "properties": dict(properties), "additionalProperties": False}
+
+
+def _faults() -> Schema:
+    from clusterproof.models.kubernetes.check_scope import FAULTS
+
+    value = {"anyOf": [*TIMES["anyOf"], _mapping(FAULT)]}
+    known = {name: {"description": action.doc, **value} for name, action in FAULTS.items()}
+    return {"type": ["object", "null"], "properties": known, "additionalProperties": value}
+
+
+def _scope() -> Schema:
+    from clusterproof.checker.inputs.clusters.cluster_scope import SETTINGS
+
+    known = dict.fromkeys(SETTINGS, SCALAR)
+    return {"type": ["object", "null"], "properties": known, "additionalProperties": SCALAR}
+
+
+def _actions() -> Schema:
+    from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
+
+    return {"type": ["array", "null"], "items": {"oneOf": [_action(command) for command in USER_COMMANDS]}}
+
+
+def _action(command: Any) -> Schema:
+    parameters = {each.name: each.schema for each in command.parameters}
+    name = {
+        "description": f"{command.does}: {command.example}",
+        **(PATH if not command.any_object else {"type": ["string", "null"]}),
+    }
+    budget = {"type": "integer", "minimum": 1}
+    return {
+        "type": "object",
+        "properties": {command.name: name, **parameters, "budget": budget},
+        "required": [command.name, *(each.name for each in command.parameters if each.is_needed)],
+        "additionalProperties": False,
+    }
+
+
+KEYS: Mapping[str, Key] = {
+    "target": Key("a built-in system, or one in Python, such as shop.py:system", lambda: PATH),
+    "cluster": Key("the nodes: a kind configuration", lambda: PATH),
+    "nodes": Key("the nodes: the output of kubectl get nodes -o yaml", lambda: PATH),
+    "manifests": Key(
+        "files and folders of manifests", lambda: {"anyOf": [PATH, {"type": "array", "items": PATH, "minItems": 1}]}
+    ),
+    "namespace": Key("the only namespace to check", lambda: {"type": ["string", "null"]}),
+    "actions": Key("what the user may do, once each", _actions),
+    "faults": Key("how often each fault may happen", _faults),
+    "properties": Key("the properties to check; default: all that ordinary clusters keep", _names_or_text(_properties)),
+    "bounds": Key("when to stop", lambda: _mapping(BOUNDS)),
+    "scope": Key("parameters, as for --set", _scope),
+    "reductions": Key("off: search every state, order and placement", lambda: {"enum": [*SWITCH, True, False, None]}),
+    "undetermined": Key("allow: exit code 0 if a property is UNDETERMINED", lambda: {"enum": [*UNDETERMINED, None]}),
+    "accept": Key("accepted findings, such as replicas-converge", lambda: _one_or_more(TEXT)),
+    "needs": Key("for each workload the Services that it needs, and for what; clusterproof needs prints it", _needs),
+    "drill": Key("events and accepted outages of a drill", _drill),
+}
+"""The keys of a check file, all optional."""
+
+
+def check_file_schema() -> Schema:
+    """The JSON Schema of check files."""
+    return {
+        "$schema": "http://json-schema.org/draft-07/schema#",
+        "title": "Check file of clusterproof",
+        "type": "object",
+        "properties": {name: {"description": key.description, **key.schema()} for name, key in KEYS.items()},
+        "additionalProperties": False,
+    }

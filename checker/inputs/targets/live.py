@@ -1,0 +1,181 @@
+"""Reads a running cluster: the objects that people and operators wrote, as far as the user may list them.
+
+Secrets are never read, and ConfigMaps only with their names and keys.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
+
+import attrs
+
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.kubectl import ForbiddenError, Kubectl, Object
+from clusterproof.checker.stages import stage
+from clusterproof.data_classes import frozen
+
+if TYPE_CHECKING:
+    from clusterproof.models.kubernetes.api.omissions import Omission
+
+LIVE = "--live"
+LIVE_NODES = "--live: nodes"
+CONTEXT = " --context "
+
+REQUIRED_KINDS = {
+    "Deployment": "deployments.apps",
+    "StatefulSet": "statefulsets.apps",
+    "DaemonSet": "daemonsets.apps",
+    "ReplicaSet": "replicasets.apps",
+    "Pod": "pods",
+    "Service": "services",
+    "PodDisruptionBudget": "poddisruptionbudgets.policy",
+    "HorizontalPodAutoscaler": "horizontalpodautoscalers.autoscaling",
+}
+"""The kinds without which a drill is incomplete, with their names for kubectl."""
+OPTIONAL_KINDS = {
+    "CronJob": "cronjobs.batch",
+    "Job": "jobs.batch",
+    "ConfigMap": "configmaps",
+    "ResourceQuota": "resourcequotas",
+    "LimitRange": "limitranges",
+    "Ingress": "ingresses.networking.k8s.io",
+    "IngressClass": "ingressclasses.networking.k8s.io",
+    "PersistentVolumeClaim": "persistentvolumeclaims",
+    "PersistentVolume": "persistentvolumes",
+    "StorageClass": "storageclasses.storage.k8s.io",
+    "PriorityClass": "priorityclasses.scheduling.k8s.io",
+    "Namespace": "namespaces",
+    "MutatingWebhookConfiguration": "mutatingwebhookconfigurations.admissionregistration.k8s.io",
+    "ValidatingWebhookConfiguration": "validatingwebhookconfigurations.admissionregistration.k8s.io",
+}
+"""The other kinds of every cluster."""
+EXTENSIONS = {
+    "argoproj.io": ("Rollout",),
+    "gateway.networking.k8s.io": ("GatewayClass", "Gateway", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute"),
+    "keda.sh": ("ScaledObject",),
+    "networking.istio.io": ("Gateway", "VirtualService"),
+    "route.openshift.io": ("Route",),
+}
+"""The kinds of other API groups that are read with their spec. Kinds that only make pods need just their names."""
+
+CONFIG_MAP_KEYS = (
+    "{{range .items}}{{.metadata.namespace}} {{.metadata.name}}{{range $key, $value := .data}} {{$key}}{{end}}"
+    ' /{{range $key, $value := .binaryData}} {{$key}}{{end}}{{"\\n"}}{{end}}'
+)
+PARALLEL_CALLS = 4
+
+
+@frozen(kw_only=True)
+class LiveCluster:
+    """The result of reading a cluster."""
+
+    texts: Mapping[str, str] = attrs.Factory(dict)
+    """The objects and the nodes as JSON, under the names that a request uses for them."""
+    omitted: tuple[Omission, ...] = ()
+    warnings: tuple[str, ...] = ()
+
+
+@frozen
+class _Kind:
+    """A kind of object to list."""
+
+    name: str
+    resource: str
+    """Its name for kubectl."""
+    makes_pods: bool = False
+    """Whether an operator makes pods for its objects."""
+
+
+def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> LiveCluster:
+    """The cluster that `--live` names. Raises UsageError if kubectl fails, or if the user may read no workload."""
+    from concurrent.futures import ThreadPoolExecutor
+
+    from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+    from clusterproof.models.kubernetes.manifests.live_objects import reduced, written_objects
+
+    stage("asking the cluster")
+    kubectl = Kubectl(context=name.partition(CONTEXT)[2], scope=("-n", namespace) if namespace else ("-A",))
+    deployments, *kinds = _kinds(kubectl, with_nodes=with_nodes)
+
+    def listed(kind: _Kind) -> list[Object] | None:
+        stage(f"asking the cluster for {kind.resource}")
+        try:
+            if kind.name == "ConfigMap":
+                return list(_config_maps(kubectl.lines(kind.resource, CONFIG_MAP_KEYS)))
+            return kubectl.objects(kind.resource, reduced)
+        except ForbiddenError:
+            return None
+
+    found = {deployments: listed(deployments)}
+    is_confined = found[deployments] is None and not namespace
+    if is_confined:
+        kubectl = attrs.evolve(kubectl, scope=())
+        found[deployments] = listed(deployments)
+    with ThreadPoolExecutor(PARALLEL_CALLS) as threads:
+        found |= zip(kinds, threads.map(listed, kinds), strict=True)
+    forbidden = [kind for kind, items in found.items() if items is None]
+    _refuse_without_workloads(forbidden, namespace)
+    nodes = found.pop(_NODES, None)
+    items, of_operators = written_objects([item for items in found.values() for item in items or ()])
+    missing = [kind.name for kind in forbidden if kind.name in REQUIRED_KINDS or kind.makes_pods]
+    omitted = [Omission(kind=kind, name="", reason=Reason.FORBIDDEN) for kind in dict.fromkeys(missing)]
+    warnings = [*_warnings([kind.name for kind in forbidden], has_no_nodes=nodes == [])]
+    if is_confined:
+        own = next((each for item in items if (each := item["metadata"].get("namespace"))), "of your context")
+        detail = f"you may not list all namespaces, so only the namespace {own} was read"
+        omitted.append(Omission(kind="Namespace", name="", reason=Reason.FORBIDDEN, detail=detail))
+        warnings.insert(0, f"{LIVE}: {detail}.")
+    return LiveCluster(
+        texts={name: _as_list(items)} | ({LIVE_NODES: _as_list(nodes)} if nodes else {}),
+        omitted=(*omitted, *of_operators),
+        warnings=tuple(warnings),
+    )
+
+
+_NODES = _Kind("Node", "nodes")
+
+
+def _kinds(kubectl: Kubectl, *, with_nodes: bool) -> Iterator[_Kind]:
+    """The kinds to ask for, Deployments first. This is the first call, so that a login happens once."""
+    from clusterproof.models.kubernetes.api.operators import OTHERS_WITH_PODS
+
+    try:
+        versions = {"": "v1", **kubectl.versions()}
+    except ForbiddenError:
+        raise UsageError("--live: the cluster does not let you read anything; log in, or choose a --context") from None
+    yield from (_Kind(*each) for each in (REQUIRED_KINDS | OPTIONAL_KINDS).items())
+    yield from [_NODES] if with_nodes else []
+    for group, version in versions.items():
+        with_pods = OTHERS_WITH_PODS.get(group, ())
+        for kind in dict.fromkeys((*EXTENSIONS.get(group, ()), *with_pods)):
+            yield _Kind(kind, f"{kind}.{version}.{group}" if group else kind, makes_pods=kind in with_pods)
+
+
+def _refuse_without_workloads(forbidden: Sequence[_Kind], namespace: str) -> None:
+    if {"Deployment", "StatefulSet", "DaemonSet"} <= {kind.name for kind in forbidden}:
+        where = f"the namespace {namespace}" if namespace else "all namespaces, or in that of your context"
+        raise UsageError(f"--live: you may not list workloads in {where}; write -n NAME for one that you may read")
+
+
+def _warnings(forbidden: Sequence[str], *, has_no_nodes: bool) -> Iterator[str]:
+    if _NODES.name in forbidden or has_no_nodes:
+        why = "the cluster lists no nodes" if has_no_nodes else "you may not list the nodes"
+        yield f"{LIVE}: {why}, so they are assumed; --workers and --zones describe yours."
+    if others := [kind for kind in forbidden if kind != _NODES.name]:
+        yield f"{LIVE}: left out, because you may not list them: {', '.join(others)}."
+
+
+def _config_maps(lines: Sequence[str]) -> Iterator[Object]:
+    """ConfigMaps whose keys have no values, from lines with namespace, name, keys, a slash, and binary keys."""
+    for line in filter(str.strip, lines):
+        text, _, binary = line.partition("/")
+        namespace, name, *keys = text.split()
+        data = {"data": dict.fromkeys(keys, ""), "binaryData": dict.fromkeys(binary.split(), "")}
+        yield {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name, "namespace": namespace}, **data}
+
+
+def _as_list(items: Sequence[Any]) -> str:
+    """One line for each object, so that their places differ."""
+    return '{"apiVersion": "v1", "kind": "List", "items": [\n' + ",\n".join(map(json.dumps, items)) + "\n]}\n"

@@ -1,0 +1,108 @@
+"""Describes the objects that are missing from the manifests, and the part of a repository that was read."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from clusterproof.checker.inputs.repository.deployed import Deployed
+    from clusterproof.models.kubernetes.api.omissions import Omission
+
+MAX_KINDS = 5
+MAX_ENVIRONMENTS = 4
+MAX_UNITS = 3
+
+
+def summary(omitted: Iterable[Omission]) -> str:
+    """How many of each kind are missing, and why: `5 HelmReleases from other repositories (--fetch), 1 Keycloak`."""
+    reasons: dict[str, Counter[str]] = {}
+    for each in omitted:
+        reasons.setdefault(_why(each), Counter())[each.kind] += bool(each.name)
+    parts: list[str] = []
+    for why, kinds in sorted(reasons.items(), key=lambda each: not each[0]):
+        counts = [f"{n or 'all'} {kind if n == 1 else _plural(kind)}" for kind, n in kinds.most_common()]
+        more = sum(n for _, n in kinds.most_common()[MAX_KINDS:])
+        parts.append(" ".join(filter(None, (", ".join(counts[:MAX_KINDS]), f"and {more} more" * bool(more), why))))
+    return "; ".join(parts)
+
+
+def sentence(omission: Omission) -> str:
+    """One omission, with its place and what it needs."""
+    from clusterproof.models.kubernetes.api.omissions import Reason
+
+    if omission.source is not None and omission.detail.startswith(f"{omission.source}: "):
+        return omission.detail
+    what = f"{omission.kind} {omission.name}" if omission.name else f"all {_plural(omission.kind)}"
+    what = "file" if omission.kind == "file" else what
+    place = f"{omission.source}: " if omission.source is not None and omission.source.file[:1] != "-" else ""
+    if omission.reason is Reason.OPERATOR:
+        return f"{place}{what}: a controller that is not simulated makes its pods"
+    return f"{place}{what}: {omission.advice}"
+
+
+def choices(deployed: Deployed) -> Iterator[str]:
+    """Name the units, environment, variant and values that were read, and the options for the others."""
+    from clusterproof.checker.inputs.repository.units import CHART, FILES, Skipped, listed
+
+    units = [f"{each.unit.kind} {each.unit.name}" for each in deployed.units]
+    if len(units) > 1 and any(each.unit.kind != FILES for each in deployed.units):
+        yield f"Read {', '.join(units) if len(units) <= MAX_UNITS else f'{len(units)} units'} (--list-units)."
+    charts = [each for each in deployed.units if each.unit.kind == CHART and each.resources]
+    values = [file for each in charts for file in each.values]
+    others = [each for each in deployed.environments if each != deployed.environment]
+    if deployed.environment:
+        rest = f"; there are also {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)" if others else ""
+        yield f"Environment: {deployed.environment}{rest}."
+    elif others and not values:
+        yield f"Not read: the environment{'s' * (len(others) > 1)} {listed(others)} (--environment NAME)."
+    defaults = ["the chart's defaults"] if any(not each.values for each in charts) else []
+    if charts:
+        yield f"Values: {listed([*defaults, *values])} (--values FILE)."
+    skipped = {why: [unit.name for unit, each in deployed.skipped.items() if each is why] for why in Skipped}
+    if variants := skipped[Skipped.VARIANT]:
+        yield f"Not read, as variants of the same workloads: {listed(variants, 1)} (--environment FOLDER)."
+    if unused := skipped[Skipped.UNUSED]:
+        yield f"Not read, because nothing here deploys them: {listed(unused, 1)} (--list-units)."
+
+
+def fixtures(deployed: Sequence[Deployed]) -> Iterator[str]:
+    """The tests and examples that were not read."""
+    from clusterproof.checker.inputs.repository.units import Skipped, listed
+
+    names = [unit.name for each in deployed for unit, why in each.skipped.items() if why is Skipped.FIXTURE]
+    if names:
+        yield f"Not read, as tests or examples: {listed(names, 2)}; name a folder with -f to read it."
+
+
+def _why(omission: Omission) -> str:
+    from clusterproof.models.kubernetes.api.omissions import Reason
+
+    return {
+        Reason.REMOTE: "from other repositories (--fetch)",
+        Reason.NO_PROGRAM: f"because {omission.detail}",
+        Reason.NOT_ALLOWED: "because a check file starts no program (-f FOLDER)",
+        Reason.FAILED: "that cannot be rendered",
+        Reason.VALUES: "without the values to render (--values FILE)",
+        Reason.PLUGIN: "with plugins or post-renderers",
+        Reason.TOOL: "(other tools are not run)",
+        Reason.GENERATOR: "whose generators need more than the repository",
+        Reason.VARIABLE: "with variables that are not filled in",
+        Reason.REFUSED: "that Kubernetes would refuse",
+        Reason.NOT_GIVEN: "of which only the pods are in the files",
+        Reason.FORBIDDEN: "that you may not read",
+        Reason.INTERRUPTED: "after the interruption",
+        Reason.OPERATOR: "",
+    }[omission.reason]
+
+
+def _plural(kind: str) -> str:
+    """The plural of a kind.
+
+    >>> _plural("HelmRelease"), _plural("Prometheus"), _plural("ClusterPolicy"), _plural("files")
+    ('HelmReleases', 'Prometheuses', 'ClusterPolicies', 'files')
+    """
+    if kind.endswith("y") and kind[-2:-1] not in "aeiou":
+        return f"{kind[:-1]}ies"
+    return f"{kind}es" if kind.endswith(("us", "ss", "ch", "x")) else kind if kind.endswith("s") else f"{kind}s"

@@ -1,0 +1,102 @@
+"""Manifests that are not in files: from standard input, from Helm and kustomize, or from a running cluster.
+
+A request names them as the user typed them: `-`, `.`, `-k overlays/prod` or `--live`. It also contains their texts. So
+traces contain them, too, and can be replayed without any program.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.live import CONTEXT, LIVE
+
+if TYPE_CHECKING:
+    from clusterproof.checker.inputs.repository.deployed import Deployed
+    from clusterproof.checker.inputs.repository.workspace import Settings
+
+STANDARD_INPUT = "-"
+KUSTOMIZE = "-k "
+MAX_DEPLOYER_BYTES = 2**22
+"""A larger file is a dump of a cluster, in which nothing is left to render."""
+
+_DEPLOYER = re.compile(r"\bkind\"?: *[\"']?(HelmRelease|Application|ApplicationSet)\b|kustomize\.toolkit\.fluxcd\.io/v")
+
+
+def typed(name: str) -> list[str]:
+    """The option that the user typed for one of the manifests of a request.
+
+    >>> typed("web.yaml"), typed("-k overlays/prod"), typed("--live --context test")
+    (['-f', 'web.yaml'], ['-k', 'overlays/prod'], ['--live', '--context', 'test'])
+    """
+    if name.startswith(KUSTOMIZE):
+        return ["-k", name.removeprefix(KUSTOMIZE)]
+    live, context, value = name.partition(CONTEXT)
+    return [live, *([context.strip(), value] if value else [])] if name.startswith(LIVE) else ["-f", name]
+
+
+def piped_texts(manifests: Sequence[str]) -> dict[str, str]:
+    """The text on standard input, by its name, if the manifests include it."""
+    if STANDARD_INPUT not in manifests:
+        return {}
+    from clusterproof.models.kubernetes.manifests.files import read_text
+
+    return {STANDARD_INPUT: read_text(Path(STANDARD_INPUT))}
+
+
+def render(manifests: Iterable[str], settings: Settings) -> dict[str, Deployed]:
+    """Render the folders, kustomizations and files of Flux or Argo CD among the manifests. The keys are their names.
+
+    Call it only for typed options, because a check file must start no program. Raises UsageError and ManifestError.
+    """
+    from clusterproof.checker.inputs.repository import deployed
+    from clusterproof.checker.inputs.repository.units import NotRenderedError
+    from clusterproof.models.kubernetes.manifests.files import is_directory
+
+    found: dict[str, Deployed] = {}
+    for name in manifests:
+        if name.startswith(KUSTOMIZE):
+            try:
+                found[name] = deployed.read_kustomization(Path(name.removeprefix(KUSTOMIZE)), settings)
+            except NotRenderedError as error:
+                raise UsageError(f"{name}: {error.advice}") from None
+        elif name == STANDARD_INPUT or name.startswith(LIVE):
+            continue
+        elif is_directory(Path(name)):
+            found[name] = deployed.read_folder(Path(name), settings)
+        elif _has_deployers(Path(name)):
+            found[name] = deployed.read_deployers(Path(name), settings)
+    return found
+
+
+def refuse_unused_options(rendered: Mapping[str, Deployed], settings: Settings) -> None:
+    """Raise UsageError for an environment that is not there, and for values without a chart."""
+    if settings.values and not any(unit.unit.kind == "chart" for each in rendered.values() for unit in each.units):
+        why = "there is no chart here, or HelmReleases and Applications give the values of all"
+        raise UsageError(f"--values {settings.values[0]}: {why}; write -f with the folder of the chart")
+    if settings.environment and not any(each.has_requested_environment for each in rendered.values()):
+        known = [name for each in rendered.values() for name in each.environments]
+        raise unknown("environment", settings.environment, known, "--environment")
+
+
+def texts_of(rendered: Mapping[str, Deployed], settings: Settings) -> dict[str, str]:
+    """The objects as text, for each input that cannot be read again from its files alone."""
+    return {
+        name: "".join(f"---\n{json.dumps(one.value(), ensure_ascii=False)}\n" for one in each.resources)
+        for name, each in rendered.items()
+        if each.ran_programs or settings.environment or (len(each.units) > 1 and Path(name).is_file())
+    }
+
+
+def _has_deployers(file: Path) -> bool:
+    from clusterproof.models.kubernetes.manifests.files import read_text
+
+    with suppress(OSError):  # its reader will say what is wrong
+        if file.is_file() and file.stat().st_size <= MAX_DEPLOYER_BYTES:
+            return bool(_DEPLOYER.search(read_text(file)))
+    return False

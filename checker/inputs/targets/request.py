@@ -1,0 +1,394 @@
+"""The request of a user, from the command line or a check file.
+
+A request is plain data. Every trace contains it, so that `replay` can build the same system again.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterable, Mapping
+from typing import TYPE_CHECKING, Any, Literal
+
+import attrs
+from attrs import Factory, field
+
+from clusterproof.checker.inputs.targets.bound_keys import BOUNDS
+from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.render.itf_reading import Reader, TraceFileError
+from clusterproof.checker.search.shared.memory import parse_bytes
+from clusterproof.components import unbounded
+from clusterproof.data_classes import frozen
+from clusterproof.system import Bounds
+
+if TYPE_CHECKING:
+    from clusterproof.checker.inputs.repository.deployed import Deployed
+    from clusterproof.checker.inputs.repository.workspace import Settings
+    from clusterproof.models.kubernetes.api.omissions import Omission
+
+Budget = int | Literal["unbounded"]
+
+DEFAULT_SECONDS = 600.0
+MORE_SECONDS = 60.0
+NO_BOUNDS = Bounds()
+DRAIN = "--drain"
+"""The option that drains a node, which is also the place of the action in messages."""
+
+
+@frozen(kw_only=True)
+class FaultChoice:
+    """How often a fault may happen, and whether it is repaired."""
+
+    budget: Budget = 1
+    heals: bool = True
+
+
+@frozen(kw_only=True)
+class ActionChoice:
+    """An action of the user, as in `actions:` of a check file."""
+
+    action: str
+    """One of COMMANDS in models/kubernetes/components/user_commands.py."""
+    object_name: str
+    """Its object, such as "deployment/web" or a node."""
+    sizes: tuple[int, ...] = ()
+    """Numbers of pods, or millicores of CPU."""
+    to_revision: int = 0
+    """0 means the previous revision."""
+    cascade: str = ""
+    """Empty for kubectl's default."""
+    only_if_down: bool = False
+    """Whether it may happen only while the machine of the node is down."""
+    budget: int = 1
+    place: str = ""
+    """Where it was requested, for messages."""
+
+
+@frozen(kw_only=True)
+class DrillChoice:
+    """The settings of a drill, as the user wrote them."""
+
+    events: tuple[str, ...] = ()
+    """The events to run; empty for the default ones."""
+    accept: tuple[str, ...] = ()
+    """Accepted outages, such as "worker-lost<=60s"."""
+    once: tuple[str, ...] = ()
+    """Workloads that may run only once."""
+    twice: tuple[str, ...] = ()
+    """Workloads that may get a second pod."""
+    kinds: tuple[str, ...] = ()
+    """Files that say what operators make of further kinds."""
+    seed: int | None = None
+    placements: int | None = None
+    """How many placements are drawn at random; None for the default."""
+
+
+@frozen(kw_only=True)
+class DeclaredNeed:
+    """An entry under `needs` in a check file, as the user wrote it."""
+
+    workload: str
+    service: str
+    purposes: str
+    """Such as `requests, start`, or `nothing`."""
+    file: str
+    line: int
+
+
+@frozen(kw_only=True)
+class Request:
+    """A check or a drill, as the user asked for it."""
+
+    target: str = ""
+    check_file: str = ""
+    """A check file that still has to be read."""
+    manifests: tuple[str, ...] = ()
+    group: tuple[str, ...] = ()
+    """The only objects of the manifests to use; empty for all."""
+    namespace: str = ""
+    """The only namespace to use; empty for all."""
+    nodes: str = ""
+    """The file with the nodes, from kubectl."""
+    texts: Mapping[str, str] = Factory(dict)
+    """Manifests and nodes that are not in files, by name."""
+    rendered: Mapping[str, Deployed] = field(factory=dict, eq=False, repr=False)
+    """The rendered folders among the manifests. Unlike `texts`, they keep files and lines."""
+    rendering: Settings | None = field(default=None, eq=False, repr=False)
+    """The options with which they were rendered."""
+    omitted: tuple[Omission, ...] = ()
+    """The objects that are missing from `texts`, because they could not be read or rendered."""
+    warnings: tuple[str, ...] = ()
+    """Warnings from reading `texts`."""
+    cluster: str = ""
+    """The configuration of a kind cluster."""
+    faults: Mapping[str, FaultChoice] = Factory(dict)
+    actions: tuple[ActionChoice, ...] = ()
+    settings: Mapping[str, str] = Factory(dict)
+    properties: tuple[str, ...] = ()
+    bounds: Mapping[str, float | None] = Factory(dict)
+    """Only the bounds that were given."""
+    engine: str = "auto"
+    sliced: bool | None = None
+    symmetry: bool | None = None
+    reductions: bool = True
+    """False turns every reduction off, also those of the initial states."""
+    allow_undetermined: bool = False
+    accept: tuple[str, ...] = ()
+    """The accepted findings, such as "worker-lost<=60s"."""
+    drill: DrillChoice | None = None
+    """The settings of a drill; None if there are none."""
+    needs: tuple[DeclaredNeed, ...] = ()
+    older: bool = False
+    """Whether it comes from a trace of an earlier release, and so needs the cluster that was assumed then."""
+    places: Mapping[str, str] = Factory(dict)
+    """Where a check file has each key, for messages: {"faults.crash-node": "check.yaml:4: faults.crash-node"}."""
+
+    def place(self, *path: str) -> str:
+        """The place in the check file; empty if it comes from the command line."""
+        return self.places.get(".".join(path), "")
+
+    def place_of_setting(self, key: str) -> str:
+        """Where a setting was given: its place in the check file, or its option."""
+        return self.place("scope", key) or f"--set {key}={self.settings[key]}"
+
+    @property
+    def more_seconds(self) -> float:
+        """How long a check continues after its first refutation: a minute, or until the time that was given ends."""
+        return math.inf if "seconds" in self.bounds else MORE_SECONDS
+
+    def all_bounds(self, own: Bounds = NO_BOUNDS) -> Bounds:
+        """The bounds: the given ones, else those of the system, else ten minutes."""
+        states, depth, memory = (
+            self.bounds.get(name, bound)
+            for name, bound in (("states", own.states), ("depth", own.depth), ("memory", own.memory_bytes))
+        )
+        return Bounds(
+            states=None if states is None else int(states),
+            seconds=self.bounds.get("seconds", DEFAULT_SECONDS if own.seconds is None else own.seconds),
+            depth=None if depth is None else int(depth),
+            memory_bytes=None if memory is None else int(memory),
+        )
+
+    def to_json(self) -> dict[str, Any]:
+        """The request as JSON, without the places and the drill. Its check file must have been read before."""
+        data = attrs.asdict(attrs.evolve(self, rendered={}, rendering=None))
+        del data["rendered"], data["rendering"]
+        del data["omitted"], data["warnings"], data["places"], data["check_file"], data["accept"], data["drill"]
+        if not self.needs:
+            del data["needs"]
+        return data
+
+    @classmethod
+    def from_json(cls, data: Any) -> Request:
+        """Read the output of `to_json`. Raises TraceFileError for anything else.
+
+        A trace without the key `older` is an older one: it may begin in any placement, on the default nodes.
+        """
+        top = Reader(data, "'request'")
+        faults, settings, bounds = top.inner("faults"), top.inner("settings"), top.inner("bounds")
+        return cls(
+            target=top.text("target"),
+            manifests=top.texts("manifests"),
+            group=() if top.get("group") is None else top.texts("group"),
+            namespace="" if top.get("namespace") is None else top.text("namespace"),
+            nodes="" if top.get("nodes") is None else top.text("nodes"),
+            texts={}
+            if top.get("texts") is None
+            else {name: top.inner("texts").text(name) for name in top.inner("texts")},
+            cluster=top.text("cluster"),
+            faults={name: _fault_from_json(faults.inner(name)) for name in faults},
+            actions=tuple(map(_action_from_json, top.inners("actions"))),
+            settings={key: settings.text(key) for key in settings},
+            properties=top.texts("properties"),
+            bounds={name: _bound_from_json(name, bounds) for name in bounds},
+            engine=top.text("engine"),
+            sliced=None if top.get("sliced") is None else top.flag("sliced"),
+            symmetry=None if top.get("symmetry") is None else top.flag("symmetry"),
+            reductions=top.get("reductions") is None or top.flag("reductions"),
+            allow_undetermined=top.flag("allow_undetermined"),
+            needs=() if top.get("needs") is None else tuple(map(_need_from_json, top.inners("needs"))),
+            older=top.get("older") is None or top.flag("older"),
+        )
+
+
+def _fault_from_json(item: Reader) -> FaultChoice:
+    budget: Budget = "unbounded" if item.get("budget") == "unbounded" else item.count("budget")
+    return FaultChoice(budget=budget, heals=item.flag("heals"))
+
+
+def _need_from_json(item: Reader) -> DeclaredNeed:
+    texts = {key: item.text(key) for key in ("workload", "service", "purposes", "file")}
+    return DeclaredNeed(**texts, line=item.count("line"))
+
+
+def _action_from_json(item: Reader) -> ActionChoice:
+    """Read an action. Parameters that are newer than the trace get their defaults."""
+    from clusterproof.models.kubernetes.components.user_commands import COMMANDS
+
+    name = item.text("action")
+    if name not in COMMANDS:
+        raise TraceFileError(f"{item.place}: {name!r} is not an action; write one of {', '.join(COMMANDS)}")
+    readers: dict[type, Callable[[str], Any]] = {str: item.text, tuple: item.counts, int: item.count, bool: item.flag}
+    fields = {each.name: each.default for each in attrs.fields(ActionChoice) if each.default is not attrs.NOTHING}
+    given = {key: readers[type(default)](key) for key, default in fields.items() if item.get(key) is not None}
+    return ActionChoice(action=name, object_name=item.text("object_name"), **given)
+
+
+def _bound_from_json(name: str, bounds: Reader) -> float | None:
+    if name not in BOUNDS:
+        raise TraceFileError(f"{bounds.place}: {name!r} is not a bound; write one of {', '.join(BOUNDS)}")
+    value = bounds.get(name)
+    return None if value is None else bound_value(name, str(value).removesuffix(".0"), f"{bounds.place}, {name!r}")
+
+
+def merged(first: Request, over: Request) -> Request:
+    """Merge two requests. The second one wins, as the command line does over a check file."""
+    return Request(
+        target=over.target or first.target,
+        manifests=(*first.manifests, *over.manifests),
+        namespace=over.namespace or first.namespace,
+        texts={**first.texts, **over.texts},
+        rendered={**first.rendered, **over.rendered},
+        rendering=over.rendering or first.rendering,
+        omitted=(*first.omitted, *over.omitted),
+        warnings=(*first.warnings, *over.warnings),
+        nodes=over.nodes or ("" if over.cluster else first.nodes),
+        cluster=over.cluster or ("" if over.nodes else first.cluster),
+        faults={**first.faults, **over.faults},
+        actions=(*first.actions, *over.actions),
+        settings={**first.settings, **over.settings},
+        properties=over.properties or first.properties,
+        bounds={**first.bounds, **over.bounds},
+        engine=over.engine,
+        sliced=first.sliced if over.sliced is None else over.sliced,
+        symmetry=first.symmetry if over.symmetry is None else over.symmetry,
+        reductions=first.reductions and over.reductions,
+        allow_undetermined=first.allow_undetermined or over.allow_undetermined,
+        accept=(*first.accept, *over.accept),
+        needs=(*first.needs, *over.needs),
+        drill=_merged_drills(first.drill, over.drill),
+        places={name: place for name, place in first.places.items() if not _is_overridden(name, over)},
+    )
+
+
+def _merged_drills(first: DrillChoice | None, over: DrillChoice | None) -> DrillChoice | None:
+    """The events of the second choice, if it has any, and the accepted outages of both."""
+    if first is None or over is None:
+        return first or over
+    return DrillChoice(
+        events=over.events or first.events,
+        accept=(*first.accept, *over.accept),
+        once=(*first.once, *over.once),
+        twice=(*first.twice, *over.twice),
+        kinds=(*first.kinds, *over.kinds),
+        seed=first.seed if over.seed is None else over.seed,
+        placements=first.placements if over.placements is None else over.placements,
+    )
+
+
+def _is_overridden(name: str, over: Request) -> bool:
+    section, _, key = name.partition(".")
+    given = {"faults": over.faults, "scope": over.settings, "properties": over.properties, "target": over.target}
+    inside = given.get(section, ())
+    return bool(inside) if section in ("properties", "target") else key in inside
+
+
+def paths_in(request: Request) -> list[str]:
+    """Every path to a manifest or to a description of the nodes."""
+    later = (choice.object_name for choice in request.actions if choice.action == "apply")
+    paths = (*request.manifests, request.nodes, request.cluster, *later)
+    return [path for path in paths if path and path not in request.texts]
+
+
+def with_paths(request: Request, path: Callable[[str], str]) -> Request:
+    """The request with these paths replaced."""
+
+    def replaced(text: str) -> str:
+        return path(text) if text and text not in request.texts else text
+
+    return attrs.evolve(
+        request,
+        manifests=tuple(map(replaced, request.manifests)),
+        nodes=replaced(request.nodes),
+        cluster=replaced(request.cluster),
+        drill=request.drill and attrs.evolve(request.drill, kinds=tuple(map(replaced, request.drill.kinds))),
+        actions=tuple(
+            attrs.evolve(each, object_name=replaced(each.object_name)) if each.action == "apply" else each
+            for each in request.actions
+        ),
+    )
+
+
+# ---------------------------------------------------------------- parsing options
+
+
+def parse_faults(words: Iterable[str]) -> dict[str, FaultChoice]:
+    """`NAME=N`, `NAME=unbounded`, or `NAME` for once."""
+    found = {}
+    for word in words:
+        name, equals, number = word.partition("=")
+        found[dashed(name)] = FaultChoice(budget=parse_budget(number if equals else "1", f"--fault {word}"))
+    return found
+
+
+def times(budget: Any) -> str:
+    """How often something may happen.
+
+    >>> times(1), times(3), times(unbounded)
+    ('once', '3 times', 'any number of times')
+    """
+    if budget is unbounded:
+        return "any number of times"
+    return "once" if budget == 1 else f"{budget} times"
+
+
+def parse_budget(text: str, place: str) -> Budget:
+    """A number of times, or `unbounded`."""
+    if text == "unbounded":
+        return "unbounded"
+    if not is_number(text):
+        raise UsageError(f"{place}: {text!r} is not a number of times; write 0, 1, 2... or unbounded")
+    return int(text)
+
+
+def is_number(text: str) -> bool:
+    """Whether a word is a whole number from 0 with at most nine digits."""
+    return text.isascii() and text.isdecimal() and len(text) <= 9
+
+
+def parse_settings(words: Iterable[str]) -> dict[str, str]:
+    """`KEY=VALUE`; a key such as `deployment/web.replicas` is a parameter of an object."""
+    found = {}
+    for word in words:
+        key, equals, value = word.partition("=")
+        if not equals or not key:
+            raise UsageError(f"--set {word}: write KEY=VALUE, for example --set timing=untimed")
+        found[key if "/" in key else key.replace("-", "_")] = value
+    return found
+
+
+def parse_bounds(words: Iterable[str]) -> dict[str, float | None]:
+    """`states=N`, `seconds=N`, `depth=N` or `memory=8GiB`; `unbounded` removes a bound."""
+    found: dict[str, float | None] = {}
+    for word in words:
+        name, equals, value = word.partition("=")
+        if name not in BOUNDS:
+            raise unknown("bound", name, BOUNDS, f"--bound {word}")
+        if not equals:
+            raise UsageError(f"--bound {word}: write {name}=N")
+        found[name] = bound_value(name, value, f"--bound {word}")
+    return found
+
+
+def bound_value(name: str, text: str, place: str) -> float | None:
+    """A bound greater than 0. Seconds may have a fraction, memory a unit."""
+    if text == "unbounded":
+        return None
+    read: Callable[[str], float] = parse_bytes if name == "memory" else float if name == "seconds" else int
+    try:
+        value = read(text)
+    except ValueError:
+        value = 0
+    if not 0 < value < float("inf"):
+        what = "a size such as 8GiB or 500MB" if name == "memory" else "a number above 0"
+        raise UsageError(f"{place}: {text!r} is not a bound; write {what}, or unbounded")
+    return value

@@ -1,0 +1,121 @@
+"""Finds the TARGET: a built-in name, else an existing path, else `module:system` or `FILE.py:system`.
+
+Python only runs for a target that was typed. One in a check file is refused, because check files are data.
+"""
+
+from __future__ import annotations
+
+import os
+import shlex
+from pathlib import Path
+
+import attrs
+
+from clusterproof.checker.inputs.targets import builtins, startup
+from clusterproof.checker.inputs.targets.check_file import read_check_file
+from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.python_targets import load_object, python_subject
+from clusterproof.checker.inputs.targets.ranges import refuse_ranges
+from clusterproof.checker.inputs.targets.request import Request, merged
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+
+
+def expanded(request: Request) -> Request:
+    """The request, including the check file, folder or manifest that its target names.
+
+    Raises UsageError for an unknown target, and ManifestError for a check file that cannot be read.
+    """
+    target = request.target
+    if request.check_file:
+        return _with_check_file(attrs.evolve(request, check_file=""), Path(request.check_file))
+    if not target or dashed(target) in builtins.names() or is_python(target):
+        return request
+    path = Path(target)
+    if path.is_dir():
+        return attrs.evolve(request, target="", manifests=(target, *request.manifests))
+    if path.suffix == ".py" and path.is_file():
+        raise UsageError(f"{target}: which attribute is the system? write {target}:system")
+    if path.is_file():
+        found = read_check_file(path)
+        if found is None:
+            return attrs.evolve(request, target="", manifests=(target, *request.manifests))
+        return _merged(found, attrs.evolve(request, target=""))
+    if os.sep in target or path.suffix in (".yaml", ".yml", ".json"):
+        raise UsageError(f"no such file or directory: {target!r}; check the path")
+    raise unknown("model", target, builtins.names(), request.place("target"))
+
+
+def _with_check_file(request: Request, path: Path) -> Request:
+    """Merge a check file into a request whose target was given with --target."""
+    found = read_check_file(path) if path.is_file() else None
+    if found is None:
+        raise UsageError(f"--target {request.target}: works only with a check file or a trace, and {path} is neither")
+    return _merged(found, request)
+
+
+def _merged(found: Request, over: Request) -> Request:
+    if not over.target and found.target:
+        if is_python(found.target):
+            raise UsageError(f"{found.place('target')}: {python_refusal('a check file', found.target)}")
+        if Path(found.target).is_file():
+            raise UsageError(
+                f"{found.place('target')}: a check file cannot be the target of another one; name a system"
+            )
+    return expanded(merged(found, over))
+
+
+def is_python(target: str) -> bool:
+    """Whether a target runs code: `module:system` or `FILE.py:system`."""
+    return ":" in target and not Path(target).exists()
+
+
+def python_refusal(who: str, target: str) -> str:
+    """The message for a refused target in a file, with what to type to allow it."""
+    return f"{who} cannot run Python; if you trust {target}, add --target {shlex.quote(target)}"
+
+
+def is_cluster(request: Request) -> bool:
+    """Whether an expanded request is about a cluster."""
+    return not request.target or dashed(request.target) in builtins.CLUSTERS
+
+
+def with_startup(request: Request, startup: str = startup.DEFAULT) -> Request:
+    """The request with the default startup time for the containers of a cluster."""
+    if not is_cluster(request) or "startup" in request.settings:
+        return request
+    return attrs.evolve(request, settings={**request.settings, "startup": startup})
+
+
+def _refuse_large_numbers(name: str, request: Request) -> None:
+    for key, text in request.settings.items():
+        if text.isdecimal() and (len(text) > 9 or int(text) > builtins.MAX_SIZE):
+            place = request.place_of_setting(key)
+            raise UsageError(f"{place}: {name} takes at most {builtins.MAX_SIZE} here; write a smaller number")
+
+
+def resolve(request: Request, preparation: Preparation | None = None, *, title: str = "") -> Subject:
+    """The system for a request.
+
+    preparation: the time limit for the search for initial states.
+    title: the name in reports; default: the target or the manifests.
+    """
+    typed = request.target
+    request = expanded(request)
+    refuse_ranges(request)
+    name = dashed(request.target)
+    preparation = preparation or Preparation()
+    if name in builtins.CLASSICS:
+        _refuse_large_numbers(name, request)
+        return python_subject(title or name, request, builtins.classic(name))
+    if not is_cluster(request):
+        return python_subject(title or request.target, request, load_object(request.target))
+    from clusterproof.checker.inputs.clusters.subjects import cluster_subject  # loads the model
+
+    if name in builtins.CLUSTERS or not request.manifests:
+        name = name or builtins.DEFAULT
+        request = attrs.evolve(request, target=name)
+        subject = cluster_subject(title or name, builtins.built_in_request(name, request), preparation)
+        own = (attrs.evolve(each, request=attrs.evolve(request, group=each.request.group)) for each in subject.groups)
+        return attrs.evolve(subject, request=request, groups=tuple(own))
+    shown = typed or ", ".join(Path(path).name or path for path in request.manifests)
+    return cluster_subject(title or shown, request, preparation)

@@ -1,0 +1,165 @@
+"""The system that a command is about, with information for the user."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from typing import Any
+
+from attrs import field
+
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason, seconds_bound, states_bound
+from clusterproof.data_classes import define, frozen
+from clusterproof.system import Bounds, System
+
+KUBERNETES = "clusterproof.models.kubernetes."
+
+SHARE_OF_SECONDS = 0.25
+"""The share of the time limit that the search for initial states may take."""
+
+
+@frozen(kw_only=True)
+class Subject:
+    """A system that is ready to be checked."""
+
+    title: str
+    request: Request
+    system: System[Any]
+    facts: tuple[tuple[str, str], ...] = ()
+    """The rows that describe it, as (heading, text)."""
+    scope: str = ""
+    """The facts in one line."""
+    named: tuple[str, ...] = ()
+    """The properties that the user named."""
+    is_cluster: bool = False
+    incomplete: str = ""
+    """Why not all initial states are known; empty if they are."""
+    unstarted: bool = False
+    """Whether nothing is searched, because no initial state is known or Ctrl-C ended the search for them."""
+    file_warnings: tuple[str, ...] = ()
+    """Warnings about the user's files."""
+    warnings: tuple[str, ...] = ()
+    """The parts of the input that the model ignores."""
+    asked: Request | None = None
+    """The request as it was typed, before its target was expanded."""
+    applied: tuple[Any, ...] = ()
+    """The Manifests of a cluster, in the order in which they are applied."""
+    max_seconds: float | None = None
+    """The time limit of the whole check. The system has what is left of it."""
+    groups: tuple[Group, ...] = ()
+    """The independent groups of objects, if there are several. The system then serves only the audit."""
+    prepare_together: Callable[[Preparation], Subject] | None = None
+    """Makes the subject with all groups, if these may notice each other's timers."""
+    independence_property: str = ""
+    """The name of the property that verifies the independence of a group; empty if there is none."""
+    part: Part | None = None
+    """This machine's part, if the check is divided."""
+
+    @property
+    def omitted(self) -> list[Any]:
+        """The Omissions of its manifests."""
+        return [each for manifests in self.applied for each in manifests.omitted]
+
+    @property
+    def elsewhere(self) -> frozenset[str]:
+        """The properties that other parts of the check are about, too."""
+        return self.part.elsewhere if self.part else frozenset()
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether other parts check everything."""
+        return self.part is not None and self.part.is_idle
+
+    @property
+    def machinery(self) -> frozenset[str]:
+        """The actions of Kubernetes itself, `component.action`. They cause no warning if they never happen."""
+        if named := self.system.narration.machinery:
+            return frozenset(map(str, named))
+        actions = (action for component in self.system.components for action in component.actions)
+        return frozenset(
+            str(action)
+            for action in actions
+            if action.function.__module__.startswith(KUBERNETES) and not action.component.name.endswith("user")
+        )
+
+
+@frozen(kw_only=True)
+class Group:
+    """An independent group of objects, which is checked separately."""
+
+    request: Request
+    """The user's request, restricted to these objects."""
+    prepare: Callable[[Preparation], Subject]
+    """Makes the subject of the group. It can be sent to another process."""
+    prepare_independence: Callable[[Preparation], Subject] | None = None
+    """Makes a smaller subject that is enough to verify independence; None if independence is certain."""
+    size: int = 0
+    """The number of its objects and pods."""
+    only_services: bool = False
+    """Whether it only repeats the workloads of other groups, for a Service."""
+
+
+@frozen(kw_only=True)
+class Part:
+    """A part of a check, for one of several machines."""
+
+    number: int
+    """From 1 to `count`."""
+    count: int
+    description: str = ""
+    """Names its searches, and those that it leaves to the others."""
+    elsewhere: frozenset[str] = frozenset()
+    """The properties that other parts check, too."""
+    is_idle: bool = False
+    """Whether the other parts do all the work."""
+
+    def __str__(self) -> str:
+        return f"{self.number}/{self.count}"
+
+
+@define
+class Preparation:
+    """The options, limits and progress of the search for initial states."""
+
+    bounds: Bounds = field(factory=Bounds)
+    first_only: bool = False
+    """Whether one initial state is enough."""
+    separate_groups: bool = False
+    """Whether independent groups are prepared separately."""
+    on_states: Callable[[int], None] = lambda _: None
+    """Receives the number of states so far."""
+    interrupted: list[bool] = field(factory=list)
+    """Not empty after Ctrl-C."""
+    cut: StopReason | None = None
+    """Why the search was stopped; None if it was not."""
+    started: float = field(factory=time.monotonic)
+    """The start time, by `time.monotonic`."""
+    enough_workers: bool = False
+    """Whether to assume as many workers as the pods need."""
+    max_instances: int | None = None
+    """The search does not begin in a system with more instances of actions."""
+    _looking_since: float = field(init=False, default=0.0)
+
+    @property
+    def seconds(self) -> float:
+        """The time so far."""
+        return time.monotonic() - self.started
+
+    def note_size(self, instances: int) -> None:
+        """Note how many instances of actions the searched system has."""
+        if self.max_instances is not None and instances > self.max_instances:
+            self.cut = states_bound(0)
+
+    def keep_going(self, states: int) -> bool:
+        """Whether to continue the search for initial states."""
+        self.on_states(states)
+        now = time.monotonic()
+        self._looking_since = self._looking_since or now
+        if self.interrupted:
+            self.cut = INTERRUPTED
+        elif self.bounds.states is not None and states > self.bounds.states:
+            self.cut = states_bound(self.bounds.states)
+        elif self.bounds.seconds is not None and now - self._looking_since > self.bounds.seconds * SHARE_OF_SECONDS:
+            self.cut = StopReason(f"its share of {seconds_bound(self.bounds.seconds)}", StoppedBy.SECONDS)
+        return self.cut is None

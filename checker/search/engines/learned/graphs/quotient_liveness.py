@@ -1,0 +1,298 @@
+"""Exact liveness checking on a symmetry quotient, with the meaning of `checker/search/graphs/liveness.py`.
+
+Renaming must change neither fairness nor the property; otherwise this search is not used. A property about one id is
+checked with the renamings that fix this id. Then:
+
+- A run that ends in a state needs no unfolding, because a fair label is enabled either in all renamings or in none.
+- A component without a renamed edge inside is a part of the full graph, and its labels are exact.
+- Every other component is unfolded. Its full states form strongly connected components that are renamings of each
+  other, because repeating a cycle often enough leads back to its start. So one of them is enough.
+
+If renaming does not exactly commute with the steps (see `FullStates`), the last two points fail. Then all full states
+of a component's orbits are unfolded. They include the reachable ones, so nothing is missed; a violation that occurs
+only in the others raises `UnreachedLoopError`.
+
+Every violation is searched again from a reachable state, to get a real counterexample.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Generic
+
+import numpy as np
+from numpy.typing import NDArray
+
+from clusterproof.checker.search.engines.learned.graphs.compiled_components import (
+    Components,
+    cycles_among,
+    nontrivial_components,
+)
+from clusterproof.checker.search.engines.learned.graphs.compiled_liveness import LoopQuery, find_fair_run, states_where
+from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
+from clusterproof.checker.search.engines.learned.graphs.distances import Pending, depths
+from clusterproof.checker.search.engines.learned.graphs.fair_components import fairness_codes, nearest_terminal
+from clusterproof.checker.search.engines.learned.graphs.unfolding import FullStates, Key, Unfolded, check_symmetric
+from clusterproof.checker.search.graphs.fairness import Fairness
+from clusterproof.checker.search.graphs.lasso import Steps
+from clusterproof.checker.search.graphs.liveness import Starved, steps_along
+from clusterproof.data_classes import frozen
+
+UNFOLDED_AT_ONCE = 20_000
+"""The number of quotient states that are unfolded in one batch."""
+
+EDGES_AT_ONCE = 1 << 20
+
+
+class UnreachedLoopError(Exception):
+    """A fair run breaks the property, but may begin in an unreachable state, so the property is undetermined."""
+
+
+@frozen(kw_only=True)
+class FullRun(Generic[Key]):
+    """A counterexample in full states: see `FairLoop`."""
+
+    stem_state: int
+    """The quotient state in whose `reached` state the path begins."""
+    path: tuple[tuple[int, Key], ...]
+    """Steps, as pairs of label and full state."""
+    loop: tuple[tuple[int, Key], ...]
+    """Empty if the run ends."""
+    starved: tuple[Starved, ...]
+
+
+@frozen(kw_only=True, eq=False)
+class _Search(Generic[Key]):
+    """A `LoopQuery` on the quotient, with the full states behind it."""
+
+    graph: CompressedGraph
+    full: FullStates[Key]
+    fairness: Mapping[int, Fairness]
+    cycles: Components
+    wanted: NDArray[np.uint8]
+    costs: NDArray[np.int32]
+    good: NDArray[np.uint8]
+    """The mask of the quotient states that satisfy the property's goal."""
+    given: NDArray[np.uint8] | None = None
+    """The mask of the states that trigger a leads_to."""
+
+
+@frozen
+class _Candidate:
+    """A violation, in state numbers of the quotient."""
+
+    entry: int
+    """The state in which the loop begins."""
+    visited: list[int]
+    """The states of the loop."""
+    steps: int
+    """The length of stem and loop."""
+
+
+def find_violation(
+    kind: str,
+    graph: CompressedGraph,
+    full: FullStates[Key],
+    fairness: Mapping[int, Fairness],
+    good: NDArray[np.uint8],
+    given: NDArray[np.uint8] | None = None,
+) -> FullRun[Key] | None:
+    """Find a fair run that violates a property of this kind."""
+    if kind == "leads_to" and given is not None:
+        return find_leads_to_violation(graph, full, fairness, given, good)
+    if kind == "eventually_always":
+        return find_eventually_always_violation(graph, full, fairness, good)
+    return find_always_eventually_violation(graph, full, fairness, good)
+
+
+def may_be_violated(
+    kind: str,
+    graph: CompressedGraph,
+    fairness: Mapping[int, Fairness],
+    good: NDArray[np.uint8],
+    given: NDArray[np.uint8] | None = None,
+) -> bool:
+    """Whether a run may violate one of a family of properties, one for each id, under any fairness of cycles.
+
+    In the quotient, a run about one id appears as a run about changing ids. So a run that violates one of the
+    properties appears as a run through states that are not good.
+
+    good: the mask of the states that satisfy the goals of all properties.
+    given: for leads_to, the mask of the states in which a response of one of them becomes pending.
+    """
+    bad = states_where(graph, good, False)
+    costs, wanted = depths(graph), bad
+    if given is not None:
+        costs = Pending.of(graph, states_where(graph, given, True), bad).costs
+        wanted = (costs >= 0).view(np.uint8)
+    cycles = nontrivial_components(graph) if kind == "eventually_always" else cycles_among(graph, wanted)
+    if len(cycles.with_any(wanted)):
+        return True
+    return nearest_terminal(graph, fairness_codes(graph, fairness), wanted, costs) >= 0
+
+
+def find_eventually_always_violation(
+    graph: CompressedGraph, full: FullStates[Key], fairness: Mapping[int, Fairness], good: NDArray[np.uint8]
+) -> FullRun[Key] | None:
+    """Find a fair run that visits a bad state infinitely often.
+
+    Raises SpecError if the property is not symmetric, and UnreachedLoopError if a violation may be unreachable.
+    """
+    bad = states_where(graph, good, False)
+    cycles = nontrivial_components(graph)
+    search = _Search(
+        graph=graph, full=full, fairness=fairness, cycles=cycles, wanted=bad, costs=depths(graph), good=good
+    )
+    return _find_run(search)
+
+
+def find_always_eventually_violation(
+    graph: CompressedGraph, full: FullStates[Key], fairness: Mapping[int, Fairness], good: NDArray[np.uint8]
+) -> FullRun[Key] | None:
+    """Find a fair run that visits no good state from some point on. Raises the errors above."""
+    bad = states_where(graph, good, False)
+    cycles = cycles_among(graph, bad)
+    search = _Search(
+        graph=graph, full=full, fairness=fairness, cycles=cycles, wanted=bad, costs=depths(graph), good=good
+    )
+    return _find_run(search)
+
+
+def find_leads_to_violation(
+    graph: CompressedGraph,
+    full: FullStates[Key],
+    fairness: Mapping[int, Fairness],
+    given: NDArray[np.uint8],
+    then: NDArray[np.uint8],
+) -> FullRun[Key] | None:
+    """Find a fair run that visits a `given` state, and from then on (including this state) no `then` state.
+
+    Raises the errors above.
+    """
+    pending = Pending.of(graph, states_where(graph, given, True), states_where(graph, then, False))
+    is_pending = (pending.costs >= 0).view(np.uint8)
+    cycles = cycles_among(graph, is_pending)
+    search = _Search(
+        graph=graph,
+        full=full,
+        fairness=fairness,
+        cycles=cycles,
+        wanted=is_pending,
+        costs=pending.costs,
+        good=then,
+        given=given,
+    )
+    found = _find(search)
+    return None if found is None else _counterexample(search, pending.path_to(found.entry), found)
+
+
+def _find_run(search: _Search[Key]) -> FullRun[Key] | None:
+    found = _find(search)
+    return None if found is None else _counterexample(search, [found.entry], found)
+
+
+def _find(search: _Search[Key]) -> _Candidate | None:
+    """The shortest fair run among some candidates: first terminal states and exact components, then unfolded ones."""
+    graph, costs = search.graph, search.costs
+    unfolded = renamed_inside(graph, search.cycles) if search.full.commutes else np.ones(len(search.cycles), np.bool_)
+    query = LoopQuery(
+        graph=graph, fairness=search.fairness, cycles=search.cycles.chosen(~unfolded), wanted=search.wanted, costs=costs
+    )
+    found, best = find_fair_run(query), None
+    if found is not None:
+        best = _Candidate(found.entry, list(found.states), int(costs[found.entry]) + len(found.loop))
+    for part in _nearest_first(search.cycles.chosen(unfolded).with_any(search.wanted), costs):
+        if best is not None and int(costs[part.members].min()) + 2 >= best.steps:
+            break
+        candidate = _find_unfolded(search, part)
+        if candidate is not None and (best is None or candidate.steps < best.steps):
+            best = candidate
+        if best is not None:
+            break  # everything after it is farther from the start
+    return best
+
+
+def _find_unfolded(search: _Search[Key], components: Components) -> _Candidate | None:
+    """Unfold some components, and find a short fair run in them."""
+    group = components.numbers(search.graph.states)
+    if search.full.commutes:
+        firsts = components.members[components.offsets[:-1]]
+        starts = [next(iter(search.full.orbit(number))) for number in firsts.tolist()]
+    else:
+        starts = [state for number in components.members.tolist() for state in search.full.orbit(number)]
+    unfolded = Unfolded.of(search.full, starts, group)
+    check_symmetric(search.full, unfolded, search.given, search.good)
+    found = find_fair_run(_query(search, unfolded, np.append(search.costs[unfolded.numbers], np.int32(0))))
+    if found is None:
+        return None
+    numbers = unfolded.numbers[list(found.states)].tolist()
+    return _Candidate(numbers[0], numbers, int(search.costs[numbers[0]]) + len(found.loop))
+
+
+def _query(search: _Search[Key], unfolded: Unfolded[Key], costs: NDArray[np.int32]) -> LoopQuery:
+    return LoopQuery(
+        graph=unfolded.graph,
+        fairness=search.fairness,
+        cycles=nontrivial_components(unfolded.graph),
+        wanted=unfolded.lifted(search.wanted),
+        costs=costs,
+    )
+
+
+def _counterexample(search: _Search[Key], stem: list[int], found: _Candidate) -> FullRun[Key]:
+    """Turn a candidate into a run from a reachable state through the same orbits.
+
+    stem: the quotient states from the beginning of the path to the entry of the loop.
+    """
+    numbers = search.cycles.numbers(search.graph.states)
+    around = np.flatnonzero((numbers == numbers[found.entry]) & (numbers >= 0))
+    for orbits in (found.visited, around.tolist()):
+        run = _counterexample_within(search, stem, orbits)
+        if run is not None:
+            return run
+    raise UnreachedLoopError("a fair run breaks the property, perhaps from a state that cannot be reached")
+
+
+def _counterexample_within(search: _Search[Key], stem: list[int], orbits: list[int]) -> FullRun[Key] | None:
+    """A violation that stays within the orbits of the stem and these orbits; None if there is none."""
+    group = np.full(search.graph.states, -1, np.int32)
+    group[stem + orbits] = 0
+    unfolded = Unfolded.of(search.full, [search.full.reached(stem[0])], group)
+    check_symmetric(search.full, unfolded, search.given, search.good)
+    graph = unfolded.graph
+    start = np.zeros(graph.states, np.uint8)
+    start[0] = 1
+    pending = Pending.of(graph, start, graph.expanded)
+    found = find_fair_run(_query(search, unfolded, pending.costs))
+    if found is None:
+        return None
+
+    def in_full(steps: Steps) -> tuple[tuple[int, Key], ...]:
+        return tuple((label, unfolded.states[state]) for label, state in steps)
+
+    path = steps_along(graph, pending.path_to(found.entry))
+    return FullRun(stem_state=stem[0], path=in_full(path), loop=in_full(found.loop), starved=found.starved)
+
+
+def _nearest_first(components: Components, costs: NDArray[np.int32]) -> Iterator[Components]:
+    """The components in batches of about UNFOLDED_AT_ONCE states, the nearest to the initial states first."""
+    if not len(components):
+        return
+    nearest = np.minimum.reduceat(costs[components.members], components.offsets[:-1])
+    order = np.argsort(nearest, kind="stable")
+    parts = np.cumsum(components.sizes[order]) // UNFOLDED_AT_ONCE
+    for part in np.unique(parts).tolist():
+        which = np.zeros(len(components), np.bool_)
+        which[order[parts == part]] = True
+        yield components.chosen(which)
+
+
+def renamed_inside(graph: CompressedGraph, components: Components) -> NDArray[np.bool_]:
+    """The mask of the components that contain a renamed edge."""
+    numbers = components.numbers(graph.states)
+    inside = np.zeros(len(components), np.bool_)
+    for first in range(0, graph.renamed.size, EDGES_AT_ONCE):
+        edges = first + np.flatnonzero(graph.renamed[first : first + EDGES_AT_ONCE])
+        sources = numbers[np.searchsorted(graph.offsets, edges, side="right") - 1]
+        inside[sources[(sources >= 0) & (sources == numbers[graph.targets[edges]])]] = True
+    return inside

@@ -1,0 +1,119 @@
+"""The cache of locally compiled machine code: beside the package if that is writable, else in the user's cache folder.
+
+A folder belongs to one version of Python, numba, llvmlite and numpy. Each file begins with a checksum of the rest.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import importlib
+import os
+import platform
+import sys
+from collections.abc import Callable
+from functools import cache
+from importlib.util import find_spec
+from pathlib import Path
+from typing import Any
+
+from clusterproof.checker.search.engines.learned.machine_code.model_hash import digest
+
+_loaded: list[Any] = []
+"""Owns the memory of the loaded code, which is never freed."""
+
+
+class CompilerMissingError(Exception):
+    """Functions have to be compiled, and numba is missing."""
+
+
+@cache
+def has_compiler() -> bool:
+    """Whether functions can be compiled: numba is installed, and has compiled before or can be imported."""
+    if find_spec("numba") is None or find_spec("llvmlite") is None:
+        return False
+    if any(folder.is_dir() for folder in _folders()):
+        return True
+    try:
+        importlib.import_module("numba")
+    except ImportError:  # numba does not support this Python or numpy yet
+        return False
+    return True
+
+
+def cached(file: str, make: Callable[[], bytes]) -> bytes:
+    """Return the code in a cache file; make and save it if there is none. Raises CompilerMissingError."""
+    if not has_compiler():
+        raise CompilerMissingError(file)
+    code = _read(file)
+    if code is None:
+        code = make()
+        _write(file, code)
+    return code
+
+
+@cache
+def target_machine(triple: str = "") -> Any:
+    """LLVM's code generator for a generic processor of a target triple; this machine's by default.
+
+    Code that was tuned for one particular processor was not faster.
+    """
+    llvm = importlib.import_module("llvmlite.binding")
+    llvm.initialize_all_targets()
+    llvm.initialize_all_asmprinters()
+    target = llvm.Target.from_triple(triple or llvm.get_process_triple())
+    return target.create_target_machine(opt=3, reloc="pic", codemodel="small", jit=True)
+
+
+def load(name: str, code: bytes) -> int:
+    """Load an object file into memory, and return the address of the function with this name."""
+    machine = target_machine()
+    llvm = importlib.import_module("llvmlite.binding")
+    engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), machine)
+    engine.add_object_file(llvm.ObjectFileRef.from_data(code))
+    engine.finalize_object()
+    _loaded.append(engine)
+    return int(engine.get_function_address(name))
+
+
+def _read(file: str) -> bytes | None:
+    """The code in a file; None if there is none or the file is damaged."""
+    for folder in _folders():
+        try:
+            content = (folder / file).read_bytes()
+        except OSError:
+            continue
+        check, code = content[:32], content[32:]
+        if hashlib.sha256(code).digest() == check:
+            return code
+    return None
+
+
+def _write(file: str, code: bytes) -> None:
+    """Save code in the first writable folder, if there is one."""
+    for folder in _folders():
+        try:
+            folder.mkdir(parents=True, exist_ok=True)
+            written = folder / f"{file}.{os.getpid()}"
+            written.write_bytes(hashlib.sha256(code).digest() + code)
+            written.replace(folder / file)
+        except OSError:
+            continue
+        return
+
+
+@cache
+def _folders() -> tuple[Path, ...]:
+    """The folders for code of this Python and compiler."""
+    cached = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")) / "clusterproof"  # noqa: PTH111
+    settings = sys.version, platform.machine(), os.environ.get("NUMBA_OPT", "")
+    version = digest([*settings, *map(_installed, ("numba", "llvmlite", "numpy"))])
+    return tuple(folder / f"machine-code-{version[:16]}" for folder in (Path(__file__).parent / "__pycache__", cached))
+
+
+def _installed(package: str) -> str:
+    """Return a text that changes whenever another version of a package is installed."""
+    found = find_spec(package)
+    assert found is not None
+    assert found.origin is not None
+    status = Path(found.origin).stat()
+    return f"{package} {status.st_size} {status.st_mtime_ns}"

@@ -1,0 +1,60 @@
+"""Symmetry reduction: states that differ only by a renaming of interchangeable ids get one fingerprint.
+
+It trades more calls of each function, which test the symmetry, for fewer states. The search keeps the first state that
+it finds of each orbit, so every kept state is reachable. See docs/adr/symmetry.md.
+
+- `classes.py` finds the interchangeable ids, and `property_families.py` the ids that a property must distinguish.
+- `merging.py` chooses how a fingerprint ignores the names of a class: as a multiset, by sorting, or by permuting.
+- `keys.py` computes the fingerprints, and `arrays.py` arranges their keys by column for the compiled loops.
+- `symmetry_check.py` tests on each evaluation that functions commute with renamings (`commuting.py`, `folded.py`). It
+  tries `sample_renamings.py` and `relevant_renamings.py`, and caches results in `representatives.py`. `constants.py`
+  finds functions that name an id, and `plain_folds.py` the folds that cannot reveal names.
+- `pool_use.py` verifies that the free ids of a pool are equal.
+- `traces.py` turns the trace of one object into that of another.
+"""
+
+from clusterproof.checker.search.engines.learned.orbits.arrays import OrbitArrays
+from clusterproof.checker.search.engines.learned.orbits.classes import (
+    Classes,
+    IdClass,
+    SymmetryLost,
+    find_classes,
+    used_new_pools,
+)
+from clusterproof.checker.search.engines.learned.orbits.keys import OrbitKeys, fingerprints, values_of
+from clusterproof.checker.search.engines.learned.orbits.merging import Merging, all_renamings, merging_of
+from clusterproof.checker.search.engines.learned.orbits.property_families import (
+    Family,
+    families,
+    missing_members,
+    names_ids,
+    renaming_between,
+    split_by_initial_states,
+    without_ids_of,
+)
+from clusterproof.checker.search.engines.learned.orbits.symmetry_check import SymmetryCheck
+from clusterproof.checker.search.engines.learned.orbits.traces import renamed_trace
+
+__all__ = [
+    "Classes",
+    "Family",
+    "IdClass",
+    "Merging",
+    "OrbitArrays",
+    "OrbitKeys",
+    "SymmetryCheck",
+    "SymmetryLost",
+    "all_renamings",
+    "families",
+    "find_classes",
+    "fingerprints",
+    "merging_of",
+    "missing_members",
+    "names_ids",
+    "renamed_trace",
+    "renaming_between",
+    "split_by_initial_states",
+    "used_new_pools",
+    "values_of",
+    "without_ids_of",
+]

@@ -1,0 +1,32 @@
+"""Finds functions that name an interchangeable id, as in `s.pods["web-a"]`. Renamed states do not always show this."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import lru_cache
+from types import CodeType, FunctionType
+from typing import Any
+
+from clusterproof.checker.search.engines.learned.machine_code.model_hash import named_by
+
+
+@lru_cache(maxsize=4096)
+def texts_in(function: Callable[..., Any]) -> frozenset[str]:
+    """The string constants of a function, and of all functions and constants that it refers to."""
+    found: set[str] = set()
+    left, seen = [getattr(function, "__wrapped__", function)], set[int]()
+    while left:
+        value = left.pop()
+        if isinstance(value, str):
+            found.add(value)
+        elif isinstance(value, tuple | frozenset):
+            left += value
+        elif isinstance(value, FunctionType) and id(value) not in seen:
+            seen.add(id(value))
+            left += (*_constants(value.__code__), *named_by(value))
+    return frozenset(found)
+
+
+def _constants(code: CodeType) -> Iterator[Any]:
+    for each in code.co_consts:
+        yield from _constants(each) if isinstance(each, CodeType) else (each,)

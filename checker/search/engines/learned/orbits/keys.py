@@ -1,0 +1,234 @@
+"""The fingerprints of orbits, and their Zobrist keys.
+
+Every (slot, value) has a random 64-bit key, and belongs to a cell according to the ids that it mentions: none, an
+unordered one, a sorted one, or one of each. The cells form a table with a line for each unordered id and a column for
+each sorted id, plus a line and a column for no id. A cell is the XOR of its keys. All ids of a class share their keys,
+because each is hashed as if it were the first. For one row:
+
+    fingerprint = mixed(C + sum of mixed(L)), where C is the line for no id, and each L the line of an unordered id
+    C or L = first cell of the line + sum of mixed(other cell ^ salt), with a salt for each rank of a sorted id
+
+So unordered ids have no order, and the order of sorted ids does not depend on their names: see loops/kernel_sorting.py.
+If other classes are permuted, each permutation has its own keys, and
+
+    fingerprint = mixed(sum of the fingerprints of the renamed rows)
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from itertools import compress, count
+from operator import gt, ne
+
+import numpy as np
+from attrs import field
+from numpy.typing import NDArray
+
+from clusterproof.checker.search.engines.learned.loops.kernel_orbits import Orbits, orbits_of_rows
+from clusterproof.checker.search.engines.learned.orbits.classes import IdClass
+from clusterproof.checker.search.engines.learned.orbits.merging import ClassId, Merging, ids_in_paths, ids_in_slot
+from clusterproof.checker.search.symmetry.renaming import Renamer, Renaming
+from clusterproof.data_classes import define
+from clusterproof.runtime.compiled import Compiled
+
+_SALT = 0x9E3779B97F4A7C15
+_WIDTH = 32  # the bits for the value when a (slot, value) is packed into one integer
+
+
+def mixed(bits: NDArray[np.uint64]) -> NDArray[np.uint64]:
+    """A bijective hash of 64-bit numbers: the finaliser of splitmix64."""
+    bits = (bits ^ (bits >> np.uint64(30))) * np.uint64(0xBF58476D1CE4E5B9)
+    bits = (bits ^ (bits >> np.uint64(27))) * np.uint64(0x94D049BB133111EB)
+    return bits ^ (bits >> np.uint64(31))
+
+
+@define(eq=False)
+class OrbitKeys:
+    """The cell and the keys of each (slot, value), at the entry `first[slot] + value`. They grow with the values."""
+
+    compiled: Compiled
+    merging: Merging
+    seed: int = 0
+    """Another seed gives other keys, for the second fingerprint."""
+    width: int = field(init=False)
+    """The number of cells in a line: one for each sorted id, and one for no id."""
+    constants: NDArray[np.uint64] = field(init=False)
+    """The initial content of each cell: the number of its class in the cell of a single id, else 0."""
+    first: NDArray[np.int64] = field(init=False)
+    """The entry of each slot's value 0. It changes when a slot outgrows its capacity."""
+    cell: NDArray[np.int32] = field(init=False)
+    """The cell of each entry, which is the same under every renaming."""
+    zobrist: NDArray[np.uint64] = field(init=False)
+    """[renamings, entries]: the key under each renaming; 0 for an unused entry."""
+    _known: list[int] = field(init=False)
+    """For each slot, the number of values that have keys."""
+    _capacity: list[int] = field(init=False)
+    """For each slot, the number of entries."""
+    _renamers: list[Renamer | None] = field(init=False)
+    """The permutations; None is the identity."""
+    _classes: tuple[IdClass, ...] = field(init=False)
+    """The unordered and the sorted classes."""
+    _cell_of: dict[ClassId, int] = field(init=False)
+    """The cell of each of their ids alone."""
+    _to_first: dict[ClassId, Renamer] = field(init=False)
+    """For each of their ids but the first of a class, the exchange with that first id."""
+    _in_path: list[tuple[ClassId, ...]] = field(init=False)
+    """Their ids in the path of each slot."""
+    _compositions: list[NDArray[np.int64]] = field(init=False)
+    """See the function `_compositions`."""
+    _images: dict[tuple[int, int], tuple[int, NDArray[np.uint64], int]] = field(init=False, factory=dict)
+
+    def __attrs_post_init__(self) -> None:
+        compiled, merging = self.compiled, self.merging
+        self._renamers = [Renamer(compiled, each) if i else None for i, each in enumerate(merging.renamings)]
+        self._compositions = _compositions(merging.renamings)
+        self._classes = *merging.unordered, *merging.ordered
+        self._assign_cells()
+        self._to_first = {
+            (number, identity): Renamer(compiled, each.exchange(each.ids[0], identity))
+            for number, each in enumerate(self._classes)
+            for identity in each.ids[1:]
+        }
+        self._in_path = ids_in_paths(compiled, self._classes)
+        self._known = [0] * len(self._in_path)
+        self._capacity = [0] * len(self._in_path)
+        self.first = np.zeros(len(self._in_path), np.int64)
+        self.cell = np.zeros(0, np.int32)
+        self.zobrist = np.zeros((len(self._renamers), 0), np.uint64)
+
+    def _assign_cells(self) -> None:
+        """Give each unordered id a line of cells, and each sorted id a column."""
+        named = [(number, identity) for number, each in enumerate(self._classes) for identity in each.ids]
+        unordered = [(number, identity) for number, identity in named if number < len(self.merging.unordered)]
+        self.width = 1 + len(named) - len(unordered)
+        self._cell_of = {each: line * self.width for line, each in enumerate(unordered, start=1)}
+        self._cell_of |= {each: index for index, each in enumerate(named[len(unordered) :], start=1)}
+        self.constants = np.zeros((1 + len(unordered)) * self.width, np.uint64)
+        for (number, _), cell in self._cell_of.items():
+            self.constants[cell] = number
+
+    @property
+    def known(self) -> int:
+        """The number of (slot, value) that have keys."""
+        return sum(self._known)
+
+    # ---------------------------------------------------------------- growing
+    def update(self, pause: Callable[[], None] = lambda: None) -> None:
+        """Add keys for the values that have appeared. Their images under renaming become values too.
+
+        pause: is called before each value. If it raises an exception, the next call continues with that value.
+        """
+        keys: list[tuple[int, int, int, NDArray[np.uint64]]] = []
+        decode = self.compiled.schema.decode
+        try:
+            while [*map(len, decode)] != self._known:  # the images of a value may be new values of other slots
+                for slot in compress(count(), map(ne, map(len, decode), self._known)):
+                    for value in range(self._known[slot], len(decode[slot])):
+                        pause()
+                        keys.append((slot, value, *self._keys(slot, value)))
+                        self._known[slot] += 1
+        finally:
+            self._store(keys)
+
+    def _store(self, keys: Sequence[tuple[int, int, int, NDArray[np.uint64]]]) -> None:
+        """Store the cells and keys of some (slot, value)."""
+        if any(map(gt, self._known, self._capacity)):
+            self._make_room()
+        if keys:
+            entries = [self.first[slot] + value for slot, value, _, _ in keys]
+            salt = np.uint64((self.seed + 1) * _SALT % 2**64)
+            self.cell[entries] = [cell for _, _, cell, _ in keys]
+            self.zobrist[:, entries] = mixed(mixed(np.array([each for *_, each in keys], np.uint64)) + salt).T
+
+    def _keys(self, slot: int, value: int) -> tuple[int, NDArray[np.uint64]]:
+        """The cell of a (slot, value), and the packed (slot, value) as which it is hashed under each renaming.
+
+        The renamings form a group, so the images of a value get the same results in another order.
+        """
+        known = self._images.pop((slot, value), None)
+        if known is not None:
+            cell, keys, renaming = known
+            return cell, keys[self._compositions[renaming]]
+        named = dict.fromkeys((*self._in_path[slot], *ids_in_slot(self.compiled, slot, value, self._classes)))
+        cell = sum(self._cell_of[each] for each in named)
+        to_first = [self._to_first[each] for each in named if each in self._to_first]
+        found: list[int] = []
+        images: dict[tuple[int, int], int] = {}
+        for number, renamer in enumerate(self._renamers):
+            there, character = slot, chr(value)
+            if renamer is not None:
+                there, character = renamer.moved[there], renamer.character(there, character)
+                images.setdefault((there, ord(character)), number)
+            for first in to_first:
+                there, character = first.moved[there], first.character(there, character)
+            found.append(there << _WIDTH | ord(character))
+        keys = np.array(found, np.uint64)
+        for (there, image), number in images.items():
+            if image >= self._known[there] and (there, image) != (slot, value):  # it comes later
+                self._images[there, image] = cell, keys, number
+        return cell, keys
+
+    def _make_room(self) -> None:
+        """Reallocate the arrays, with a power of two of entries for each slot."""
+        first, cell, zobrist, old = self.first, self.cell, self.zobrist, self._capacity
+        self._capacity = [
+            capacity if known <= capacity else _room(known) for known, capacity in zip(self._known, old, strict=True)
+        ]
+        ends = np.cumsum(self._capacity, dtype=np.int64)
+        self.first = ends - np.array(self._capacity, np.int64)
+        self.cell = np.zeros(sum(self._capacity), np.int32)
+        self.zobrist = np.zeros((len(self._renamers), sum(self._capacity)), np.uint64)
+        moved = np.arange(len(cell)) + np.repeat(self.first - first, old)
+        self.cell[moved], self.zobrist[:, moved] = cell, zobrist
+
+
+def orbits_of(key_sets: Sequence[OrbitKeys], slots: Sequence[int] | slice, constants: NDArray[np.uint64]) -> Orbits:
+    """The arrays for compiled code, for rows that consist of these slots. See `Orbits.constant` for `constants`."""
+    first, width = key_sets[0], key_sets[0].width
+    return Orbits(
+        first=np.ascontiguousarray(first.first[slots]),
+        cell=first.cell,
+        zobrist=np.stack([each.zobrist for each in key_sets]),
+        constant=constants,
+        width=width,
+        cells=np.zeros_like(constants),
+        before=np.zeros_like(constants),
+        sums=np.zeros(constants.shape[:2], np.uint64),
+        keys=np.zeros((2, width), np.uint64),
+        order=np.zeros((2, width), np.int64),
+    )
+
+
+def fingerprints(key_sets: Sequence[OrbitKeys], rows: Sequence[str]) -> NDArray[np.uint64]:
+    """The fingerprints of the orbits of any rows: uint64[rows, 2]."""
+    for each in key_sets:
+        each.update()
+    found = np.zeros((len(rows), 2), np.uint64)
+    orbits_of_rows(values_of(rows), orbits_of(key_sets, slice(None), constants_of(key_sets)), found)
+    return found
+
+
+def constants_of(key_sets: Sequence[OrbitKeys]) -> NDArray[np.uint64]:
+    """The initial content of the cells, [words, renamings, cells]."""
+    return np.stack([np.tile(each.constants, (len(each.zobrist), 1)) for each in key_sets])
+
+
+def _compositions(renamings: Sequence[Renaming]) -> list[NDArray[np.int64]]:
+    """The multiplication table: entry [a][b] is the number of renaming a followed by renaming b."""
+    ids = [(hint, identity) for hint, to in renamings[0].items() for identity in to]
+    positions = {named: index for index, named in enumerate(ids)}
+    moves = np.array(
+        [[positions[hint, each[hint][identity]] for hint, identity in ids] for each in renamings], np.int64
+    )
+    numbers = {move.tobytes(): number for number, move in enumerate(moves)}
+    return [np.array([numbers[move.tobytes()] for move in moves[:, first]], np.int64) for first in moves]
+
+
+def _room(known: int) -> int:
+    return 1 << (known - 1).bit_length() if known else 0
+
+
+def values_of(rows: Sequence[str]) -> NDArray[np.uint32]:
+    """The codes of the values in rows, [rows, slots]."""
+    text = "".join(rows).encode("utf-32-le", "surrogatepass")
+    return np.frombuffer(text, np.dtype("<u4")).reshape(len(rows), -1)

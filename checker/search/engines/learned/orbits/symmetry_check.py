@@ -1,0 +1,326 @@
+"""Verifies on each evaluation that functions do not distinguish interchangeable ids.
+
+A function must commute with a renaming: with renamed arguments on the renamed row, it must give the renamed result.
+This is a test and no proof: it covers only the evaluated states, which are some of each orbit.
+
+If a function is declared to ignore names, only some of its evaluations are compared. Its tests compare all.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from typing import Any, TypeVar
+
+from attrs import evolve, field
+
+from clusterproof.checker.search.engines.learned.orbits.classes import Classes, IdClass, SymmetryLost, name_of
+from clusterproof.checker.search.engines.learned.orbits.commuting import compare_action, compare_property
+from clusterproof.checker.search.engines.learned.orbits.constants import texts_in
+from clusterproof.checker.search.engines.learned.orbits.folded import Comparison
+from clusterproof.checker.search.engines.learned.orbits.merging import ClassId, ids_named
+from clusterproof.checker.search.engines.learned.orbits.plain_folds import is_plain
+from clusterproof.checker.search.engines.learned.orbits.pool_use import PoolUse
+from clusterproof.checker.search.engines.learned.orbits.relevant_renamings import (
+    RelevantRenamings,
+    TooManyRenamingsError,
+)
+from clusterproof.checker.search.engines.learned.orbits.representatives import Representative, RepresentativeCache
+from clusterproof.checker.search.engines.learned.orbits.sample_renamings import SampleRenamings
+from clusterproof.checker.search.symmetry.declared import asymmetry_message
+from clusterproof.checker.search.symmetry.renaming import Renamer, hints_of
+from clusterproof.claims import Property
+from clusterproof.components import Action
+from clusterproof.data_classes import define
+from clusterproof.equal_names import is_all_built_in, is_declared_to_ignore_names
+from clusterproof.errors import ImpureError, SpecError, UserCodeError
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.evaluation import Evaluation, Judgement
+from clusterproof.runtime.instances import Instance, PropertyInstance
+
+_SAMPLE_EVERY = 16
+"""If a function is declared to ignore names, one in this many evaluations is compared."""
+
+Function = Action[Any] | Property[Any]
+Known = TypeVar("Known", Evaluation, Judgement)
+
+
+@define(eq=False)
+class SymmetryCheck:
+    """Verifies that the classes of a compiled system are really interchangeable.
+
+    Every evaluation is tested under the rotations that take each id to each other one; a trusted function under some.
+    """
+
+    compiled: Compiled
+    classes: Classes
+    max_renamings: int = 24
+    """See `SampleRenamings.max_permutations`."""
+    thorough: int = 50
+    """The number of evaluations of each function that are also tested with the permutations of each class."""
+    unfolded: set[object] = field(init=False, factory=set)
+    """The actions and properties whose folds are not plain or cannot be compared. They are learned without folds."""
+    _thorough_counts: Counter[object] = field(init=False, factory=Counter)
+    _representatives: RepresentativeCache | None = field(init=False, default=None)
+    _samples: SampleRenamings = field(init=False)
+    _relevant: RelevantRenamings = field(init=False)
+    _evaluations: Counter[object] = field(init=False, factory=Counter)
+    _pools: PoolUse = field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self._samples = SampleRenamings(self.compiled, self.classes, self.max_renamings)
+        self._relevant = RelevantRenamings(self.compiled, self.classes.of)
+        self._pools = PoolUse(self.compiled, self.classes)
+        if len(self.classes.of) == 1:  # the joint rotations of several classes form no group
+            self._representatives = RepresentativeCache(self.compiled, self.classes.of[0])
+
+    @property
+    def thorough_checks(self) -> int:
+        """The number of evaluations that were tested with the permutations of each class."""
+        return self._thorough_counts.total()
+
+    # ---------------------------------------------------------------- actions
+    def checked(self, evaluate: Callable[[str, Instance], Evaluation]) -> Callable[[str, Instance], Evaluation]:
+        """Wrap `evaluate` so that each evaluation is checked, and includes its extra reads."""
+
+        def evaluate_and_check(row: str, instance: Instance) -> Evaluation:
+            evaluation = evaluate(row, instance)
+            more = self.check(row, instance, evaluation)
+            if instance.action in self.unfolded:
+                evaluation = evolve(evaluation, folds=None)
+            if not more:
+                return evaluation
+            evaluation = evaluation.also_reading(more)
+            if self.compiled.observe is not None:  # the observer has not seen the extra reads
+                self.compiled.observe(row, instance, evaluation)
+            return evaluation
+
+        return evaluate_and_check
+
+    def check(self, row: str, instance: Instance, evaluation: Evaluation | None = None) -> tuple[int, ...]:
+        """Compare an evaluation with that of the renamed instance on the renamed row.
+
+        Returns the extra reads: the slots that are read only under renamings. The comparison holds only for rows that
+        are equal in these too. Rows with equal reads give them in the same order.
+        Raises SpecError if the action distinguishes declared ids, and SymmetryLost for other ids.
+        """
+        action = instance.action
+        if action is None or not self.classes.of:
+            return ()
+        with _unobserved(self.compiled):
+            known = evaluation or self.compiled.evaluate(row, instance)
+            self._pools.check_pools()
+            self._pools.check_deadline(row, instance, known)
+            if not self._is_due(action):
+                return ()
+            other = None if self._representatives is None else self._representatives.representative_of(instance, known)
+            if other is None:
+                return self._check_action(row, instance, known, self._samples.always)
+            return self._check_representative(other, row, known)
+
+    def _check_action(
+        self, row: str, instance: Instance, known: Evaluation, renamers: Sequence[Renamer]
+    ) -> tuple[int, ...]:
+        """Compare an evaluation under some renamings, and return the extra reads."""
+        action: Any = instance.action
+
+        def compare(renamer: Renamer, known: Evaluation) -> Comparison | None:
+            return compare_action(renamer, row, instance, known)
+
+        failing, extra_reads = self._compare(action, self._given(instance), row, known, compare, renamers)
+        self._raise_if_failing(f"{instance}", failing)
+        return extra_reads
+
+    def _compare(
+        self,
+        function: Function,
+        given: Sequence[ClassId],
+        row: str,
+        known: Known,
+        compare: Callable[[Renamer, Known], Comparison | None],
+        renamers: Sequence[Renamer],
+    ) -> tuple[list[tuple[IdClass, Renamer]], tuple[int, ...]]:
+        """The renamings with which a function does not commute, and its extra reads."""
+        extra_reads: dict[int, None] = {}
+        folds = () if known.folds is None or self._is_trusted(function) else known.folds.each
+        if folds and (function in self.unfolded or not all(is_plain(fold, row, self._relevant) for fold in folds)):
+            self.unfolded.add(function)
+            known, folds = evolve(known, folds=None), ()
+
+        def passes(renamer: Renamer) -> Comparison | None:
+            return self._record(function, compare(renamer, known), extra_reads)
+
+        failing = self._failing(function, passes, extra_reads, renamers)
+        failing = failing or self._failing_relevant(function, given, row, known, passes, extra_reads)
+        if folds and not failing and function in self.unfolded:  # its folds are not plain under other names
+            return self._compare(function, given, row, known, compare, renamers)
+        return failing, tuple(extra_reads)
+
+    def _given(self, *instances: Instance | PropertyInstance | None) -> list[ClassId]:
+        """The interchangeable ids in the arguments of some instances."""
+        given: list[ClassId] = []
+        for each in filter(None, instances):
+            function = each.action if isinstance(each, Instance) else each.prop
+            arguments = zip(each.arguments, () if function is None else hints_of(function), strict=True)
+            given += (named for value, hint in arguments for named in ids_named(value, hint, self.classes.of))
+        return given
+
+    def _is_tested(self, function: Function) -> bool:
+        """Whether a function belongs to the Kubernetes model, whose tests run it under renamings."""
+        return self.compiled.system.recomputes and is_all_built_in(function)
+
+    def _is_trusted(self, function: Function) -> bool:
+        """Whether a function is tested, or is an action of a system that declares all these ids interchangeable."""
+        is_declared = isinstance(function, Action) and all(each.declared for each in self.classes.of)
+        return is_declared or self._is_tested(function)
+
+    def _check_representative(self, other: Representative, row: str, known: Evaluation) -> tuple[int, ...]:
+        """Like `_check_action`, through the cached check for the first id of the class."""
+        cache: Any = self._representatives
+        found = cache.find(row, other)
+        if found is None:
+            there = other.renamer.row(row)
+            try:
+                done = self.compiled.evaluate(there, other.first)
+            except (SpecError, UserCodeError, ImpureError):  # it raised nothing for the other id
+                self._raise_if_failing(f"{other.first}", [(cache.id_class, other.renamer)])
+                raise
+            found = done.also_reading(self._check_action(there, other.first, done, cache.rotations()))
+            cache.keep(other.first, there, found)
+        slots = map(other.renamer.back.__getitem__, found.reads)
+        return tuple(slot for slot in slots if slot not in known.reads)
+
+    def _is_due(self, function: Function) -> bool:
+        """Whether to compare this evaluation of a function."""
+        before = self._evaluations[function]
+        self._evaluations[function] += 1
+        return before % _SAMPLE_EVERY == 0 or not is_declared_to_ignore_names(function)
+
+    def _record(self, function: Function, found: Comparison | None, extra_reads: dict[int, None]) -> Comparison | None:
+        """Record the result of a comparison. A coincidence under one renaming says nothing about the others."""
+        if found is not None:
+            if found.coincidental and not self._is_tested(function):
+                undeclared = frozenset(each.hint for each in self.classes.of if not each.declared)
+                if undeclared:
+                    raise SymmetryLost(undeclared, f"{function} may treat ids differently")
+            extra_reads.update(() if is_declared_to_ignore_names(function) else dict.fromkeys(found.extra_reads))
+            if not found.folds_alike:
+                self.unfolded.add(function)
+        return found
+
+    def _raise_if_failing(self, name: str, failing: Sequence[tuple[IdClass, Renamer]]) -> None:
+        pooled = {each.hint for each, _ in failing if not each.declared}
+        if not failing:
+            return
+        if not pooled:
+            raise SpecError(asymmetry_message(name, failing[0][1].renaming))
+        names = " and ".join(sorted(f"{name_of(hint)}s" for hint in pooled))
+        raise SymmetryLost(frozenset(pooled), f"{name} treats {names} of one pool differently")
+
+    def _failing(
+        self,
+        function: Function,
+        passes: Callable[[Renamer], Comparison | None],
+        extra_reads: dict[int, None],
+        renamers: Sequence[Renamer],
+    ) -> list[tuple[IdClass, Renamer]]:
+        """The renamings that do not pass, among these and the others that are due.
+
+        extra_reads: grows with each call of `passes`. The reads of the thorough checks are removed again, because not
+        every evaluation gets them.
+        """
+        failing = [one for one in renamers if not passes(one)]
+        if renamers is self._samples.always and (extra_reads or not self._is_trusted(function)):
+            failing += [one for one in self._samples.remaining if not passes(one)]
+        always = dict(extra_reads)
+        if failing:
+            alone = [(each, one) for each, one in self._samples.of_class if not passes(one)]
+            return alone or [(each, failing[0]) for each in self.classes.of]
+        alone = []
+        if self._thorough_counts[function] < self.thorough:
+            self._thorough_counts[function] += 1
+            alone = [(each, one) for each, one in self._samples.of_class if not passes(one)]
+        extra_reads.clear()
+        extra_reads.update(always)
+        return alone
+
+    def _failing_relevant(
+        self,
+        function: Function,
+        given: Sequence[ClassId],
+        row: str,
+        known: Evaluation | Judgement,
+        passes: Callable[[Renamer], Comparison | None],
+        extra_reads: dict[int, None],
+    ) -> list[tuple[IdClass, Renamer]]:
+        """Like `_failing`, for all renamings of the ids that a function inspects: it may react to one arrangement.
+
+        Only one state of each orbit is kept, so the other arrangements are not evaluated later.
+        """
+        if is_declared_to_ignore_names(function):
+            return []
+        read = known.reads if known.folds is None else known.folds.exact
+
+        def probe(renamer: Renamer) -> tuple[int, ...] | None:
+            found = passes(renamer)
+            if found is None:
+                return None
+            return read if found.renamed_reads is None else found.renamed_reads
+
+        is_tested = self._is_tested(function)  # controllers inspect many pods
+        outcomes = known.outcomes if isinstance(known, Evaluation) and not self._is_trusted(function) else ()
+        writes = {write for outcome in outcomes for write in outcome.writes}
+        try:
+            failing = self._relevant.failing(
+                row, read, probe, extra_reads, given, reads_more=not is_tested, writes=writes
+            )
+        except TooManyRenamingsError:
+            if is_tested or all(each.declared for each in self.classes.of):
+                return []  # the model's tests or the declaration vouch for the symmetry
+            if isinstance(function, Action):
+                raise SymmetryLost(self.classes.hints, f"{function} may treat ids differently") from None
+            failing = self._samples.always[0]
+        return [] if failing is None else [(each, failing) for each in self.classes.of]
+
+    # ---------------------------------------------------------------- properties
+    def check_property(
+        self, instance: PropertyInstance, row: str, after: str | None = None, step: Instance | None = None
+    ) -> tuple[frozenset[Any], tuple[int, ...]]:
+        """Return the id types that a property distinguishes here, and its extra reads (see `check`).
+
+        The property must not be checked on states that were merged by these types.
+
+        after: for a step property, the row after the step, with its serial numbers before renumbering.
+        step: for a step property, the instance that took the step.
+        """
+        if not self.classes.of:
+            return frozenset(), ()
+        texts = texts_in(instance.prop.function)
+        named = frozenset(each.hint for each in self.classes.of if not texts.isdisjoint(each.ids))
+        if named:
+            return named, ()
+        with _unobserved(self.compiled):
+            if not self._is_due(instance.prop):
+                return frozenset(), ()
+            known = self.compiled.judge(instance, row, after, step.info if step else None)
+            both = row + (after or "")
+
+            def compare(renamer: Renamer, known: Judgement) -> Comparison | None:
+                return compare_property(renamer, instance, known, row, after, step)
+
+            given = self._given(instance, step if instance.prop.wants_step else None)
+            failing, extra_reads = self._compare(instance.prop, given, both, known, compare, self._samples.always)
+        if failing:
+            return frozenset(each.hint for each, _ in failing), extra_reads
+        return frozenset(), extra_reads
+
+
+@contextmanager
+def _unobserved(compiled: Compiled) -> Iterator[None]:
+    """Evaluations inside this context are not reported, because their rows may never occur."""
+    before, compiled.observe = compiled.observe, None
+    try:
+        yield
+    finally:
+        compiled.observe = before

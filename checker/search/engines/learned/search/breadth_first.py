@@ -1,0 +1,313 @@
+"""Breadth-first search with learned trees, level by level."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from contextlib import suppress
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+import numpy as np
+from attrs import field
+from numpy.typing import NDArray
+
+from clusterproof.checker.results.stop_reason import (
+    ALL_DECIDED,
+    FIRST_REFUTATION,
+    INTERRUPTED,
+    USER_ERROR,
+    StopReason,
+    depth_bound,
+    seconds_bound,
+    states_bound,
+)
+from clusterproof.checker.search.engines.learned.learning.learner import Learner
+from clusterproof.checker.search.engines.learned.loops import kernel_orbits, kernel_table
+from clusterproof.checker.search.engines.learned.loops.kernel_orbits import Orbits
+from clusterproof.checker.search.engines.learned.orbits import Classes, OrbitArrays
+from clusterproof.checker.search.engines.learned.search.constraint import within
+from clusterproof.checker.search.engines.learned.search.expected import expected_states
+from clusterproof.checker.search.engines.learned.search.fingerprints import fingerprints_of, max_distinguished
+from clusterproof.checker.search.engines.learned.search.level_expansion import FIRST_CHUNK, LevelExpansion
+from clusterproof.checker.search.engines.learned.search.monitor import TreeMonitor
+from clusterproof.checker.search.engines.learned.search.output_arrays import OutputArrays
+from clusterproof.checker.search.engines.learned.search.overflow import Overflow, using_files
+from clusterproof.checker.search.engines.learned.search.threads import Threads
+from clusterproof.checker.search.engines.learned.search.trail import Trail
+from clusterproof.checker.search.engines.learned.trees.effects import CHANGED, STEPPED
+from clusterproof.checker.search.shared.breadth_first import LevelCounts, Path
+from clusterproof.checker.search.shared.monitor import Finding
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.stopping import Cut, Watchdog, deferred_interrupts
+from clusterproof.data_classes import define
+from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance
+
+if TYPE_CHECKING:
+    from clusterproof.checker.search.engines.learned.search.checkpoint import Checkpointer
+
+MAX_COUNTED, MIN_COUNTED = 2**53, 2**10
+"""The largest symmetry group for which the sizes of orbits are summed, and the fewest states for one part."""
+
+
+@define(eq=False)
+class LearnedSearch:
+    """One search and its results. The fields that it shares with `searching.search.Search` mean the same."""
+
+    compiled: Compiled
+    findings: Sequence[Finding]
+    options: Options
+    wants_graph: bool
+    classes: Classes | None = None
+    """The interchangeable ids; None without symmetry reduction."""
+    constraints: Sequence[Finding] = ()
+    """The state constraint, with a finding for each object."""
+    beyond: int = 0
+    """The number of states that violate the constraint."""
+    cut: StopReason | None = None
+    error: Exception | None = None
+    error_state: int = -1
+    needs_more_bits: bool = False
+    """The search stopped because its fingerprints are too short for more states."""
+    full_states: int = 0
+    """The number of states that the merged ones stand for."""
+    transitions: int = 0
+    stuttering: int = 0
+    """The number of outcomes that changed nothing."""
+    seconds: float = 0.0
+    learner: Learner = field(init=False)
+    output: OutputArrays = field(init=False)
+    orbits: OrbitArrays | None = field(init=False, default=None)
+    trail: Trail = field(init=False)
+    monitor: TreeMonitor = field(init=False)
+    overflow: Overflow = field(init=False)
+    marks: list[NDArray[np.uint8]] = field(init=False, factory=list)
+    """For each level, the marks of its rows: see `kernel.ROW_DONE`."""
+    level_counts: list[LevelCounts] = field(init=False, factory=list)
+    kept_rows: list[NDArray[Any]] = field(init=False, factory=list)
+    level: NDArray[Any] = field(init=False)
+    """The frontier, [rows, columns]."""
+    hashes: NDArray[np.uint64] = field(init=False)
+    """The fingerprints of the frontier."""
+    chunk: int = field(init=False, default=FIRST_CHUNK)
+    """The number of rows that are expanded at once."""
+    watchdog: Watchdog = field(init=False)
+    _checkpointer: Checkpointer | None = field(init=False, default=None)
+
+    def __attrs_post_init__(self) -> None:
+        wide, classes = self.options.fingerprint_bits > 64, self.classes
+        self.learner = Learner(self.compiled, [*self.findings, *self.constraints], self.options, classes)
+        if classes is not None:
+            self.orbits = OrbitArrays.of(self.compiled, self.learner.columns, classes, wide=wide)
+            self.orbits.update(Watchdog(self.options, []).check_deadline)
+        threads = Threads(self.options.workers)
+        self.output = OutputArrays(wide=wide, graph=self.wants_graph, merging=classes is not None, threads=threads)
+        self.trail = Trail(self.compiled, self.learner.effects, self.learner.initial_rows)
+        self.monitor = TreeMonitor(self.learner, self.trail)
+        self.overflow = Overflow(self)
+        if self.options.checkpoints is not None:
+            from clusterproof.checker.search.engines.learned.search.checkpoint import Checkpointer  # noqa: PLC0415  (few runs need it)
+
+            self._checkpointer = Checkpointer(self, self.options.checkpoints)
+
+    def run(self) -> None:
+        """Search until all states are found, a bound is reached, or more states would change nothing."""
+        started = time.monotonic()
+        with deferred_interrupts() as interrupted, self.output.threads:
+            self.watchdog = Watchdog(self.options, interrupted)
+            by_chance = False
+            try:
+                keys = self._merge_initial_rows()
+                if self._checkpointer is None or not self._checkpointer.resume():
+                    self._add_initial_states(keys)
+                while len(self.level):
+                    self.level_counts.append(LevelCounts(self.states, self.transitions, self.stuttering))
+                    self._check_level()
+                    self.options.between_levels(self)
+                    self._stop_at_a_bound()
+                    self._expand_level()
+                    if self._checkpointer is not None and len(self.level):
+                        self._checkpointer.level_done()
+            except Cut as cut:
+                self.cut, by_chance = cut.why, cut.by_chance
+            except KeyboardInterrupt:  # raised by a callback; the signal itself is only recorded
+                self.cut, by_chance = INTERRUPTED, True
+            except (UserCodeError, ImpureError) as error:
+                self.cut, self.error = USER_ERROR, error
+            self._end()
+            if self._checkpointer is not None and self.error is None and not by_chance:
+                with suppress(OSError):  # the search has its answers; at worst it has to be repeated
+                    self._checkpointer.ended()
+        self.seconds = time.monotonic() - started
+
+    # ---------------------------------------------------------------- results
+    @property
+    def states(self) -> int:
+        """The number of states found."""
+        return self.trail.states
+
+    @property
+    def resumed(self) -> bool:
+        """Whether the result comes from a checkpoint, and nothing was searched."""
+        return self._checkpointer is not None and self._checkpointer.was_ended
+
+    @property
+    def depth(self) -> int:
+        """The distance of the farthest state from the initial states."""
+        return max(self.trail.depth, 0)
+
+    @property
+    def fired(self) -> set[Instance]:
+        """The instances that have changed a state."""
+        effects = self.learner.effects
+        return {effects.by_number[effect][0] for effect in np.flatnonzero(effects.seen[:, CHANGED])}
+
+    @property
+    def marks_met(self) -> set[str]:
+        """The `cover` marks of the steps that were taken."""
+        effects = self.learner.effects
+        return {
+            mark for effect in np.flatnonzero(effects.seen[:, STEPPED]) for mark in effects.by_number[effect][1].marks
+        }
+
+    @property
+    def exhausted(self) -> dict[str, None]:
+        """The pools that had no id left."""
+        effects = self.learner.effects
+        pools = (
+            pool for leaf in np.flatnonzero(effects.exhausted_seen).tolist() for pool in effects.exhausted[leaf][1]
+        )
+        return dict.fromkeys(pools)
+
+    def path(self, state: int) -> Path:
+        """The shortest path to a state; of several, one with the fewest faults."""
+        return self.trail.path(state)
+
+    # ---------------------------------------------------------------- levels
+    def _merge_initial_rows(self) -> NDArray[np.uint64] | None:
+        """Keep one initial row for each orbit, and return their fingerprints."""
+        if self.orbits is None:
+            return None
+        keys = self.orbits.fingerprints(self.learner.initial_rows)
+        first = np.sort(np.unique(keys, axis=0, return_index=True)[1])
+        self.trail.initial_rows = [self.learner.initial_rows[n] for n in first.tolist()]
+        return keys[first]
+
+    def _add_initial_states(self, keys: NDArray[np.uint64] | None) -> None:
+        """Make the initial states the first level. `keys` are their orbits' fingerprints, if states are merged."""
+        columns = self.learner.columns
+        rows = np.array([columns.values(row) for row in self.trail.initial_rows], columns.kind)
+        self.level = rows.reshape(len(rows), len(columns.slots))
+        self.hashes = fingerprints_of(self.level, columns, wide=self.output.wide)
+        self.output.make_table(len(rows))
+        kernel_table.insert(self.output.table, self.hashes if keys is None else keys, self.hashes, 0)
+        self.trail.add_level(np.zeros((0, 2), np.uint32), [len(rows)], len(rows))
+        bound = self.options.bounds.states
+        if bound is not None and len(rows) > bound:
+            raise Cut(states_bound(bound))
+
+    def _check_level(self) -> None:
+        """Evaluate the state properties on the level. Raises Cut."""
+        # Rows in files may lack the latest columns, and compiled code does not check its indices.
+        self.level = self.overflow.widened(self.level)
+        if self.options.keep_rows:
+            self.kept_rows.append(self.overflow.kept(self.level))
+        self.marks.append(np.zeros(len(self.level), np.uint8))
+        self.monitor.check_level(self.level, self.trail.first[-1], self.output)
+        if self.options.is_late:  # then some states may be unchecked
+            raise Cut(seconds_bound(self.options.bounds.seconds or 0), by_chance=True)
+        self._count_full_states()
+
+    def _count_full_states(self) -> None:
+        """Add the sizes of the level's orbits to `full_states`."""
+        orbits = self.orbits
+        if orbits is None or orbits.merging.permutations > MAX_COUNTED:
+            return
+        arrays, threads, permutations = self.orbit_arrays(orbits), self.output.threads, orbits.merging.permutations
+        at_once = (2**63 - 1) // permutations  # their sum fits into 64 bits
+        for start in range(0, len(self.level), at_once):
+            rows = self.level[start : start + at_once]
+            parts = threads.parts(len(rows), MIN_COUNTED)
+            per_part = kernel_orbits.for_parts(arrays, parts)
+            self.full_states += sum(threads.run(parts, kernel_orbits.full_states, rows, per_part, permutations))
+
+    def _stop_at_a_bound(self) -> None:
+        """Raise Cut if the level need not or must not be expanded."""
+        bound = self.options.bounds.depth
+        if self.findings and all(finding.settled for finding in self.findings):
+            raise Cut(ALL_DECIDED)
+        if self.monitor.refuted and self.options.stop_at_first:
+            raise Cut(FIRST_REFUTATION)
+        if bound is not None and self.depth >= bound:
+            raise Cut(depth_bound(bound))
+        if self.states > self.max_states():  # the estimate has grown, so the higher bound no longer applies
+            raise self.cut_at(self.max_states())
+
+    def _expand_level(self) -> None:
+        """Take all steps from the states of the level. The new states become the next level."""
+        expansion, sizes = LevelExpansion(self, self._within_constraint()), list[int]()
+        try:
+            for new_states in expansion.run():
+                sizes.append(new_states)
+        finally:
+            self.monitor.report_steps(self.level)
+            self._next_level(sizes)
+
+    def _within_constraint(self) -> NDArray[np.bool_]:
+        """The mask of the level's states that satisfy the constraint. Only these are expanded."""
+        failed = next(
+            (finding.error_location for finding in self.constraints if finding.error_location is not None), None
+        )
+        self.error_state = self.error_state if failed is None else failed.state
+        inside = within(self.constraints, self.monitor, len(self.level))
+        self.beyond += len(inside) - int(np.count_nonzero(inside)) if self.constraints else 0
+        return inside
+
+    def _next_level(self, sizes: list[int]) -> None:
+        """Make the new states the frontier. If writing them to files fails, they are counted but dropped."""
+        new, origins = self.output.new, np.zeros((0, 2), np.uint32)
+        self.monitor.report_deadlock(self.marks[-1], self.trail.first[-1])
+        self.output.flush_edges()
+        if new > sum(sizes):
+            sizes.append(new - sum(sizes))  # for an incomplete level
+        while new and not sizes[-1]:
+            sizes.pop()
+        self.level, self.hashes = self.level[:0], self.hashes[:0]
+        try:
+            with using_files():
+                found = self.output.take_found()
+            origins = self.overflow.kept(found.origins)
+            self.level, self.hashes = found.rows, found.hashes
+        finally:
+            if new:
+                self.trail.add_level(origins, sizes, new)
+
+    def orbit_arrays(self, orbits: OrbitArrays) -> Orbits:
+        """The keys for the fingerprints of orbits, updated with all values that have appeared."""
+        self.learner.record_renaming(partial(orbits.update, self.watchdog.check_deadline))
+        return orbits.arrays()
+
+    def max_states(self) -> int:
+        """The bound on states, or the largest number that the fingerprints can distinguish."""
+        limit = max_distinguished(self.options.fingerprint_bits)
+        bound = self.options.bounds.states
+        if bound is None:
+            return limit
+        near = self.options.states_if_near
+        is_near = near > bound and expected_states([level.states for level in self.level_counts[-4:]], near) <= near
+        return min(limit, near if is_near else bound)
+
+    def cut_at(self, limit: int) -> Cut:
+        """The Cut that ends the search at this number of states."""
+        bound = self.options.bounds.states
+        self.needs_more_bits = bound is None or limit < bound
+        return Cut(states_bound(limit if bound is None else min(limit, bound)))
+
+    def _end(self) -> None:
+        """Evaluate the properties on a last, unchecked level, and drop the frontier."""
+        if len(self.marks) < len(self.trail.first):
+            with suppress(Cut):  # the disk is full; something else has ended the search before
+                self._check_level()
+        self.level, self.hashes = self.level[:0], self.hashes[:0]

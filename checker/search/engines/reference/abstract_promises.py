@@ -1,0 +1,56 @@
+"""Checks refinement of fairness: a system must keep the fairness promises of the abstract system that it implements.
+
+A fair run breaks a promise if, from some point on, it never takes the promised step, although that step stays enabled
+(weak) or is enabled infinitely often (strong). So the promised steps are redirected to a sink: they stay enabled, but
+no loop contains them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from clusterproof.checker.search.graphs import liveness
+from clusterproof.checker.search.graphs.fairness import Fairness
+from clusterproof.checker.search.graphs.graph import Graph
+from clusterproof.checker.search.shared.breadth_first import Search
+from clusterproof.checker.search.shared.monitor import Finding
+
+
+def broken_promise(
+    search: Search, graph: Graph, fairness: Mapping[int, Fairness], finding: Finding
+) -> liveness.FairLoop | None:
+    """A fair run that breaks a promise, if there is one."""
+    without = _redirected(search, graph, finding)
+    idle = [*map(bool, finding.good), *[True] * (without.states - len(finding.good))]
+    if finding.instance.prop.strong:
+        return liveness.find_eventually_always_violation(without, fairness, idle)
+    return liveness.find_always_eventually_violation(without, fairness, idle)
+
+
+def _redirected(search: Search, graph: Graph, finding: Finding) -> Graph:
+    """The graph in which promised steps lead to a sink."""
+    part = Graph()
+    for state in range(graph.states):
+        part.add_state(initial=state < graph.initial_states)
+    sink = part.add_state()
+    for state in range(graph.expanded):
+        possible = not finding.good[state]
+        part.expand(
+            state,
+            [
+                (label, sink if possible and _is_promised_step(search, finding, state, target) else target)
+                for label, target in graph.edges(state)
+            ],
+        )
+    if graph.complete:
+        part.expand(sink, ())
+    return part
+
+
+def _is_promised_step(search: Search, finding: Finding, source: int, target: int) -> bool:
+    """Whether a step is the promised one."""
+    before, after = search.rows[source], search.rows[target]
+    kept_by = finding.instance.prop.kept_by
+    if kept_by is None or not after:
+        return False
+    return search.compiled.evaluator.judge(kept_by, (), before, after).holds

@@ -1,0 +1,113 @@
+"""The reference engine: a simple breadth-first search, with which the other engines are compared.
+
+It trades speed and memory for simplicity: it stores whole states and uses no reduction. It visits every state of a
+compiled system, checks every state and step, and looks for liveness violations in the graph.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+
+from clusterproof.checker.search.engines.reference.abstract_promises import broken_promise
+from clusterproof.checker.search.engines.reference.diagnostics import MAX_LIVELOCKS, livelock_line, recurrence_line
+from clusterproof.checker.search.engines.reference.purity import functions_of
+from clusterproof.checker.search.graphs import liveness
+from clusterproof.checker.search.graphs.fairness import Fairness
+from clusterproof.checker.search.graphs.graph import Graph
+from clusterproof.checker.search.graphs.strongly_connected import nontrivial_components
+from clusterproof.checker.search.shared.answers import EngineRun, answers, error_of, fairness_of, has_clock
+from clusterproof.checker.search.shared.breadth_first import Search
+from clusterproof.checker.search.shared.memo import Memo
+from clusterproof.checker.search.shared.monitor import Finding, Monitor
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.rows import ListedRows
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
+
+
+def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Options) -> EngineRun:
+    """Search a compiled system, and check the properties."""
+    memo = Memo(compiled, options.max_calls) if options.memo and not options.verify else None
+    functions = (compiled.evaluate, compiled.judge) if memo is None else (memo.evaluate, memo.judge)
+    evaluate, judge = functions_of(options, *functions)
+    findings = [Finding(instance) for instance in properties]
+    before = compiled.evaluate_with, compiled.enabled_with, compiled.judge_with
+    compiled.evaluate_with, compiled.judge_with = evaluate, judge
+    if memo is not None:
+        compiled.enabled_with = memo.enabled
+    try:
+        search = Search(
+            compiled, Monitor(findings, judge, always_graph=has_clock(compiled), remember=memo is not None), options
+        )
+        search.run()
+        if memo is not None:
+            memo.max_calls = None  # it bounds only the search
+        found = answers(search, findings, partial(_find_loop, search, fairness_of(compiled)))
+    finally:
+        compiled.evaluate_with, compiled.enabled_with, compiled.judge_with = before
+    return EngineRun(
+        engine="reference",
+        answers=tuple(found),
+        states=search.states,
+        transitions=search.transitions,
+        stuttering=search.stuttering,
+        depth=search.depth,
+        seconds=search.seconds,
+        cut=search.cut,
+        exhausted=tuple(search.exhausted),
+        fired=frozenset(search.fired),
+        marks=frozenset(search.marks),
+        diagnostics=tuple(_diagnostics(compiled, search.graph)),
+        rows=ListedRows([row for row in search.rows if row]),
+        levels=search.level_counts,
+        error=error_of(search),
+        beyond=search.beyond,
+    )
+
+
+def _find_loop(search: Search, fairness: dict[int, Fairness], finding: Finding) -> liveness.FairLoop | None:
+    """A fair run that breaks a liveness property, if the graph has one."""
+    graph = search.graph
+    if graph is None:
+        raise AssertionError("a liveness property needs the graph")
+    if finding.kind == "promise":
+        return broken_promise(search, graph, fairness, finding)
+    if finding.kind == "leads_to":
+        return liveness.find_leads_to_violation(graph, fairness, finding.given, finding.good)
+    if finding.kind == "again_and_again":
+        return liveness.find_again_and_again_violation(graph, fairness, finding.given, finding.good)
+    if finding.kind == "eventually_always":
+        return liveness.find_eventually_always_violation(graph, fairness, finding.good)
+    return liveness.find_always_eventually_violation(graph, fairness, finding.good)
+
+
+def _diagnostics(compiled: Compiled, graph: Graph | None) -> list[str]:
+    """Findings that influence no verdict: cycles, and endless steps while the clock stands still."""
+    if graph is None:
+        return []
+    lines = recurrence_line([len(cycle) for cycle in nontrivial_components(graph)])
+    if has_clock(compiled):
+        lines += _livelocks(compiled, graph)
+    return lines
+
+
+def _livelocks(compiled: Compiled, graph: Graph) -> list[str]:
+    """Cycles of urgent steps, which may repeat forever while the clock stands still."""
+    urgent = {instance.number for instance in compiled.instances if instance.urgent}
+    urgent_graph = _only(graph, urgent.__contains__)
+    lines = []
+    for component in nontrivial_components(urgent_graph)[:MAX_LIVELOCKS]:
+        inside = set(component)
+        taken = {label for state in component for label, target in urgent_graph.edges(state) if target in inside}
+        lines.append(livelock_line(compiled, len(component), taken))
+    return lines
+
+
+def _only(graph: Graph, wanted: Callable[[int], bool]) -> Graph:
+    part = Graph()
+    for _ in range(graph.states):
+        part.add_state()
+    for state in range(graph.expanded):
+        part.expand(state, [(label, target) for label, target in graph.edges(state) if wanted(label)])
+    return part

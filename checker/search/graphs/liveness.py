@@ -1,0 +1,229 @@
+"""Checks liveness on the explored graph, by searching for a fair lasso that violates the property.
+
+A run takes steps forever, or stops in a state. It is fair if every weakly fair label that stays enabled is taken again
+and again, and every strongly fair label that is enabled again and again is taken again and again. So staying in a state
+forever is fair exactly if no fair label is enabled there: a run may end where only faults and the user's actions are
+possible.
+
+All searches use only expanded states. A run that they find is a true counterexample even if the graph is incomplete,
+because all steps of an expanded state are known. Finding nothing is a proof only if `graph.complete`. The graph must
+not be reduced by symmetry, because then one label stands for different actions.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from heapq import nsmallest
+from itertools import pairwise
+
+from attrs import evolve
+
+from clusterproof.checker.search.graphs.fairness import Fairness, FairnessConstraints
+from clusterproof.checker.search.graphs.graph import Graph, StateSet
+from clusterproof.checker.search.graphs.lasso import LabelledEdges, Steps, rotated, short_fair_loop
+from clusterproof.checker.search.graphs.strongly_connected import fair_components, nontrivial_components
+from clusterproof.data_classes import frozen
+
+__all__ = [
+    "FairLoop",
+    "Fairness",
+    "Starved",
+    "find_again_and_again_violation",
+    "find_always_eventually_violation",
+    "find_eventually_always_violation",
+    "find_leads_to_violation",
+    "nontrivial_components",
+    "starved_labels",
+    "steps_along",
+]
+
+# A shorter counterexample is worth some attempts, but not one for each state of a huge component.
+LOOPS_TRIED = 16
+STARTS_TRIED = 4  # in each component
+STATES_VISITED_BY_TRIES = 100_000
+
+
+@frozen
+class Starved:
+    """A label that the loop never takes, although it is enabled in some of its states."""
+
+    label: int
+    fairness: Fairness | None
+    """WEAK if weak fairness does not help because the label is sometimes disabled; strong fairness would. None if the
+    label has no fairness, and taking it would leave the loop.
+    """
+    enabled_in: int
+    """The number of states of the loop in which the label is enabled."""
+    loop_states: int
+
+
+@frozen(kw_only=True)
+class FairLoop:
+    """A lasso: go from the start to `stem_state`, follow `path` to `entry`, then repeat `loop` forever."""
+
+    stem_state: int
+    """For leads-to, the `given` state after which `then` never holds. Otherwise it is the entry."""
+    path: Steps
+    """The steps from `stem_state` to `entry`; empty except for leads-to."""
+    entry: int
+    loop: Steps
+    """The steps from `entry` back to it; empty if the run takes no more steps."""
+    starved: tuple[Starved, ...]
+
+    @property
+    def states(self) -> tuple[int, ...]:
+        """The states that the run visits forever, in order, beginning with the entry."""
+        return (self.entry, *(state for _, state in self.loop[:-1]))
+
+
+@frozen(kw_only=True)
+class _Query:
+    """A query for a fair run that stays in allowed states and visits wanted states infinitely often."""
+
+    graph: Graph
+    fairness: Mapping[int, Fairness]
+    allowed: StateSet
+    wanted: StateSet
+    costs: Sequence[int]
+    """The number of steps from the start to each allowed state."""
+
+
+def find_eventually_always_violation(graph: Graph, fairness: Mapping[int, Fairness], good: StateSet) -> FairLoop | None:
+    """Find a fair run that visits a bad state again and again."""
+    bad = _states_where(graph, good, False)
+    everything = bytearray(b"\x01") * graph.expanded
+    return _shortest_lasso(_Query(graph=graph, fairness=fairness, allowed=everything, wanted=bad, costs=graph.depths()))
+
+
+def find_always_eventually_violation(graph: Graph, fairness: Mapping[int, Fairness], good: StateSet) -> FairLoop | None:
+    """Find a fair run that visits no good state from some point on."""
+    bad = _states_where(graph, good, False)
+    return _shortest_lasso(_Query(graph=graph, fairness=fairness, allowed=bad, wanted=bad, costs=graph.depths()))
+
+
+def find_again_and_again_violation(
+    graph: Graph, fairness: Mapping[int, Fairness], given: StateSet, then: StateSet
+) -> FairLoop | None:
+    """Find a fair run that visits `given` states again and again, and no `then` state from some point on."""
+    without = _states_where(graph, then, False)
+    wanted = bytearray(map(int.__and__, without, _states_where(graph, given, True)))
+    return _shortest_lasso(_Query(graph=graph, fairness=fairness, allowed=without, wanted=wanted, costs=graph.depths()))
+
+
+def find_leads_to_violation(
+    graph: Graph, fairness: Mapping[int, Fairness], given: StateSet, then: StateSet
+) -> FairLoop | None:
+    """Find a fair run that visits a `given` state, and from then on (including this state) no `then` state."""
+    waiting = _states_where(graph, then, False)
+    costs, parents = _waiting_states(graph, _states_where(graph, given, True), waiting)
+    reached = bytearray(cost >= 0 for cost in costs)
+    found = _shortest_lasso(_Query(graph=graph, fairness=fairness, allowed=reached, wanted=reached, costs=costs))
+    if found is None:
+        return None
+    states = [found.entry]
+    while parents[states[-1]] != states[-1]:
+        states.append(parents[states[-1]])
+    states.reverse()
+    return evolve(found, stem_state=states[0], path=steps_along(graph, states))
+
+
+def _states_where(graph: Graph, holds: StateSet, wanted: bool) -> bytearray:
+    """A flag for each expanded state: whether its value in `holds` equals `wanted`."""
+    if len(holds) < graph.expanded:
+        raise ValueError(f"judged in {len(holds)} states, but {graph.expanded} are expanded: judge all of them")
+    return bytearray(bool(holds[state]) is wanted for state in range(graph.expanded))
+
+
+def _waiting_states(graph: Graph, given: bytearray, waiting: bytearray) -> tuple[list[int], dict[int, int]]:
+    """Find the states that a run can reach from a `given` state through waiting states only.
+
+    Returns the distance of each from the start, -1 for other states, and the predecessor of each. A `given` state is
+    its own predecessor, so that the violation begins as late as possible.
+    """
+    depths = graph.depths()
+    costs = [-1] * graph.expanded
+    parents: dict[int, int] = {}
+    starts: dict[int, list[int]] = {}
+    for state in range(graph.expanded):
+        if given[state] and waiting[state]:
+            costs[state], parents[state] = depths[state], state
+            starts.setdefault(depths[state], []).append(state)
+    cost = 0
+    frontier: list[int] = []
+    while frontier or starts:
+        frontier += starts.pop(cost, [])
+        cost += 1
+        reached: list[int] = []
+        for state in frontier:
+            for _, target in graph.edges(state):
+                if target < graph.expanded and waiting[target] and costs[target] < 0:
+                    costs[target], parents[target] = cost, state
+                    reached.append(target)
+        frontier = reached
+    return costs, parents
+
+
+def _shortest_lasso(query: _Query) -> FairLoop | None:
+    """The shortest fair run among some candidates: first those that stop in a state, then loops."""
+    graph, costs = query.graph, query.costs
+    constraints = FairnessConstraints.of(query.fairness)
+    allowed, wanted = query.allowed, query.wanted
+    stutters = (state for state in graph.states_without(constraints.fair) if allowed[state] and wanted[state])
+    entry = min(stutters, key=costs.__getitem__, default=-1)
+    loop: Steps = ()
+    fewest = costs[entry] if entry >= 0 else None
+    components = fair_components(graph, constraints, allowed, wanted)
+    for component, start in _candidates(query, components):
+        if fewest is not None and min(costs[state] for state in component) + 2 >= fewest:
+            continue
+        steps = short_fair_loop(graph, constraints, component, start)
+        nearest = min((state for _, state in steps), key=lambda state: (costs[state], state))
+        if fewest is None or costs[nearest] + len(steps) < fewest:
+            entry, loop, fewest = nearest, rotated(steps, nearest), costs[nearest] + len(steps)
+    if fewest is None:
+        return None
+    return FairLoop(
+        stem_state=entry, path=(), entry=entry, loop=loop, starved=starved_labels(graph, query.fairness, entry, loop)
+    )
+
+
+def _candidates(query: _Query, components: list[set[int]]) -> Iterator[tuple[set[int], int]]:
+    """Some components with a wanted state each, those near the start first; at least one if there is any."""
+    costs = query.costs
+    nearest_first = sorted((min(costs[state] for state in component), at) for at, component in enumerate(components))
+    visited = 0
+    tried = 0
+    for _, at in nearest_first:
+        component = components[at]
+        wanted = (state for state in component if query.wanted[state])
+        for state in nsmallest(STARTS_TRIED, wanted, key=lambda state: (costs[state], state)):
+            if tried and (tried >= LOOPS_TRIED or visited + len(component) > STATES_VISITED_BY_TRIES):
+                return
+            yield component, state
+            tried += 1
+            visited += len(component)
+
+
+def steps_along(graph: LabelledEdges, states: Sequence[int]) -> Steps:
+    """The steps from each state to the next."""
+    return tuple(next(edge for edge in graph.edges(state) if edge[1] == after) for state, after in pairwise(states))
+
+
+def starved_labels(
+    graph: LabelledEdges, fairness: Mapping[int, Fairness], entry: int, loop: Steps
+) -> tuple[Starved, ...]:
+    """The labels that are never taken: first those with weak fairness, then those enabled most often."""
+    states = {entry, *(state for _, state in loop)}
+    taken = {label for label, _ in loop}
+    enabled_in: Counter[int] = Counter()
+    leaving: set[int] = set()
+    for state in states:
+        enabled_in.update({label for label, _ in graph.edges(state)} - taken)
+        leaving.update(label for label, target in graph.edges(state) if target not in states)
+    starved = [
+        Starved(label=label, fairness=fairness.get(label), enabled_in=count, loop_states=len(states))
+        for label, count in enabled_in.items()
+        if label in fairness or label in leaving
+    ]
+    return tuple(sorted(starved, key=lambda one: (one.fairness is None, -one.enabled_in, one.label)))

@@ -1,0 +1,290 @@
+"""Turns a counterexample into a trace, with the changes of each step and the reason why the claim is false.
+
+Every trace is replayed before it is shown, with the functions of the specification and without a cache.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+import attrs
+from attrs import field
+
+from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep, Why, Witness, place_of
+from clusterproof.checker.search.replay.differences import Differences, objects_present, state_values
+from clusterproof.checker.search.replay.messages import follow_messages
+from clusterproof.checker.search.replay.narrated import arrows_of, narrated, with_line
+from clusterproof.checker.search.replay.replay import replay_steps
+from clusterproof.checker.search.shared.answers import Counterexample, has_clock, plain
+from clusterproof.checker.search.shared.breadth_first import Path, StepName
+from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
+from clusterproof.claims import RESPONSES, Claim, Claims, Property
+from clusterproof.data_classes import define
+from clusterproof.fairness import FairnessGroup
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.evaluation import Judgement
+from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.instances import Instance, PropertyInstance, text_of
+from clusterproof.system import BrokenClaim
+
+
+def build_trace(compiled: Compiled, found: Counterexample, states_seen: int = 0) -> Trace:
+    """Replay a counterexample and make a trace of it. Raises ReplayError if this is not possible."""
+    path = found.path
+    replay_steps(compiled, path.rows[0], path.steps, path.rows)
+    return _TraceBuilder(compiled, found).trace(states_seen)
+
+
+def _says_nothing(_state: object) -> Claims:
+    yield from ()
+
+
+RUN: Property[Any] = Property(kind="always", function=_says_nothing, called="run")
+"""The placeholder property of an execution that violates nothing."""
+
+
+def build_run(compiled: Compiled, path: Path, *, is_replayed: bool = True) -> Trace:
+    """The trace of an execution that violates nothing.
+
+    is_replayed: False for steps that a check cannot take, and that therefore do not replay.
+    """
+    found = Counterexample(instance=PropertyInstance(prop=RUN), says="", path=path)
+    return as_run(build_trace(compiled, found) if is_replayed else _TraceBuilder(compiled, found).trace(0))
+
+
+def as_run(trace: Trace) -> Trace:
+    """The trace of an execution that breaks no property."""
+    return attrs.evolve(trace, kind="run", why=None, shortest=False)
+
+
+@define(eq=False)
+class _TraceBuilder:
+    """Builds the trace of a counterexample. Steps of the clock appear only as the time of the next step."""
+
+    compiled: Compiled
+    found: Counterexample
+    differences: Differences = field(init=False)
+    shown: list[int] = field(init=False)
+    """The numbers of the steps that the trace shows, from 1."""
+    loop: list[int] = field(init=False)
+    """The indexes of the rows in the loop; without a loop, that of the last row."""
+
+    def __attrs_post_init__(self) -> None:
+        self.differences = Differences(self.compiled)
+        found = self.found
+        last = len(found.path.steps)
+        self.shown = shown_steps(self.compiled, found.path.steps, found.loop_from)
+        self.loop = [*range(found.loop_from, last)] if found.loop_from is not None else [last]
+
+    def trace(self, states_seen: int) -> Trace:
+        """The whole trace."""
+        found, compiled = self.found, self.compiled
+        prop, rows = found.instance.prop, found.path.rows
+        liveness = prop.kind in LIVENESS
+        promised = [one for one in found.starved if one.fairness is not None]
+        messages, processes = follow_messages(compiled, found.path, self.shown)
+        steps = self._steps()
+        if messages:
+            steps = [attrs.evolve(step, process=process) for step, process in zip(steps, processes, strict=True)]
+        narrations = [narrated(compiled, rows[number - 1], found.path.steps[number - 1]) for number in self.shown]
+        return Trace(
+            property_name=prop.name,
+            object_name=found.instance.object_name,
+            kind=prop.kind,
+            says=found.says,
+            doc=prop.doc,
+            timing=compiled.system.timing,
+            states_seen=states_seen,
+            shortest=not liveness,
+            initial=tuple(compiled.system.narration.describe(compiled.schema.state(rows[0])))
+            or objects_present(compiled, rows[0]),
+            steps=tuple(map(with_line, steps, narrations)),
+            messages=(*messages, *arrows_of(narrations)),
+            states=tuple(state_values(compiled, rows[number]) for number in (0, *self.shown)),
+            loop_from=None if found.loop_from is None else self._shown_number(found.loop_from),
+            stutters=found.stutters or prop is NO_DEADLOCK,
+            starved=tuple(
+                Starved(step=str(self._promised(one.label)), enabled_in=one.enabled_in, loop_states=one.loop_states)
+                for one in promised
+            ),
+            why=self._why(),
+            run={
+                "system": compiled.system.name,
+                "initial": _initial_number(compiled, rows[0]),
+                "steps": [[str(instance), label] for instance, label in found.path.steps],
+                "loop_from": found.loop_from,
+                "sliced": False,
+                "slice": None,
+            },
+        )
+
+    def _promised(self, number: int) -> Instance | FairnessGroup:
+        """The instance or the group with a number."""
+        return next(each for each in self.compiled.promised if each.number == number)
+
+    def _shown_number(self, row: int) -> int:
+        """The number of the shown step that belongs to a row of the path."""
+        return sum(number <= row for number in self.shown)
+
+    # ------------------------------------------------------------ steps
+    def _steps(self) -> list[TraceStep]:
+        path = self.found.path
+        seconds = 0 if has_clock(self.compiled) else None
+        steps: list[TraceStep] = []
+        for number, step_name in enumerate(path.steps, start=1):
+            if seconds is not None and step_name[0] is self.compiled.clock:
+                seconds += seconds_of(step_name)
+            if number in self.shown:
+                changes = self.differences.between(path.rows[number - 1], path.rows[number])
+                steps.append(trace_step(step_name, changes, seconds))
+        return steps
+
+    # ------------------------------------------------------------ why
+    def _why(self) -> Why:
+        found, prop = self.found, self.found.instance.prop
+        if prop.kind in RESPONSES:
+            return self._finished(
+                Why(says=found.says, witnesses=self._witnesses(found.instance.arguments, self._slots()))
+            )
+        broken = [] if prop is NO_DEADLOCK else self._broken()
+        if not broken:
+            return self._finished(Why(says=found.says))
+        says = broken[0][0].says if prop.kind in LIVENESS else found.says
+        witnesses: dict[str, Witness] = {}
+        for made, slots in broken:
+            if made.says == says:
+                for witness in self._witnesses(made.about, slots):
+                    witnesses.setdefault(witness.text, witness)
+        others = dict.fromkeys(made.says for made, _ in broken if made.says != says)
+        notes = tuple(f"also false: {text}" for text in others) if prop.kind in LIVENESS else ()
+        blamed = tuple(one for made, _ in broken if made.says == says for one in made.about)
+        return self._finished(Why(says=says, witnesses=tuple(witnesses.values()), notes=notes), blamed)
+
+    def _broken(self) -> list[tuple[Claim, tuple[int, ...]]]:
+        """The false claims at the end or in the loop (for `reachable`: the true ones), with their slots."""
+        found, prop = self.found, self.found.instance.prop
+        wanted = prop.kind == "reachable"
+        if prop.kind == "step":
+            return [(made, slots) for made, slots in self._evaluate_last_step().claims if not made.holds]
+        for number in self.loop:
+            claims = self.compiled.explained(found.instance, found.path.rows[number]).claims
+            broken = [(made, slots) for made, slots in claims if made.holds is wanted]
+            if broken:
+                return broken
+        return []
+
+    def _evaluate_last_step(self) -> Judgement:
+        """Evaluate the property on the last step again, before its serial numbers were renumbered."""
+        found, compiled = self.found, self.compiled
+        before, after = found.path.rows[-2:]
+        instance, label = found.path.steps[-1]
+        info = instance.info if found.instance.prop.wants_step else None
+        judgements = [
+            compiled.explained(found.instance, before, step.raw, info)
+            for step in compiled.steps(before).steps
+            if step.instance is instance and step.label == label and step.row == after
+        ]
+        broken = [j for j in judgements if any(not made.holds and made.says == found.says for made, _ in j.claims)]
+        return (broken or judgements)[0]
+
+    def _slots(self) -> tuple[int, ...]:
+        return self.compiled.judge(self.found.instance, self.found.path.rows[self.loop[0]]).reads
+
+    def _witnesses(self, blamed: Sequence[object], slots: Sequence[int]) -> tuple[Witness, ...]:
+        """The blamed objects, each with the step since which it has had the values that the claim read."""
+        count = len(self.compiled.schema.slots)
+        read = {slot % count for slot in slots}
+        return tuple(
+            Witness(text=text_of(one), since_step=self._since(read & self._slots_of(one) or read)) for one in blamed
+        )
+
+    def _slots_of(self, identity: object) -> set[int]:
+        """Every slot that belongs to an object with this id."""
+        children = [
+            child
+            for shape in self.compiled.schema.root.walk()
+            if shape.kind != "object"
+            for key, child in shape.children.items()
+            if key == identity
+        ]
+        return {below.slot for child in children for below in child.walk() if below.slot >= 0}
+
+    def _since(self, slots: set[int]) -> int:
+        rows = self.found.path.rows
+        for number in range(len(rows) - 1, 0, -1):
+            if any(rows[number][slot] != rows[number - 1][slot] for slot in slots):
+                # A change by a hidden step of the clock is shown with the next step.
+                return min(self._shown_number(number - 1) + 1, len(self.shown))
+        return 0
+
+    def _finished(self, why: Why, blamed: tuple[object, ...] = ()) -> Why:
+        """Add notes on actions that lack fairness, and the system's own explanation."""
+        free = {one.label for one in self.found.starved if one.fairness is None}
+        unpromised = [one for one in self.compiled.instances if one.number in free and not one.fault]
+        reasons = ("it is not declared fair", "it is promised only together with other actions")
+        because = ((one, reasons[self.compiled.is_fair(one)]) for one in unpromised)
+        notes = [*why.notes, *(f"{one} may never happen, as {reason}" for one, reason in because)]
+        notes += (
+            f"{one} may never choose {label}, as parameters are fair, and choices are not"
+            for one, label in self._never_chosen()
+        )
+        state = self.compiled.schema.state(self.found.path.rows[self.loop[0]])
+        narration, instance = self.compiled.system.narration, self.found.instance
+        notes += narration.explain(state, why.says)
+        broken = BrokenClaim(property_name=instance.prop.name, says=why.says, about=(*instance.arguments, *blamed))
+        diagnosis = narration.diagnose(state, broken)
+        return attrs.evolve(why, notes=tuple(notes), happened=diagnosis.happened, change=diagnosis.change)
+
+    def _never_chosen(self) -> Iterator[tuple[Instance, str]]:
+        """For each fair action of the user in the loop, the first choice that would leave the loop."""
+        path = self.found.path
+        taken = [] if self.found.loop_from is None else [one for one, _ in path.steps[self.found.loop_from :]]
+        functions = {one: one.action.function for one in taken if one.action and self.compiled.is_fair(one)}
+        fair = {one for one, function in functions.items() if not is_built_in(function)}
+        inside = {path.rows[number] for number in self.loop}
+        for number in self.loop if fair else ():
+            for step in self.compiled.steps(path.rows[number]).steps:
+                if step.instance in fair and step.row not in inside:
+                    fair.discard(step.instance)
+                    yield step.instance, step.label
+
+
+def trace_step(step_name: StepName, changes: tuple[Change, ...] = (), seconds: int | None = None) -> TraceStep:
+    """A step as traces show it.
+
+    seconds: the time since the start; None without a clock.
+    """
+    instance, label = step_name
+    action = instance.action
+    whole = instance.fault or instance.lane == instance.component
+    code = getattr(action.function, "__code__", None) if action else None
+    return TraceStep(
+        lane=instance.lane,
+        component=instance.component,
+        action=plain(instance.name) if instance.fault else instance.name,
+        arguments=tuple(map(text_of, instance.arguments if whole else instance.arguments[1:])),
+        choices=label,
+        fault=instance.fault,
+        at_seconds=seconds,
+        changes=changes,
+        doc=action.doc if action else "",
+        source=(place_of(code.co_filename), code.co_firstlineno) if code else None,
+    )
+
+
+def shown_steps(compiled: Compiled, steps: Sequence[StepName], loop_from: int | None) -> list[int]:
+    """The numbers (from 1) of the shown steps: all but the clock's, unless the trace ends or loops there."""
+    ends = (len(steps), loop_from)
+    numbered = enumerate(steps, start=1)
+    return [number for number, (instance, _) in numbered if instance is not compiled.clock or number in ends]
+
+
+def seconds_of(step_name: StepName) -> int:
+    """The duration of a step of the clock: 50 for the label "+50s"."""
+    return int(step_name[1].removeprefix("+").removesuffix("s"))
+
+
+def _initial_number(compiled: Compiled, row: str) -> int:
+    rows: list[Any] = compiled.initial_rows()
+    return rows.index(row) if row in rows else -1

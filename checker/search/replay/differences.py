@@ -1,0 +1,144 @@
+"""The differences between two rows, with the names that users know."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from attrs import field
+
+from clusterproof.checker.results.trace import Change
+from clusterproof.data_classes import define
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import text_of
+from clusterproof.runtime.schema import differing_slots
+from clusterproof.runtime.shapes import Shape
+
+HIDDEN = frozenset({"budget", "deadline", "serial", "held serial"})
+"""The checker's own slots, which are not part of the user's system."""
+
+Shown = Mapping[str, Mapping[str, str]]
+
+
+@define(eq=False)
+class Differences:
+    """Computes the changes between rows of a compiled system."""
+
+    compiled: Compiled
+    _set_of: dict[int, tuple[Shape, Any]] = field(factory=dict)
+    """For the slot of each set member: the set, and the member."""
+    _entry_of: dict[int, Shape] = field(factory=dict)
+    """For the presence slot of each table entry: the entry."""
+
+    def __attrs_post_init__(self) -> None:
+        for shape in self.compiled.schema.root.walk():
+            for key, child in shape.children.items():
+                if shape.kind == "set":
+                    self._set_of[child.slot] = shape, key
+                elif shape.kind == "table":
+                    self._entry_of[child.slot] = child
+
+    def between(self, before: str, after: str) -> tuple[Change, ...]:
+        """The changes of one step. An object that appeared or disappeared is one change, whatever it contains."""
+        show, state = self.compiled.system.narration.show, self.compiled.schema.state
+        changes = _shown_changes(show(state(before)), show(state(after))) if show else self._changes(before, after)
+        found = [(c.object_name, c.path, c.before, c.after) for c in changes]
+        tidied = self.compiled.system.narration.tidy(found)
+        return tuple(Change(object_name=n, path=path, before=old, after=new) for n, path, old, new in tidied)
+
+    def _changes(self, before: str, after: str) -> Iterator[Change]:
+        schema = self.compiled.schema
+        covered: set[int] = set()
+        for number in differing_slots(before, after):
+            slot = schema.slots[number]
+            if number in covered or slot.role in HIDDEN:
+                continue
+            if slot.role == "presence":
+                covered.update(below.slot for below in self._entry_of[number].walk())
+            then, now = schema.value_at(before, number), schema.value_at(after, number)
+            if slot.role == "timer":
+                yield from self._timer(number, then, now)
+            elif slot.role in ("presence", "member"):
+                yield self._came_or_went(number, came=bool(now))
+            elif isinstance(then, frozenset) and isinstance(now, frozenset):
+                yield from (self._named(number, None, text_of(new)) for new in now - then)
+                yield from (self._named(number, text_of(gone), None) for gone in then - now)
+            else:
+                yield self._named(number, _text(then), _text(now))
+
+    def _named(self, number: int, before: str | None, after: str | None) -> Change:
+        slot = self.compiled.schema.slots[number]
+        if slot.object_name:
+            return Change(object_name=slot.object_name, path=slot.field_path, before=before, after=after)
+        return Change(object_name=slot.field_path.lstrip("."), path="", before=before, after=after)
+
+    def _came_or_went(self, number: int, *, came: bool) -> Change:
+        slot = self.compiled.schema.slots[number]
+        name, path, value = slot.object_name, "", ""
+        if number in self._set_of:
+            shape, key = self._set_of[number]
+            if shape.object_name:  # a set inside an object: its members appear and disappear under its path
+                name, path, value = shape.object_name, shape.field_path, text_of(key)
+        elif slot.field_path:  # a table inside an object
+            path, _, key = slot.field_path.rpartition("[")
+            value = key.rstrip("]")
+        return Change(object_name=name, path=path, before=None if came else value, after=value if came else None)
+
+    def _timer(self, number: int, then: Any, now: Any) -> Iterator[Change]:
+        """The start or the end of a timer. The countdown in between is not shown."""
+        timed = self.compiled.evaluator.timed
+        if not then.armed and now.armed:
+            yield self._named(number, "off", str(now) if timed else "armed")
+        elif then.seconds == 0 and not now.armed:
+            yield self._named(number, "due" if timed else "armed", "off")
+
+
+def _shown_changes(before: Shown, after: Shown) -> Iterator[Change]:
+    """The changes between two results of a system's own `show` function."""
+    for name in {**before, **after}:
+        if name not in before or name not in after:
+            yield Change(
+                object_name=name, path="", before=None if name in after else "", after="" if name in after else None
+            )
+            continue
+        old, new = before[name], after[name]
+        for path in {**old, **new}:
+            if old.get(path) != new.get(path):
+                yield Change(object_name=name, path=path, before=old.get(path, ""), after=new.get(path, ""))
+
+
+def _text(value: Any) -> str:
+    return "" if value is None else text_of(value)
+
+
+def state_values(compiled: Compiled, row: str) -> dict[str, Any]:
+    """The full state as {slot path: value}. Missing objects have only one entry."""
+    schema = compiled.schema
+    if show := compiled.system.narration.show:
+        shown = show(schema.state(row)).items()
+        return {f"{name}{path}": value for name, fields in shown for path, value in fields.items()}
+    absent: set[int] = set()
+    for shape in schema.root.walk():
+        if shape.kind == "table":
+            for child in shape.children.values():
+                if not schema.value_at(row, child.slot):
+                    absent.update(below.slot for below in child.walk() if below is not child)
+    values: dict[str, Any] = {}
+    for slot in schema.slots:
+        if slot.number not in absent:
+            value = schema.value_at(row, slot.number)
+            plain = value is None or isinstance(value, (bool, int, str))
+            values[slot.path] = value if plain else text_of(value)
+    return values
+
+
+def objects_present(compiled: Compiled, row: str) -> tuple[str, ...]:
+    """The objects that exist, to describe an initial state."""
+    schema = compiled.schema
+    return tuple(
+        child.object_name
+        for shape in schema.root.walk()
+        if shape.kind == "table" and not shape.object_name
+        for child in shape.children.values()
+        if schema.value_at(row, child.slot)
+    )

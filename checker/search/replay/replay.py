@@ -1,0 +1,112 @@
+"""Executes the steps of a trace again, using only the functions of the specification."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from itertools import zip_longest
+from typing import Any
+
+from clusterproof.checker.search.shared.breadth_first import StepName
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance, Step
+
+START_SEED = "start_seed"
+"""The key in `Trace.run` for the seed of an initial state that the audit drew at random."""
+
+
+class ReplayError(Exception):
+    """A step is not enabled, or leads to another state."""
+
+
+def start_of(compiled: Compiled, run: Mapping[str, Any]) -> str:
+    """The row in which a trace begins. Raises ReplayError if there is none."""
+    number, seed = run.get("initial", 0), run.get(START_SEED)
+    if seed is not None:
+        from clusterproof.checker.search.walks.starts import Starts  # noqa: PLC0415  (few traces need it)
+
+        row = Starts(compiled).drawn(seed) if isinstance(seed, int) else None
+        if row is None:
+            raise ReplayError(f"the seed {seed!r} gives no initial state; check again")
+        compiled.starts = [row, *compiled.initial_rows()]
+        return row
+    starts = compiled.initial_rows()
+    if not isinstance(number, int) or not 0 <= number < len(starts):
+        raise ReplayError(f"initial state {number} does not exist, there are {len(starts)}; check again")
+    return starts[number]
+
+
+def replay_steps(
+    compiled: Compiled, initial_row: str, steps: Sequence[StepName], expected: Sequence[str] = ()
+) -> list[str]:
+    """The rows that the steps lead through, beginning with the initial one. Raises ReplayError with one line.
+
+    expected: the rows of the original execution, to compare with.
+    """
+    before = compiled.evaluate_with, compiled.enabled_with
+    compiled.evaluate_with, compiled.enabled_with = compiled.evaluate, compiled.enabled
+    try:
+        rows = [initial_row]
+        for number, (step_name, wanted) in enumerate(zip_longest(steps, expected[1:]), start=1):
+            if step_name is None:
+                raise ReplayError(f"step {number} is missing")
+            rows.append(_take(compiled, rows[-1], step_name, wanted, number))
+        return rows
+    finally:
+        compiled.evaluate_with, compiled.enabled_with = before
+
+
+def _take(compiled: Compiled, row: str, step_name: StepName, wanted: str | None, number: int) -> str:
+    instance, label = step_name
+    named = f"step {number}, {step_text(instance, label)},"
+    enabled = compiled.steps(row).steps
+    matching = [step for step in enabled if step.instance is instance and step.label == label]
+    if not matching:
+        raise ReplayError(f"{named} is not enabled; enabled are {_listed(enabled)}")
+    if wanted is None:
+        return matching[0].row
+    if not any(step.row == wanted for step in matching):
+        slot = next(slot for slot, character in enumerate(wanted) if matching[0].row[slot] != character)
+        schema = compiled.schema
+        seen, now = schema.value_at(wanted, slot), schema.value_at(matching[0].row, slot)
+        raise ReplayError(
+            f"{named} has another result: {schema.slots[slot].path} becomes {now!r}, it was {seen!r} before"
+        )
+    return wanted
+
+
+def _listed(steps: Sequence[Step]) -> str:
+    names = list(dict.fromkeys(step_text(step.instance, step.label) for step in steps))
+    more = f" and {len(names) - 8} more" if len(names) > 8 else ""
+    return (", ".join(names[:8]) or "there are no steps") + more
+
+
+def steps_named(compiled: Compiled, names: Sequence[Sequence[str]]) -> list[StepName]:
+    """The steps that a trace file names, as [instance, label] each. Raises ReplayError for an unknown one."""
+    known = {str(instance): instance for instance in (*compiled.instances, compiled.clock)}
+    steps: list[StepName] = []
+    for number, (name, label) in enumerate(names, start=1):
+        if name not in known:
+            raise ReplayError(f"step {number}, {name}, is not an action of this system with these arguments")
+        steps.append((known[name], label))
+    return steps
+
+
+def step_text(instance: Instance | str, label: str) -> str:
+    """A step as users write it: `lane.action(arguments) -> choices`."""
+    return f"{instance} -> {label}" if label else str(instance)
+
+
+def steps_written(compiled: Compiled, texts: Sequence[str]) -> list[StepName]:
+    """The steps for texts such as `scheduler.bind(web-0) -> node=n1`. Raises ReplayError for an unknown one."""
+    known = {str(instance) for instance in (*compiled.instances, compiled.clock)}
+    return steps_named(compiled, [_split(text, known) for text in texts])
+
+
+def _split(text: str, known: Collection[str]) -> tuple[str, str]:
+    """The instance and the label of its choices; either may contain an arrow."""
+    parts = text.split(" -> ")
+    for count in range(len(parts), 0, -1):
+        name = " -> ".join(parts[:count])
+        if name in known:
+            return name, " -> ".join(parts[count:])
+    return parts[0], " -> ".join(parts[1:])

@@ -1,0 +1,95 @@
+"""Checks that a replayed execution still violates its property."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+
+from clusterproof.checker.search.graphs.fairness import FairnessConstraints
+from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.shared.answers import Counterexample, fairness_of
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, is_pending
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
+
+
+def require_violation(compiled: Compiled, found: Counterexample) -> None:
+    """Raise ReplayError if the execution violates nothing (for `reachable`: is no witness)."""
+    prop, rows = found.instance.prop, found.path.rows
+    if prop is NO_DEADLOCK:
+        if compiled.steps(rows[-1]).steps:
+            raise ReplayError("the last state has steps: it is no longer a deadlock")
+    elif prop.kind in LIVENESS:
+        _require_bad_loop(compiled, found)
+        _require_fairness(compiled, found)
+    elif found.says not in claims_at_the_end(compiled, found.instance, found.path, holds=prop.kind == "reachable"):
+        raise ReplayError(f"the steps are possible, but {found.says!r} is no longer broken")
+
+
+def claims_at_the_end(compiled: Compiled, property_instance: PropertyInstance, path: Path, *, holds: bool) -> list[str]:
+    """The claims about the last state or the last step that are true (or false)."""
+    rows = path.rows
+    if property_instance.prop.kind != "step":
+        return [made.says for made, _ in compiled.judge(property_instance, rows[-1]).claims if made.holds is holds]
+    if not path.steps:
+        return []
+    instance, label = path.steps[-1]
+    info = instance.info if property_instance.prop.wants_step else None
+    return [
+        made.says
+        for step in compiled.steps(rows[-2]).steps
+        if step.instance is instance and step.label == label and step.row == rows[-1]
+        for made, _ in compiled.judge(property_instance, rows[-2], step.raw, info).claims
+        if made.holds is holds
+    ]
+
+
+def _loop(found: Counterexample) -> tuple[str, ...]:
+    rows = found.path.rows
+    return rows[-1:] if found.loop_from is None else rows[found.loop_from : -1] or rows[-1:]
+
+
+def _require_bad_loop(compiled: Compiled, found: Counterexample) -> None:
+    instance, kind = found.instance, found.instance.prop.kind
+    if kind == "leads_to":
+        responses = [compiled.judge(instance, row).response for row in _loop(found)]
+        is_waiting = is_pending(compiled.judge(instance, row).response for row in found.path.rows)
+        broken = is_waiting and not any(each and each.then for each in responses)
+    elif kind == "promise":
+        broken = _breaks_promise(compiled, found)
+    elif kind == "again_and_again":
+        responses = [compiled.judge(instance, row).response for row in _loop(found)]
+        broken = any(each and each.given for each in responses) and not any(each and each.then for each in responses)
+    else:
+        holds = [compiled.judge(instance, row).holds for row in _loop(found)]
+        broken = not (all(holds) if kind == "eventually_always" else any(holds))
+    if not broken:
+        raise ReplayError("the steps are possible, but the property holds in the end")
+
+
+def _breaks_promise(compiled: Compiled, found: Counterexample) -> bool:
+    """Whether a fair step of an abstract system is enabled in the loop, and never taken."""
+    instance, rows, kept_by = found.instance, found.path.rows, found.instance.prop.kept_by
+    idle = [compiled.judge(instance, row).holds for row in _loop(found)]
+    steps = [] if found.loop_from is None else [*pairwise(rows[found.loop_from :])]
+    taken = kept_by is None or any(compiled.evaluator.judge(kept_by, (), *step).holds for step in steps)
+    return not taken and not (all(idle) if instance.prop.strong else any(idle))
+
+
+def _require_fairness(compiled: Compiled, found: Counterexample) -> None:
+    """Raise ReplayError if the loop is not fair."""
+    enabled = [sum(1 << number for number in _enabled(compiled, row)) for row in _loop(found)]
+    steps = () if found.loop_from is None else found.path.steps[found.loop_from :]
+    taken = 0
+    for instance, _ in steps:
+        taken |= sum(1 << label for label in compiled.fairness_labels(instance))
+    weak, strong = FairnessConstraints.of(fairness_of(compiled)).broken(enabled, taken)
+    if weak | strong:
+        number = (weak | strong).bit_length() - 1
+        name = next(str(each) for each in compiled.promised if each.number == number)
+        raise ReplayError(f"the loop is not fair: {name} never happens")
+
+
+def _enabled(compiled: Compiled, row: str) -> set[int]:
+    steps = compiled.steps(row).steps
+    return {label for step in steps if step.row != row for label in compiled.fairness_labels(step.instance)}

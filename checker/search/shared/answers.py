@@ -1,0 +1,380 @@
+"""The answers of an engine, and the rules that derive them from a search."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from functools import partial
+from typing import Any, Protocol
+
+from attrs import evolve, field
+
+from clusterproof.checker.results.reductions import Reduction
+from clusterproof.checker.results.statistics import FunctionStatistics
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.graphs import fairness, liveness
+from clusterproof.checker.search.shared.breadth_first import LevelCounts, Path, StepName
+from clusterproof.checker.search.shared.fixed_claims import MAY_CLAIM_MORE
+from clusterproof.checker.search.shared.growth import growing_field
+from clusterproof.checker.search.shared.monitor import LIVENESS, Finding
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.rows import ListedRows, Rows
+from clusterproof.checker.search.shared.stopping import Watchdog
+from clusterproof.claims import RESPONSES
+from clusterproof.data_classes import frozen
+from clusterproof.errors import ImpureError, UnsupportedStep
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance, PropertyInstance
+
+
+@frozen(kw_only=True)
+class Counterexample:
+    """An execution that refutes a property, or that is a witness for `reachable`."""
+
+    instance: PropertyInstance
+    says: str
+    """The text of the claim."""
+    path: Path
+    loop_from: int | None = None
+    """The index of the row to which the last step returns."""
+    stutters: bool = False
+    """Whether nothing happens after the last step."""
+    starved: tuple[liveness.Starved, ...] = ()
+    """The enabled instances that the loop never takes."""
+    shortest: bool = True
+    """Whether no execution with fewer steps refutes the property."""
+
+
+@frozen(kw_only=True)
+class Answer:
+    """An engine's answer for one property instance."""
+
+    instance: PropertyInstance
+    verdict: Verdict | None
+    """None if the property was not checked; `reason` then says why."""
+    reason: str = ""
+    counterexamples: tuple[Counterexample, ...] = ()
+    needs: str = ""
+    """The action that the property needs and that never happened."""
+    reductions: frozenset[Reduction] = field(default=frozenset(), eq=False)
+    """The reductions of the search that gave the answer."""
+
+    def using(self, *reductions: Reduction) -> Answer:
+        """The same answer, from a search that used these reductions, too."""
+        return evolve(self, reductions=self.reductions.union(reductions))
+
+
+@frozen(kw_only=True)
+class EngineRun:
+    """The result of an engine: an answer for each property instance, in the given order, and facts about the search."""
+
+    engine: str
+    answers: tuple[Answer, ...]
+    states: int
+    transitions: int
+    stuttering: int
+    """The number of outcomes that changed nothing."""
+    depth: int
+    seconds: float
+    cut: StopReason | None
+    """The reason why the search stopped early; None if it did not."""
+    exhausted: tuple[str, ...]
+    """The pools that ran out of ids."""
+    fired: frozenset[Instance]
+    """The instances that changed a state."""
+    marks: frozenset[str]
+    diagnostics: tuple[str, ...] = ()
+    rows: Rows = field(default=ListedRows(), repr=False)
+    levels: Sequence[LevelCounts] = field(default=(), repr=False)
+    chance_missed: float = 0.0
+    """The probability of a fingerprint collision."""
+    statistics: Sequence[FunctionStatistics] = field(default=(), repr=False)
+    symmetry: str = "none"
+    """The ids by which states were merged, or "none"."""
+    full_states: int = 0
+    """An upper bound on the states without merging; 0 if unknown. docs/adr/symmetry.md says when it is exact."""
+    merged: frozenset[Any] = frozenset()
+    """The id types by which states were merged. Every function was checked for symmetry in them."""
+    earlier: Sequence[EngineRun] = field(default=(), repr=False)
+    """Other searches that were needed, with their own counts."""
+    answered_first: frozenset[PropertyInstance] = field(default=frozenset(), repr=False)
+    """The properties whose answers come from the first of all searches."""
+    resumed: bool = False
+    """Whether the result comes from a checkpoint."""
+    error: str = ""
+    """The exception of an action, and the steps before it."""
+    beyond: int = 0
+    """The number of states that violate the constraint."""
+    disk_bytes: int = 0
+    """The size of the temporary files that the search used for lack of memory."""
+    ends: Rows | None = field(default=None, repr=False)
+    """The states in which runs may end, if they were requested and all runs end."""
+    pauses: Rows | None = field(default=None, repr=False)
+    """The states in which time passes."""
+    turns: Rows | None = field(default=None, repr=False)
+    """The states in which an action with last=True runs."""
+    postponed: bool = False
+    """Whether some actions ran last: see engines/postponed."""
+    first_look: bool = False
+    """Whether it stopped at a limit, and another search took over."""
+    possible_marks: frozenset[str] = frozenset()
+    """The `cover` marks in the source of the postponed actions."""
+    symmetry_classes: Collection[tuple[Any, frozenset[Any]]] = ()
+    """Each class of interchangeable ids that symmetry reduction used, with its type."""
+    unmerged: tuple[str, ...] = ()
+    """The obstacles to partial-order reduction."""
+
+    @property
+    def exhaustive(self) -> bool:
+        """Whether the search saw all states of the scope."""
+        return self.cut is None and not self.exhausted
+
+    def states_behind(self, answer: Answer) -> int:
+        """The number of states of the search that gave an answer."""
+        return next((one.states for one in self.earlier if answer in one.answers), self.states)
+
+    def stopped_by(self, why: StopReason) -> EngineRun:
+        """The same run with another reason for stopping, which also replaces the old one in its answers."""
+        before = self.cut or ""
+        answers = (evolve(each, reason=each.reason.replace(before, why)) for each in self.answers)
+        return evolve(self, cut=why, answers=tuple(answers) if before else self.answers)
+
+
+class Explored(Protocol):
+    """The facts about a search that its answers depend on. Every engine provides them."""
+
+    @property
+    def compiled(self) -> Compiled:
+        """The system that was searched."""
+
+    @property
+    def options(self) -> Options:
+        """The options of the search."""
+
+    @property
+    def cut(self) -> StopReason | None:
+        """The reason why the search stopped early; None if it did not."""
+
+    @property
+    def error(self) -> Exception | None:
+        """The exception that user code raised."""
+
+    @property
+    def error_state(self) -> int:
+        """The state in which `error` was raised."""
+
+    @property
+    def states(self) -> int:
+        """The number of states that were found."""
+
+    @property
+    def beyond(self) -> int:
+        """The number of states that violate the constraint."""
+
+    @property
+    def exhausted(self) -> Mapping[str, None]:
+        """The pools without a free id."""
+
+    @property
+    def fired(self) -> set[Instance]:
+        """The instances that were taken at least once."""
+
+    def path(self, state: int) -> Path:
+        """The shortest path to a state."""
+
+
+class RunningSearch(Explored, Protocol):
+    """A running search, between two levels."""
+
+    @property
+    def findings(self) -> Sequence[Finding]:
+        """The findings for the properties so far."""
+
+    @property
+    def level_counts(self) -> Sequence[LevelCounts]:
+        """The counts at the beginning of each level."""
+
+    @property
+    def watchdog(self) -> Watchdog:
+        """The watchdog that stops the search at its limits."""
+
+
+@frozen
+class FairRun:
+    """A FairLoop whose steps contain rows instead of state numbers."""
+
+    stem_state: int
+    path: tuple[tuple[int, str], ...]
+    loop: tuple[tuple[int, str], ...]
+    starved: tuple[liveness.Starved, ...]
+
+
+FindLoop = Callable[[Finding], liveness.FairLoop | FairRun | None]
+"""Looks for a fair run that violates a liveness property."""
+
+
+def answers(search: Explored, findings: Sequence[Finding], find_loop: FindLoop) -> list[Answer]:
+    """Decide every property from the result of a search."""
+    answers: list[Answer] = []
+    skipped, growing = "", "" if search.cut is None or search.compiled.system.opaque else growing_field(search.compiled)
+    for finding in findings:
+        loops: list[Counterexample] = []
+        if search.options.stop_at_first and any(a.verdict is Verdict.REFUTED for a in answers):
+            skipped = skipped or FIRST_REFUTATION
+        if finding.kind in LIVENESS and finding.error is None and not skipped:
+            if search.options.is_late:
+                skipped = "the bound on seconds left no time to look for endless runs"
+            else:
+                try:
+                    loops = _loops(search, finding, find_loop(finding))
+                except KeyboardInterrupt:
+                    skipped = INTERRUPTED
+        answer = _answer(search, finding, loops, growing)
+        if answer.verdict is not Verdict.REFUTED and skipped and finding.kind in LIVENESS:
+            answer = Answer(instance=finding.instance, verdict=Verdict.UNDETERMINED, reason=skipped)
+        answers.append(answer)
+    return answers
+
+
+def _answer(search: Explored, finding: Finding, loops: Sequence[Counterexample], growing: str) -> Answer:
+    """Decide one property. A search that stopped early proves nothing; a property without a claim was not checked.
+
+    growing: advice on the field to limit, if the search stopped early.
+    """
+    instance = finding.instance
+    shown = tuple(loops) or counterexamples_of(search, finding)
+    answer = partial(Answer, instance=instance)
+    witnessed = finding.kind == "reachable" and finding.settled
+    if finding.error is not None:
+        path = () if finding.error_location is None else finding.error_location.path(search).steps
+        return answer(verdict=Verdict.ERROR, reason=located(finding.error, path))
+    if witnessed:
+        return answer(verdict=Verdict.PROVED, counterexamples=shown)
+    if finding.kind != "reachable" and shown:
+        return answer(verdict=Verdict.REFUTED, reason=shown[0].says, counterexamples=shown)
+    if search.error is not None:
+        return answer(verdict=Verdict.ERROR, reason=error_of(search))
+    unfollowed = [each for each in search.exhausted if isinstance(each, UnsupportedStep)][:1]
+    if search.cut is not None:
+        met = finding.kind == "reachable" and finding.claims and finding.claims == finding.locations.keys()
+        more = MAY_CLAIM_MORE if met else ""
+        reasons = (*unfollowed, search.cut, f"{search.states:,} states seen", growing, more)
+        return answer(verdict=Verdict.UNDETERMINED, reason="; ".join(filter(None, reasons)))
+    if unfollowed:
+        return answer(verdict=Verdict.UNDETERMINED, reason=str(unfollowed[0]))
+    if search.exhausted:
+        pools = ", ".join(search.exhausted)
+        return answer(verdict=Verdict.UNDETERMINED, reason=f"the pool {pools} ran out of ids; make it larger")
+    idle = never_fired(search.compiled, search.fired, instance)
+    if idle:
+        return answer(verdict=None, reason=f"{idle} never fired", needs=idle)
+    if finding.vacuous:
+        return answer(verdict=None, reason="`given` was never true" if finding.kind in RESPONSES else "made no claim")
+    if finding.kind == "reachable":
+        missing = sorted(finding.claims - finding.locations.keys())
+        if not missing:
+            return answer(verdict=Verdict.PROVED, counterexamples=shown)
+        if search.beyond:
+            return answer(verdict=Verdict.UNDETERMINED, reason=_beyond(missing))
+        return answer(verdict=Verdict.REFUTED, reason=f"in no reachable state: {'; '.join(missing)}")
+    return answer(verdict=Verdict.PROVED)
+
+
+def _beyond(missing: Iterable[str]) -> str:
+    """The reason for UNDETERMINED if no state within the constraint meets these goals."""
+    return f"in no state within the constraint, but maybe beyond it: {'; '.join(missing)}; widen the constraint"
+
+
+def counterexamples_of(search: Explored, finding: Finding) -> tuple[Counterexample, ...]:
+    """A counterexample for each violated claim about states or steps, the shortest first."""
+    locations = sorted(finding.locations.items(), key=lambda item: item[1].distance)
+    return tuple(
+        Counterexample(instance=finding.instance, says=says, path=location.path(search)) for says, location in locations
+    )
+
+
+def error_of(search: Explored) -> str:
+    """The exception that an action raised during a search, with the steps before it; empty if there was none."""
+    return "" if search.error is None else located(search.error, search.path(search.error_state).steps)
+
+
+def located(error: Exception, steps: Sequence[StepName]) -> str:
+    """The text of an exception, with the steps before it."""
+    first, newline, rest = str(error).partition("\n")
+    taken = ", ".join(f"{step} -> {label}" if label else str(step) for step, label in steps)
+    return f"{first} ({f'after {taken}' if taken else 'in the initial state'}){newline}{rest}"
+
+
+def never_fired(compiled: Compiled, fired_instances: Iterable[Instance], property_instance: PropertyInstance) -> str:
+    """The first action that the property needs, that the system has, and that never happened; else empty."""
+    able = set(map(plain, compiled.action_names))
+    fired = {plain(instance.name) for instance in fired_instances}
+    for need in property_instance.prop.needs:
+        names = alternatives(need)
+        if names & able and not names & fired:
+            return need
+    return ""
+
+
+def alternatives(need: str) -> set[str]:
+    """The action names in an entry of `needs`, such as `drain` or `cordon or drain`."""
+    return {plain(name) for name in need.split(" or ")}
+
+
+def plain(name: str) -> str:
+    """A name with dashes, as in commands and verdicts."""
+    return name.replace("_", "-")
+
+
+def _loops(search: Explored, finding: Finding, found: liveness.FairLoop | FairRun | None) -> list[Counterexample]:
+    if found is None:
+        return []
+    path = search.path(found.stem_state)
+    loop_from = len(path.steps) + len(found.path)
+    for label, target in (*found.path, *found.loop):
+        row = target if isinstance(target, str) else search.path(target).rows[-1]
+        path = path.then(_step_between(search, path.rows[-1], label, row), row)
+    return [
+        Counterexample(
+            instance=finding.instance,
+            says=statement_of(finding.instance),
+            path=path,
+            loop_from=loop_from if found.loop else None,
+            stutters=not found.loop,
+            starved=still_starved(search.compiled, found.starved, path.steps[loop_from:]),
+        )
+    ]
+
+
+def statement_of(instance: PropertyInstance) -> str:
+    """The statement of a liveness property, in one line."""
+    return instance.prop.doc or instance.prop.name
+
+
+def fairness_of(compiled: Compiled) -> dict[int, fairness.Fairness]:
+    """The fairness of each instance and group. Faults have none; the clock is weakly fair."""
+    faults = {instance.number for instance in compiled.instances if instance.fault}
+    promised = {each.number: each.fairness for each in compiled.promised if each.number not in faults}
+    return {number: fairness.Fairness(promise.value) for number, promise in promised.items() if promise is not None}
+
+
+def still_starved(
+    compiled: Compiled, starved: Sequence[liveness.Starved], taken: Iterable[StepName]
+) -> tuple[liveness.Starved, ...]:
+    """The starved labels that the loop really never takes. A step counts for its instance and all its groups."""
+    labels = {label for instance, _ in taken for label in compiled.fairness_labels(instance)}
+    return tuple(one for one in starved if one.label not in labels)
+
+
+def _step_between(search: Explored, source: str, label: int, target: str) -> StepName:
+    """The step between two states, with the label of its choices."""
+    for step in search.compiled.steps(source).steps:
+        if label in search.compiled.fairness_labels(step.instance) and step.row == target:
+            return step.instance, step.label
+    raise ImpureError("a step that was found before is no longer possible: a function is impure")
+
+
+def has_clock(compiled: Compiled) -> bool:
+    """Whether time can pass in the system."""
+    deadlines = any(instance.deadline_slot >= 0 for instance in compiled.instances)
+    return compiled.evaluator.timed and (bool(compiled.timer_slots) or deadlines)

@@ -1,0 +1,157 @@
+"""Memoizes evaluations: a function is called only once for each combination of values that it reads.
+
+An action that read the slots a, b and c in this order does the same in every row with the same values there. So the
+evaluations of an instance form a decision tree over slots. Instances about the same object read similar slots and form
+a group. The group caches its enabled members for each combination of values in the slots that any of them read. A test
+compares the results with those of the functions themselves.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable
+from itertools import chain
+from operator import itemgetter
+
+from attrs import Factory, field
+
+from clusterproof.checker.results.stop_reason import calls_bound
+from clusterproof.checker.search.shared.stopping import Cut
+from clusterproof.claims import StepInfo
+from clusterproof.data_classes import define
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.evaluation import Evaluation, Judgement
+from clusterproof.runtime.instances import Instance, PropertyInstance
+from clusterproof.runtime.radix_trees import Tree, find, insert
+
+
+@define(eq=False)
+class Projection:
+    """The slots that some functions have read so far. Rows that agree in these slots give equal results."""
+
+    slots: set[int] = Factory(set)
+    of: Callable[[str], object] = field(init=False, default=len)
+    """Returns a key for the values of a row in these slots."""
+
+    def widen(self, slots: Iterable[int]) -> bool:
+        """Add slots, and return whether some are new. In that case all keys from before are invalid."""
+        new = set(slots) - self.slots
+        if not new:
+            return False
+        self.slots |= new
+        self.of = itemgetter(*sorted(self.slots))
+        return True
+
+
+@define(eq=False)
+class KnownReads:
+    """Caches the slots that a function reads, for rows that agree in all slots that it has ever read."""
+
+    look: Callable[[str], Collection[int]]
+    """Runs the function on a row, and returns the slots that it read."""
+    _seen: Projection = field(init=False, factory=Projection)
+    _known: dict[object, Collection[int]] = field(init=False, factory=dict)
+
+    def of(self, row: str) -> Collection[int]:
+        """The slots that the function reads in a row."""
+        reads = self._known.get(self._seen.of(row))
+        if reads is None:
+            reads = self.look(row)
+            if self._seen.widen(reads):
+                self._known.clear()
+            self._known[self._seen.of(row)] = reads
+        return reads
+
+
+def read_by_any(functions: Iterable[KnownReads], row: str) -> set[int]:
+    """The slots that some functions read in a row."""
+    return set[int]().union(*[each.of(row) for each in functions])
+
+
+@define(eq=False)
+class Group:
+    """The instances about one object, with a cache of the enabled ones."""
+
+    instances: list[Instance]
+    seen: Projection = Factory(Projection)
+    """The slots that any of the instances has read."""
+    known: dict[object, list[tuple[Instance, Evaluation]]] = Factory(dict)
+    """The enabled instances for each key of `seen`."""
+
+
+def _number(enabled: tuple[Instance, Evaluation]) -> int:
+    return enabled[0].number
+
+
+@define(eq=False)
+class Memo:
+    """A decision tree for each instance of an action and of a property."""
+
+    compiled: Compiled
+    max_calls: int | None = None
+    """After this number of function calls, the next call of an action raises Cut."""
+    calls: int = field(init=False, default=0)
+    _actions: list[Tree] = field(init=False)
+    groups: list[Group] = field(init=False)
+    _properties: dict[tuple[PropertyInstance, object], Tree] = field(init=False, factory=dict)
+
+    def __attrs_post_init__(self) -> None:
+        by_object: dict[object, list[Instance]] = {}
+        for instance in self.compiled.instances:
+            by_object.setdefault(instance.arguments[-1:] or instance.component, []).append(instance)
+        self.groups = [Group(instances) for instances in by_object.values()]
+        self._actions = [None] * (1 + max((i.number for i in self.compiled.instances), default=0))
+
+    def evaluate(self, row: str, instance: Instance) -> Evaluation:
+        """The slots that an instance reads in a row, and its outcomes."""
+        node = find(self._actions[instance.number], row)
+        if node is None:
+            self._count_call()
+            node = self.compiled.evaluate(row, instance)
+            self._actions[instance.number] = insert(
+                self._actions[instance.number], node.reads, row, node, str(instance)
+            )
+        return node  # type: ignore[no-any-return]
+
+    def enabled(self, row: str) -> list[tuple[Instance, Evaluation]]:
+        """The instances with an outcome on a row, or with an exhausted pool, in order."""
+        found: list[tuple[Instance, Evaluation]] = []
+        for group in self.groups:
+            found += self.enabled_in(group, row)
+        found.sort(key=_number)
+        return found
+
+    def enabled_in(self, group: Group, row: str) -> list[tuple[Instance, Evaluation]]:
+        """The enabled instances of one group."""
+        known = group.known.get(group.seen.of(row))
+        return self._evaluated_in(group, row) if known is None else known
+
+    def _evaluated_in(self, group: Group, row: str) -> list[tuple[Instance, Evaluation]]:
+        evaluations = [(instance, self.evaluate(row, instance)) for instance in group.instances]
+        enabled = [(i, evaluation) for i, evaluation in evaluations if evaluation.outcomes or evaluation.exhausted]
+        if group.seen.widen(chain.from_iterable([evaluation.reads for _, evaluation in evaluations])):
+            group.known.clear()
+        group.known[group.seen.of(row)] = enabled
+        return enabled
+
+    def judge(self, instance: PropertyInstance, row: str, after: str = "", step: StepInfo | None = None) -> Judgement:
+        """Evaluate a property on a row, or on the step to `after`."""
+        key = (instance, step)
+        root, both = self._properties.get(key), row + after
+        node: Judgement | None = find(root, both)
+        if node is None:
+            self.calls += 1  # no limit: every state that was found must be checked
+            node = self.compiled.judge(instance, row, after or None, step)
+            self._properties[key] = insert(root, node.reads, both, node, instance.prop.name)
+        return node
+
+    def _count_call(self) -> None:
+        if self.max_calls is not None and self.calls >= self.max_calls:
+            raise Cut(calls_bound(self.max_calls))
+        self.calls += 1
+
+
+def remember(compiled: Compiled) -> Memo:
+    """Make a compiled system memoize its actions."""
+    memo = Memo(compiled)
+    compiled.evaluate_with, compiled.enabled_with = memo.evaluate, memo.enabled
+    return memo

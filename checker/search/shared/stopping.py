@@ -1,0 +1,114 @@
+"""Stops a search early: at a limit on time or memory, or after an interruption."""
+
+from __future__ import annotations
+
+import signal
+import threading
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+from attrs import Factory
+
+from clusterproof.checker.results.stop_reason import (
+    INTERRUPTED,
+    StopReason,
+    memory_bound,
+    more_seconds_over,
+    seconds_bound,
+)
+from clusterproof.checker.search.shared.memory import free_bytes, no_memory, resident_bytes, size_text
+from clusterproof.checker.search.shared.options import Options, Progress
+from clusterproof.data_classes import define
+
+MEMORY_EVERY_SECONDS = 0.05
+"""The time between two measurements of the memory."""
+
+LARGE_BYTES = 64 << 20
+"""The memory that a search leaves free for its answers. Larger allocations are checked against the free memory."""
+
+
+class Cut(Exception):
+    """Stops a search early.
+
+    by_chance: the reason is not deterministic, so a repeated search may stop at another state.
+    """
+
+    def __init__(self, why: StopReason, *, by_chance: bool = False) -> None:
+        super().__init__(why)
+        self.why = why
+        self.by_chance = by_chance
+
+
+@define(eq=False)
+class Watchdog:
+    """Stops a search at its limits, and reports its progress."""
+
+    options: Options
+    interrupted: list[bool]
+    """Not empty after Ctrl-C: see `deferred_interrupts`."""
+    started: float = Factory(time.monotonic)
+    refuted_at: float | None = None
+    """The time of the first counterexample, of this search or of another one."""
+    _reported: tuple[float, int] = (0.0, 0)
+    """The time and the number of states of the last progress report."""
+    _memory_due: float = 0.0
+
+    def __attrs_post_init__(self) -> None:
+        self._reported = (self.started, 0)
+
+    def poll(self, *, states: int, frontier: int, depth: int, refuted: bool) -> None:
+        """Report the progress from time to time. Raises Cut at a limit on time or memory, or after an interruption."""
+        self.check_deadline()
+        now = time.monotonic()
+        if now >= self._memory_due:
+            self.reserve(0)
+            self._memory_due = now + MEMORY_EVERY_SECONDS
+        if self.refuted_at is None:
+            self.refuted_at = now if refuted else None
+        elif now - self.refuted_at >= self.options.more_seconds:
+            raise Cut(more_seconds_over(self.options.more_seconds), by_chance=True)
+        before, known = self._reported
+        if self.options.progress is not None and now - before >= self.options.progress_every_seconds:
+            self._reported = now, states
+            rate = (states - known) / (now - before) if now > before else 0.0
+            self.options.progress(
+                Progress(states=states, rate=rate, frontier=frontier, depth=depth, elapsed_seconds=now - self.started)
+            )
+
+    def check_deadline(self) -> None:
+        """Raise Cut at the time limit, or after an interruption. It is cheap enough for every call of a function."""
+        if self.interrupted:
+            raise Cut(INTERRUPTED, by_chance=True)
+        bound = self.options.bounds.seconds
+        if bound is not None and time.monotonic() >= min(self.started + bound, self.options.until):
+            raise Cut(seconds_bound(bound), by_chance=True)
+
+    def reserve(self, more_bytes: int) -> None:
+        """Announce an allocation. Raises Cut if the process would exceed its limit, or be killed by the system."""
+        bound = self.options.bounds.memory_bytes
+        if bound is not None and resident_bytes() + more_bytes > bound:
+            raise Cut(memory_bound(size_text(bound)), by_chance=True)
+        if (more_bytes == 0 or more_bytes > LARGE_BYTES) and more_bytes + LARGE_BYTES > free_bytes():
+            raise Cut(no_memory(), by_chance=True)
+
+
+@contextmanager
+def deferred_interrupts() -> Iterator[list[bool]]:
+    """Record the first Ctrl-C in the list, so that the search stops between two states. The second one interrupts."""
+    received: list[bool] = []
+    if threading.current_thread() is not threading.main_thread():
+        yield received
+        return
+    before: Any = signal.getsignal(signal.SIGINT)
+
+    def note(_number: int, _frame: Any) -> None:
+        received.append(True)
+        signal.signal(signal.SIGINT, before)
+
+    signal.signal(signal.SIGINT, note)
+    try:
+        yield received
+    finally:
+        signal.signal(signal.SIGINT, before)

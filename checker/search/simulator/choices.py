@@ -1,0 +1,32 @@
+"""Answers `choose` in a simulation: with a drawn option, and with the others if that one leads to no step."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any, TypeVar
+
+from clusterproof.runtime.recorder import Recorder
+
+T = TypeVar("T")
+
+
+class Choices(Recorder):
+    """The recorder of a simulator."""
+
+    first: Callable[[Sequence[Any], int], int]
+    """Returns the index of the option to try first, given the options and the number of earlier choices."""
+    _options: Sequence[Any] = ()
+
+    def list_options(self, options: Iterable[T]) -> tuple[T, ...]:
+        """The options of a choice."""
+        listed = self._options = tuple(options)
+        return listed
+
+    def pick(self, count: int) -> int:
+        """The option for the next choice of this run."""
+        begin = self.first(self._options, len(self.option_counts)) if count > 1 else 0
+        return (begin + super().pick(count)) % count
+
+    def clear(self) -> None:
+        """Forget the choices of a run."""
+        self.option_counts, self.labels = [], []

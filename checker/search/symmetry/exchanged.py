@@ -1,0 +1,91 @@
+"""Restores the initial states that `System(exchanged=...)` omits because they only permute equal ids.
+
+Omitting them is sound only if no function distinguishes these ids. Tests show this for the functions of the built-in
+models. Nothing is known about a user's function, so a system that has one gets all initial states.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.search.symmetry.renaming import Renamer, Renaming, is_one_of
+from clusterproof.equal_names import is_all_built_in
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.system import Representatives, System
+
+MAX_STATES = 2_000
+"""The limit on restored initial states. It is enough for three pods on twelve workers."""
+
+
+def may_depend_on_names(system: System[Any]) -> str:
+    """The first action, constraint or domain that may distinguish the exchanged ids; empty if there is none."""
+    for action in (action for component in system.components for action in component.actions):
+        if not is_all_built_in(action):
+            return f"the action {action}"
+    if system.constraint is not None and not is_all_built_in(system.constraint):
+        return f"the constraint {system.constraint.name}"
+    for of, ids in _groups(system):
+        for hint, domain in system.domains.items():
+            if is_one_of(hint, of) and 0 < len(set(ids).intersection(domain)) < len(ids):
+                return f"the domain of {hint.__name__}"
+    return ""
+
+
+def with_exchanged_states(system: System[Any], *, always: bool = False) -> System[Any]:
+    """The system with all initial states, if it needs them; unchanged if there are too many.
+
+    The given states stay first, because traces refer to them by number.
+
+    always: restore the states even if all functions are built in.
+    """
+    if not system.exchanged:
+        return system
+    if not always and not may_depend_on_names(system) and all(map(is_all_built_in, system.properties)):
+        return system
+    compiled = Compiled(system)
+    renamers = [Renamer(compiled, each) for hint, ids in _groups(system) for each in _generators(hint, ids)]
+    rows = compiled.initial_rows()
+    known = set(rows)
+    for row in rows:  # grows during the loop
+        new = [each for each in dict.fromkeys(renamer.row(row) for renamer in renamers) if each not in known]
+        known.update(new)
+        rows += new
+        if len(rows) > MAX_STATES:
+            return system
+    return attrs.evolve(_starting_from(compiled, rows), exchanged={})
+
+
+def with_every_place_of(system: System[Any], hint: Any, names: Iterable[str]) -> System[Any]:
+    """The system plus the initial states in which each named id is swapped with each equal one.
+
+    Recorded steps may start in a state that the system now represents under other names.
+    """
+    system, wanted = with_exchanged_states(system), set(names)
+    groups = [ids for ids in system.exchanged.get(hint, ()) if not wanted.isdisjoint(ids)]
+    if not groups:
+        return system
+    compiled = Compiled(system)
+    rows = dict.fromkeys(compiled.initial_rows())
+    for ids in groups:
+        for one in (identity for identity in ids if identity in wanted):
+            exchanges = [Renamer(compiled, {hint: {one: other, other: one}}) for other in ids if other != one]
+            rows |= dict.fromkeys([exchange.row(row) for row in rows for exchange in exchanges])
+    return _starting_from(compiled, rows)
+
+
+def _groups(system: System[Any]) -> Iterator[tuple[Any, Sequence[Any]]]:
+    return ((hint, ids) for hint, groups in system.exchanged.items() for ids in groups if len(ids) > 1)
+
+
+def _generators(hint: Any, ids: Sequence[Any]) -> tuple[Renaming, Renaming]:
+    """A swap and a rotation, which together generate all permutations of the ids."""
+    return {hint: {ids[0]: ids[1], ids[1]: ids[0]}}, {hint: dict(zip(ids, (*ids[1:], ids[0]), strict=True))}
+
+
+def _starting_from(compiled: Compiled, rows: Iterable[str]) -> System[Any]:
+    given, states = compiled.system.initial, [compiled.schema.state(row) for row in rows]
+    initial = Representatives(states, given.draw, given.missing) if isinstance(given, Representatives) else states
+    return attrs.evolve(compiled.system, initial=initial)

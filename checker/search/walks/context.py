@@ -1,0 +1,199 @@
+"""A compiled system with the caches, the monitor and the visited states that its random walks share."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Iterable, Sequence
+
+from attrs import field
+
+from clusterproof.checker.search.graphs.fairness import Fairness
+from clusterproof.checker.search.shared.answers import fairness_of, has_clock
+from clusterproof.checker.search.shared.breadth_first import StepName
+from clusterproof.checker.search.shared.memo import Memo, Projection, remember
+from clusterproof.checker.search.walks.cells import Cells
+from clusterproof.checker.search.walks.enabled import Disabled, Enabled, Possible
+from clusterproof.checker.search.walks.monitor import PropertyStatus, WalkMonitor
+from clusterproof.checker.search.walks.schedule import Schedule
+from clusterproof.checker.search.walks.visited import VisitedStates
+from clusterproof.data_classes import define
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance, PropertyInstance, Step
+from clusterproof.runtime.outcomes import Outcome
+from clusterproof.runtime.schema import differing_slots, patch
+
+MAX_KNOWN = 1_000_000
+"""The limit on cached results of groups; each needs a few hundred bytes."""
+
+MAX_NAMED = 5_000
+"""The limit on steps that are cached by name. Attempts to shrink a counterexample share most of their states."""
+
+
+@define(eq=False)
+class WalkContext:
+    """Everything that the random walks of one system share. It also computes their steps."""
+
+    compiled: Compiled
+    property_instances: Sequence[PropertyInstance]
+    poll: Callable[[], object] = lambda: None
+    """A callback before each step, which may raise an exception to end the walk."""
+    memo: Memo = field(init=False)
+    disabled: Disabled = field(init=False)
+    monitor: WalkMonitor = field(init=False)
+    visited: VisitedStates = field(init=False)
+    cells: Cells = field(init=False)
+    starts: list[str] = field(init=False)
+    instances: tuple[Instance, ...] = field(init=False)
+    """The instances of the system by number, followed by the clock."""
+    taken: list[int] = field(init=False)
+    """The number of times that each instance was taken."""
+    steps: int = field(init=False, default=0)
+    exhausted: dict[str, None] = field(init=False, factory=dict)
+    """The pools that ran out of ids."""
+    timed: bool = field(init=False)
+    promises: dict[int, Fairness] = field(init=False)
+    urgent: frozenset[int] = field(init=False)
+    """The instances for which the clock may have to wait."""
+    promised: frozenset[int] = field(init=False)
+    """The instances with fairness."""
+    budgets: frozenset[int] = field(init=False)
+    """The slots that hold the remaining budgets."""
+    _not_last: frozenset[int] = field(init=False)
+    _timers: Projection = field(init=False, factory=Projection)
+    _jumps: dict[object, tuple[str, tuple[tuple[int, str], ...]] | None] = field(init=False, factory=dict)
+    """For the values of all timers and deadlines: the label and the writes of the clock's next step."""
+    _named: dict[tuple[str, StepName], Step | None] = field(init=False, factory=dict)
+
+    def __attrs_post_init__(self) -> None:
+        compiled = self.compiled
+        self.memo = remember(compiled)
+        compiled.judge_with = self.memo.judge
+        self.starts = compiled.initial_rows()
+        self.instances = (*compiled.instances, compiled.clock)
+        self.timed, self.promises = has_clock(compiled), fairness_of(compiled)
+        self.urgent = frozenset(i.number for i in compiled.instances if i.urgent or i.deadline_slot >= 0)
+        self.promised = frozenset(i.number for i in compiled.instances if compiled.is_fair(i) and not i.fault)
+        self.budgets = frozenset(i.budget_slot for i in compiled.instances if i.budget_slot >= 0)
+        self._not_last = frozenset(number for number in self.urgent if not self.instances[number].last)
+        self._timers.widen([*compiled.timer_slots, *(i.deadline_slot for i in self.instances if i.deadline_slot >= 0)])
+        self.reset()
+
+    def reset(self) -> None:
+        """Reset everything that influences the next walks. Memoized results stay, because they only save time."""
+        self.disabled = Disabled(self.memo)
+        statuses = [PropertyStatus(instance) for instance in self.property_instances]
+        self.monitor = WalkMonitor(statuses, self.memo.judge, len(self.compiled.schema.slots))
+        self.visited = VisitedStates.for_rows_like(self.compiled.initial_rows()[0])
+        self.cells = Cells(self.visited.rows)
+        self.taken = [0] * len(self.instances)
+        self.exhausted, self._jumps = {}, {}
+
+    def enabled_at(self, row: str) -> Enabled:
+        """The candidates in the first row of a walk."""
+        return Enabled(self.disabled, row, {self.compiled.clock.number} if self.timed else set())
+
+    def step_of(self, enabled: Enabled, number: int, rng: random.Random) -> tuple[Step, list[int]] | None:
+        """A step of an instance or the clock that changes something, and the slots in which the rows may differ."""
+        row = enabled.row
+        if number == self.compiled.clock.number:
+            return self.clock_step(row, enabled.among(self.urgent))
+        possible = enabled.possible(number)
+        if possible is None:
+            return None
+        instance, evaluation = possible
+        self.poll()
+        if evaluation.exhausted:
+            self.exhausted |= dict.fromkeys(evaluation.exhausted)
+        if instance.last and self._is_awaited(row, enabled.among(self._not_last)):
+            return None
+        outcomes = evaluation.outcomes
+        first = int(rng.random() * len(outcomes)) if len(outcomes) > 1 else 0
+        for outcome in outcomes[first:] + outcomes[:first]:
+            step = self.compiled.step(row, instance, outcome)
+            if step is not None:
+                return step, self._changed(row, step, outcome)
+        return None
+
+    def _changed(self, row: str, step: Step, outcome: Outcome) -> list[int]:
+        changed = [slot for slot, character in outcome.writes if row[slot] != character]
+        changed += outcome.fresh_slots
+        if step.instance.budget_slot >= 0:
+            changed.append(step.instance.budget_slot)
+        after = step.row
+        if after != step.raw:
+            changed += [slot for slot in self.compiled.derived_slots if row[slot] != after[slot]]
+        return changed
+
+    def clock_step(self, row: str, possible: Iterable[Possible]) -> tuple[Step, list[int]] | None:
+        """The step of the clock, unless an urgent step is possible or no timer runs."""
+        if not self.timed:
+            return None
+        compiled = self.compiled
+        timers = self._timers.of(row)
+        if timers not in self._jumps:
+            later = compiled.advance_clock(row)
+            self._jumps[timers] = later and (later[0], tuple((s, later[1][s]) for s in differing_slots(row, later[1])))
+        jump = self._jumps[timers]
+        if jump is None or self._is_awaited(row, possible):
+            return None
+        label, writes = jump
+        after = patch(row, writes)
+        return Step(compiled.clock, label, after, after), [slot for slot, _ in writes]
+
+    def _has_to_wait(self, row: str, instance: Instance) -> bool:
+        """Whether an instance has `last=True`, and another one has to act first."""
+        return instance.last and self._is_awaited(row, (one for one in self.memo.enabled(row) if not one[0].last))
+
+    def _is_awaited(self, row: str, possible: Iterable[Possible]) -> bool:
+        """Whether the clock has to wait for one of these instances."""
+        return any(self.compiled.holds_up_clock(row, instance, evaluation) for instance, evaluation in possible)
+
+    def is_stuck(self, row: str) -> bool:
+        """Whether nothing at all is possible, not even a step that needs an id from an exhausted pool."""
+        found = self.compiled.steps(row)
+        return not (found.exhausted or found.beyond) and all(step.row == row for step in found.steps)
+
+    def trim_caches(self) -> None:
+        """Clear the caches of actions and properties if they have grown too large."""
+        known = [group.known for group in self.memo.groups]
+        checked = [group.known for group in (*self.monitor.of_states, *self.monitor.of_steps)]
+        if sum(map(len, known)) + sum(map(len, checked)) > MAX_KNOWN:
+            for answers in known:
+                answers.clear()
+            for places in checked:
+                places.clear()
+
+    def step_named(self, row: str, step_name: StepName) -> Step | None:
+        """The step with this name, if it is possible and changes something. For the clock, the duration is ignored."""
+        key = row, step_name
+        if key not in self._named:
+            if len(self._named) >= MAX_NAMED:
+                self._named.clear()
+            self._named[key] = self._step_named(row, step_name)
+        return self._named[key]
+
+    def _step_named(self, row: str, step_name: StepName) -> Step | None:
+        instance, label = step_name
+        if self.compiled.is_beyond(row):
+            return None
+        if instance is self.compiled.clock:
+            found = self.clock_step(row, self.memo.enabled(row))
+            return None if found is None else found[0]
+        if self._has_to_wait(row, instance):
+            return None
+        for outcome in self.memo.evaluate(row, instance).outcomes:
+            if outcome.label == label:
+                step = self.compiled.step(row, instance, outcome)
+                if step is not None:
+                    return step
+        return None
+
+    def next_step(self, enabled: Enabled, schedule: Schedule) -> tuple[Step, list[int]] | None:
+        """The step that a schedule takes next; None if there is none, or the run has left the constraint."""
+        if self.compiled.is_beyond(enabled.row):
+            return None
+        for number in schedule.order(enabled.candidates):
+            found = self.step_of(enabled, number, schedule.rng)
+            if found is not None:
+                return found
+        return None

@@ -1,0 +1,79 @@
+"""All objects of the manifests."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from attrs import field
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.admission import (
+    LimitRange,
+    Namespace,
+    PriorityClass,
+    ResourceQuota,
+    WebhookConfiguration,
+)
+from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
+from clusterproof.models.kubernetes.api.jobs import CronJob, Job
+from clusterproof.models.kubernetes.api.omissions import Omission
+from clusterproof.models.kubernetes.api.operators import Maker
+from clusterproof.models.kubernetes.api.other import OtherObject, Secret
+from clusterproof.models.kubernetes.api.storage import (
+    PersistentVolume,
+    PersistentVolumeClaim,
+    StorageClass,
+)
+
+if TYPE_CHECKING:
+    from clusterproof.checker.inputs.repository.deployed import Deployed
+    from clusterproof.models.kubernetes.manifests.written import WrittenObject
+
+from clusterproof.models.kubernetes.api.pods import Pod
+from clusterproof.models.kubernetes.api.services import ConfigMap, CustomResource, PodDisruptionBudget, Service
+from clusterproof.models.kubernetes.api.workloads import DaemonSet, Deployment, ReplicaSet, StatefulSet
+
+
+@frozen(kw_only=True)
+class Manifests:
+    """All objects from the user's files, in the order of the files."""
+
+    deployments: tuple[Deployment, ...] = ()
+    replica_sets: tuple[ReplicaSet, ...] = ()
+    stateful_sets: tuple[StatefulSet, ...] = ()
+    daemon_sets: tuple[DaemonSet, ...] = ()
+    jobs: tuple[Job, ...] = ()
+    cron_jobs: tuple[CronJob, ...] = ()
+    pods: tuple[Pod, ...] = ()
+    pod_disruption_budgets: tuple[PodDisruptionBudget, ...] = ()
+    autoscalers: tuple[HorizontalPodAutoscaler, ...] = ()
+    resource_quotas: tuple[ResourceQuota, ...] = ()
+    limit_ranges: tuple[LimitRange, ...] = ()
+    webhook_configurations: tuple[WebhookConfiguration, ...] = ()
+    namespaces: tuple[Namespace, ...] = ()
+    priority_classes: tuple[PriorityClass, ...] = ()
+    services: tuple[Service, ...] = ()
+    config_maps: tuple[ConfigMap, ...] = ()
+    persistent_volume_claims: tuple[PersistentVolumeClaim, ...] = ()
+    persistent_volumes: tuple[PersistentVolume, ...] = ()
+    storage_classes: tuple[StorageClass, ...] = ()
+    secrets: tuple[Secret, ...] = ()
+    custom_resources: tuple[CustomResource, ...] = ()
+    others: tuple[OtherObject, ...] = ()
+    not_modelled: tuple[str, ...] = ()
+    """The fields in the files that the model ignores: one sentence each, with file and line."""
+    warnings: tuple[str, ...] = ()
+    """Valid fields that are probably mistakes, and skipped files: one sentence each."""
+    misspelt: tuple[str, ...] = field(default=(), repr=False, eq=False)
+    """The warnings about misspelt fields that the model would otherwise read."""
+    omitted: tuple[Omission, ...] = ()
+    """The objects, charts and files that belong to the manifests, but could not be read."""
+    folders: tuple[Deployed, ...] = field(default=(), repr=False, eq=False)
+    """The objects that each of the user's folders deploys."""
+    written: tuple[WrittenObject, ...] = field(default=(), repr=False)
+    """All objects as they are written in their files."""
+    running_on: Mapping[tuple[str, str, str], tuple[str, ...]] = field(factory=dict, repr=False, eq=False)
+    """The node of each pod in a dump, by the kind, namespace and name of its workload."""
+    made: Mapping[tuple[str, str, str], Maker] = field(factory=dict, repr=False, eq=False)
+    """The custom object behind each workload, Service and budget of an operator, by kind, namespace and name."""

@@ -1,0 +1,114 @@
+"""The custom kinds of operators: whether their objects get pods, and which object a workload comes from."""
+
+from __future__ import annotations
+
+import re
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.metadata import ObjectMeta
+
+PREFIX = "clusterproof/"
+"""The prefix of the annotations for a drill. The annotations of a custom object apply to its workloads."""
+QUORUM = "clusterproof/quorum"
+"""The annotation that says how many pods of a StatefulSet have to run: `majority`, `none`, or a number."""
+LEADER = "clusterproof/leader"
+"""The annotation of a Service that leads only to the leader of the pods that it selects."""
+FAILOVER = "clusterproof/failover"
+"""The annotation that says how long it takes the pods of a workload to replace a lost leader."""
+
+
+@frozen(kw_only=True)
+class Maker:
+    """The custom object from which an operator makes a workload."""
+
+    api_version: str
+    kind: str
+    metadata: ObjectMeta
+    replicas_field: str = ""
+    safe_replicas: int = 0
+    """The number of replicas that survives the loss of one, if setting `replicas_field` is enough for that."""
+
+
+OTHERS_WITH_PODS = {
+    "": ("ReplicationController",),
+    "acid.zalan.do": ("postgresql",),
+    "actions.github.com": ("AutoscalingRunnerSet",),
+    "agent.k8s.elastic.co": ("Agent",),
+    "apps.kruise.io": ("CloneSet", "DaemonSet", "StatefulSet"),
+    "apps.openshift.io": ("DeploymentConfig",),
+    "argoproj.io": ("ArgoCD", "EventBus", "EventSource", "Rollout", "Sensor"),
+    "clickhouse.altinity.com": ("ClickHouseInstallation",),
+    "databases.spotahome.com": ("RedisFailover",),
+    "dragonflydb.io": ("Dragonfly",),
+    "elasticsearch.k8s.elastic.co": ("Elasticsearch",),
+    "grafana.integreatly.org": ("Grafana",),
+    "k8s.keycloak.org": ("Keycloak",),
+    "k8s.mariadb.com": ("MariaDB",),
+    "kafka.strimzi.io": ("Kafka", "KafkaBridge", "KafkaConnect", "KafkaMirrorMaker2"),
+    "keycloak.org": ("Keycloak",),
+    "kibana.k8s.elastic.co": ("Kibana",),
+    "kubevirt.io": ("VirtualMachine",),
+    "loki.grafana.com": ("LokiStack",),
+    "minio.min.io": ("Tenant",),
+    "monitoring.coreos.com": ("Alertmanager", "Prometheus", "PrometheusAgent", "ThanosRuler"),
+    "mongodbcommunity.mongodb.com": ("MongoDBCommunity",),
+    "mysql.oracle.com": ("InnoDBCluster",),
+    "nvidia.com": ("ClusterPolicy",),
+    "opentelemetry.io": ("OpenTelemetryCollector",),
+    "postgres-operator.crunchydata.com": ("PostgresCluster",),
+    "postgresql.cnpg.io": ("Cluster", "Pooler"),
+    "rabbitmq.com": ("RabbitmqCluster",),
+    "ray.io": ("RayCluster", "RayService"),
+    "serving.knative.dev": ("Service",),
+    "serving.kserve.io": ("InferenceService",),
+    "vault.banzaicloud.com": ("Vault",),
+}
+"""Kinds that run pods, by API group, and that the model does not know."""
+
+INSTALLERS = {
+    "argoproj.io": ("Application", "ApplicationSet"),
+    "helm.cattle.io": ("HelmChart",),
+    "helm.crossplane.io": ("Release",),
+    "helm.fluxcd.io": ("HelmRelease",),
+    "helm.toolkit.fluxcd.io": ("HelmRelease",),
+    "kustomize.toolkit.fluxcd.io": ("Kustomization",),
+    "operators.coreos.com": ("Subscription",),
+    "template.openshift.io": ("Template",),
+}
+"""Kinds that install workloads. A dump of a cluster has these workloads, too."""
+
+_GROUPS_WITHOUT_PODS = (
+    ".azure.com",
+    ".gatekeeper.sh",
+    ".istio.io",
+    ".k8s.aws",
+    ".k8s.io",
+    ".toolkit.fluxcd.io",
+    ".upbound.io",
+    ".argoproj.io",
+    ".cert-manager.io",
+    ".cilium.io",
+    ".config.openshift.io",
+    ".external-secrets.io",
+    ".keda.sh",
+    ".monitoring.coreos.com",
+    ".traefik.containo.us",
+    ".traefik.io",
+)
+_KINDS_WITHOUT_PODS = re.compile(
+    r"(Backup|Binding|Claim|Class|Config|Configuration|Constraints|Dashboard|Datasource|Definition|Filter|Group|"
+    r"Identity|Link|Policy|Pool|Profile|Repository|Role|Route|Rule|Runtime|Schedule|Secret|Stream|Topic|User)$"
+)
+
+
+def makes_pods(group: str, kind: str, *, is_stored: bool) -> bool | None:
+    """Whether pods belong to an object that no workload of the manifests describes; None if that is unknown.
+
+    is_stored: whether the object was read from a cluster.
+    """
+    if kind in OTHERS_WITH_PODS.get(group, ()):
+        return True
+    if kind in INSTALLERS.get(group, ()):
+        return not is_stored
+    has_none = "." not in group or f".{group}".endswith(_GROUPS_WITHOUT_PODS) or _KINDS_WITHOUT_PODS.search(kind)
+    return False if is_stored or has_none else None

@@ -1,0 +1,63 @@
+"""The cluster that manifests are applied to."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from attrs import Factory
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.metadata import Labels
+from clusterproof.models.kubernetes.api.scheduling import Taint
+from clusterproof.models.kubernetes.api.storage import (
+    StorageKind,
+)
+from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION
+
+HOSTNAME = "kubernetes.io/hostname"
+"""The label with the name of a node, which tells workers apart."""
+
+ZONE = "topology.kubernetes.io/zone"
+"""The label with the zone of a node."""
+
+
+@frozen(kw_only=True)
+class PortMapping:
+    """A port of the host that leads to a port of a node (kind's extraPortMappings)."""
+
+    node: str
+    container_port: int
+    host_port: int
+    listen_address: str = "0.0.0.0"  # noqa: S104
+    protocol: str = "TCP"
+
+
+@frozen(kw_only=True)
+class NodeSpec:
+    """A machine of the cluster."""
+
+    name: str
+    role: str = "worker"
+    """control-plane or worker."""
+    labels: Labels = Factory(dict)
+    taints: tuple[Taint, ...] = ()
+    allocatable: Mapping[str, int] = Factory(dict)
+    """CPU in millicores, memory in bytes, and pods. A standard resource that is missing is unlimited."""
+    unschedulable: bool = False
+    """Whether it is cordoned from the beginning."""
+
+
+@frozen(kw_only=True)
+class Topology:
+    """The nodes to which the manifests are applied."""
+
+    name: str
+    nodes: tuple[NodeSpec, ...]
+    is_managed: bool = False
+    """Whether a provider runs the control plane, on a machine that is not a node."""
+    default_storage: tuple[StorageKind, ...] = ("network disk",)
+    """The kinds of volumes that the default StorageClass may create; several if the kind is unknown."""
+    port_mappings: tuple[PortMapping, ...] = ()
+    kubernetes_version: str = DEFAULT_VERSION
+    not_modelled: tuple[str, ...] = ()
+    """The fields of the cluster's own configuration that the model ignores, as in `Manifests`."""

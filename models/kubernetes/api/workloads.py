@@ -1,0 +1,99 @@
+"""Workloads that keep a number of pods."""
+
+from __future__ import annotations
+
+from attrs import Factory
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.metadata import IntOrPercent, LabelSelector, ObjectMeta, Source
+from clusterproof.models.kubernetes.api.pods import PodTemplate
+from clusterproof.models.kubernetes.api.storage import (
+    PersistentVolumeClaim,
+)
+
+
+@frozen(kw_only=True)
+class Deployment:
+    """A Deployment."""
+
+    metadata: ObjectMeta
+    replicas: int = 1
+    replicas_given: bool = True
+    """Whether the manifest sets `replicas`."""
+    selector: LabelSelector = Factory(LabelSelector)
+    template: PodTemplate = Factory(PodTemplate)
+    strategy: str = "RollingUpdate"
+    """RollingUpdate or Recreate."""
+    max_surge: IntOrPercent = "25%"
+    max_unavailable: IntOrPercent = "25%"
+    min_ready_seconds: int = 0
+    progress_deadline_seconds: int = 600
+    progress_deadline_given: bool = False
+    """Whether the manifest sets `progressDeadlineSeconds`."""
+    revision_history_limit: int = 10
+    paused: bool = False
+    source: Source
+
+
+@frozen(kw_only=True)
+class Rollout(Deployment):
+    """An Argo Rollout. Its pods belong to ReplicaSets like those of a Deployment; only its releases are different."""
+
+
+@frozen(kw_only=True)
+class ReplicaSet:
+    """A ReplicaSet with its own manifest, not one of a Deployment."""
+
+    metadata: ObjectMeta
+    replicas: int = 1
+    replicas_given: bool = True
+    """Whether the manifest sets `replicas`."""
+    selector: LabelSelector = Factory(LabelSelector)
+    template: PodTemplate = Factory(PodTemplate)
+    min_ready_seconds: int = 0
+    source: Source
+
+
+@frozen(kw_only=True)
+class StatefulSet:
+    """A StatefulSet."""
+
+    metadata: ObjectMeta
+    replicas: int = 1
+    replicas_given: bool = True
+    """Whether the manifest sets `replicas`."""
+    selector: LabelSelector = Factory(LabelSelector)
+    template: PodTemplate = Factory(PodTemplate)
+    pod_management_policy: str = "OrderedReady"
+    """OrderedReady or Parallel."""
+    strategy: str = "RollingUpdate"
+    """RollingUpdate or OnDelete."""
+    partition: int = 0
+    """Lower ordinals, counted from `start`, are not updated."""
+    max_unavailable: IntOrPercent | None = None
+    start: int = 0
+    """The first ordinal."""
+    service_name: str = ""
+    """The Service that gives the pods their DNS names."""
+    volume_claim_templates: tuple[PersistentVolumeClaim, ...] = ()
+    volume_claims_retained: tuple[str, str] = ("Retain", "Retain")
+    """The retention policies whenDeleted and whenScaled: each Retain or Delete."""
+    min_ready_seconds: int = 0
+    revision_history_limit: int = 10
+    source: Source
+
+
+@frozen(kw_only=True)
+class DaemonSet:
+    """A DaemonSet."""
+
+    metadata: ObjectMeta
+    selector: LabelSelector = Factory(LabelSelector)
+    template: PodTemplate = Factory(PodTemplate)
+    strategy: str = "RollingUpdate"
+    """RollingUpdate or OnDelete."""
+    max_surge: IntOrPercent = 0
+    max_unavailable: IntOrPercent = 1
+    min_ready_seconds: int = 0
+    revision_history_limit: int = 10
+    source: Source

@@ -1,0 +1,72 @@
+"""Diagnoses an address that does not answer, and requests that go to a stopped pod."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterproof.models.kubernetes.api.traffic import EXCLUDE_NODE, INJECT_GATE
+from clusterproof.models.kubernetes.components.endpoints import is_answered
+from clusterproof.models.kubernetes.components.load_balancers import is_excluded
+from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import AddressId, ServiceId, TargetGroupId
+from clusterproof.models.kubernetes.state.traffic import TargetState
+from clusterproof.system import Diagnosis
+
+
+def address_unanswered(c: Cluster, a: AddressId) -> Iterator[Diagnosis]:
+    """A Service or a proxy on the way is down, or the sender has no pod to send to."""
+    address = c.scope.traffic.addresses[a]
+    down = [s for s in (*address.controllers, *address.services) if not is_answered(c, s)]
+    for s in down:
+        yield Diagnosis(happened=(f"Service/{s} does not answer",))
+        yield from service_unanswered(c, s, ())
+    yield from address_unreachable(c, a)
+    for g in (each.group for each in address.backends if each.group is not None and not down):
+        group, states = c.scope.traffic.groups[g], {each.state for each in c.target_groups[g].targets.values()}
+        if TargetState.UNHEALTHY in states and group.gate == "no" and group.sender.readiness_gate == "by label":
+            yield Diagnosis(
+                happened=(f"the old pods are gone, and {group.sender.name} still waits for a health check",),
+                change=(f"add a readiness gate, usually with the label {INJECT_GATE}: enabled on the Namespace",),
+            )
+        elif TargetState.HEALTHY not in states and group.sender.targets == "pods":
+            yield Diagnosis(happened=(f"no pod is ready, and {group.sender.name} does not rely on a terminating one",))
+
+
+def pod_stops_early(c: Cluster, g: TargetGroupId) -> Iterator[Diagnosis]:
+    """A deleted pod stops listening before a sender has dropped it."""
+    group = c.scope.traffic.groups[g]
+    yield Diagnosis(
+        happened=(f"a pod of Service/{group.service} has stopped, and {group.sender.name} has not dropped it yet",),
+        change=(f"give its containers a preStop pause of more than {group.sender.delay} seconds",),
+    )
+
+
+def address_unreachable(c: Cluster, a: AddressId) -> Iterator[Diagnosis]:
+    """The load balancer of an address has no node to send to."""
+    for backend in c.scope.traffic.addresses[a].backends:
+        if backend.load_balancer is not None and all(is_excluded(c, n) for n in c.scope.nodes):
+            yield Diagnosis(happened=(f"load balancers leave out every node, for its label {EXCLUDE_NODE}",))
+        elif backend.group is not None and c.scope.traffic.groups[backend.group].sender.targets == "nodes":
+            yield from _on_excluded_nodes(c, backend.service)
+
+
+def services_out_of_reach(c: Cluster) -> Iterator[Diagnosis]:
+    """The Services with the policy Local that their load balancers cannot reach."""
+    local = {group.service for group in c.scope.traffic.groups.values() if group.sender.targets == "nodes"}
+    for s in c.services:
+        yield from _on_excluded_nodes(c, s) if s in local else ()
+
+
+def _on_excluded_nodes(c: Cluster, s: ServiceId) -> Iterator[Diagnosis]:
+    """A diagnosis if all ready pods of a Service are on nodes that load balancers exclude."""
+    pods = (c.pods[p] for p in c.scope.pods_of_service[s] if p in c.pods)
+    nodes = sorted({pod.node for pod in pods if pod.ready and pod.node is not None})
+    if nodes and all(is_excluded(c, n) for n in nodes) and is_answered(c, s):
+        happened = (
+            f"with externalTrafficPolicy Local only nodes with a pod of Service/{s} get requests, and load balancers "
+            f"leave these out ({', '.join(nodes[:3])}) for their label {EXCLUDE_NODE}"
+        )
+        to_do = "move its pods to other nodes, or write externalTrafficPolicy: Cluster, which hides the client's IP"
+        yield Diagnosis(happened=(happened,), change=(change(c.scope.services[s].source, f"Service/{s}", to_do),))

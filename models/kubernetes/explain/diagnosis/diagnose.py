@@ -1,0 +1,74 @@
+"""Finds the causes of a false claim, each with a change that removes it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Any, cast
+
+from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unanswered, pod_stops_early
+from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refused
+from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
+from clusterproof.models.kubernetes.explain.diagnosis.jobs import jobs_with_lost_pods, jobs_with_servers
+from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import (
+    daemon_rollouts_blocked,
+    pods_put_on_lost_workers,
+    pods_stuck_on_lost_workers,
+    pods_that_never_leave,
+)
+from clusterproof.models.kubernetes.explain.diagnosis.needs import pods_without_dependencies
+from clusterproof.models.kubernetes.explain.diagnosis.outages import control_plane_down
+from clusterproof.models.kubernetes.explain.diagnosis.readiness import pods_never_ready
+from clusterproof.models.kubernetes.explain.diagnosis.references import pods_without_keys, wrong_references
+from clusterproof.models.kubernetes.explain.diagnosis.rollouts import paused_deployments
+from clusterproof.models.kubernetes.explain.diagnosis.scheduling import pods_without_node
+from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
+from clusterproof.models.kubernetes.explain.diagnosis.settings import replicas_beside_autoscaler, short_deadline
+from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_never_started
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import AddressId, AutoscalerId, DeploymentId, ServiceId, TargetGroupId
+from clusterproof.system import BrokenClaim, Diagnosis
+
+SERVICE_PROPERTIES = frozenset({"entry-point-reachable", "service-available"})
+DRAIN_PROPERTIES = frozenset({"drain-terminates", "drain-is-not-blocked"})
+_WORKLOADS: tuple[Callable[[Cluster], Iterable[Diagnosis]], ...] = (
+    control_plane_down,
+    pods_without_node,
+    pods_put_on_lost_workers,
+    daemon_rollouts_blocked,
+    pods_never_started,
+    pods_refused,
+    pods_without_keys,
+    pods_never_ready,
+    pods_without_dependencies,
+    paused_deployments,
+    jobs_with_servers,
+    jobs_with_lost_pods,
+    pods_stuck_on_lost_workers,
+    pods_that_never_leave,
+)
+
+
+def diagnose(c: Cluster, broken: BrokenClaim) -> Diagnosis:
+    """The causes of a false claim in this state, and the changes to the manifests; empty if no known cause fits."""
+    found: list[Diagnosis] = []
+    if broken.property_name in SERVICE_PROPERTIES:
+        found += service_unanswered(c, cast("ServiceId", broken.about[0]), broken.about[1:])
+    elif broken.property_name == "address-available":
+        found += address_unanswered(c, cast("AddressId", broken.about[0]))
+    elif broken.property_name == "pods-outlast-their-traffic":
+        found += pod_stops_early(c, cast("TargetGroupId", broken.about[0]))
+    elif broken.property_name in DRAIN_PROPERTIES:
+        found += drains_blocked(c)
+    elif broken.property_name == "endpoints-eventually-right":
+        found += wrong_references(c, cast("ServiceId", broken.about[0]), broken.about[1:])
+    elif broken.property_name == "apply-keeps-min-replicas":
+        found += replicas_beside_autoscaler(c, cast("AutoscalerId", broken.about[0]))
+    elif not broken.property_name.startswith("no-"):
+        found += [each for cause in _WORKLOADS for each in cause(c)]
+        if not found and broken.property_name == "rollouts-meet-their-deadline":
+            found += short_deadline(c, cast("DeploymentId", broken.about[0]))
+    return Diagnosis(happened=_all(one.happened for one in found), change=_all(one.change for one in found))
+
+
+def _all(parts: Iterable[Iterable[Any]]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(line for part in parts for line in part))

@@ -1,0 +1,76 @@
+"""Diagnoses a drain that does not end, usually because a PodDisruptionBudget forbids an eviction.
+
+Source: https://kubernetes.io/docs/tasks/run-application/configure-pdb/
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from clusterproof.models.kubernetes.components import kubectl
+from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
+from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import changes_for_drains
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change, listed
+from clusterproof.models.kubernetes.state import Cluster, DrainState
+from clusterproof.models.kubernetes.state.names import BudgetId, NodeId, PodId
+from clusterproof.system import Diagnosis
+
+
+def drains_blocked(c: Cluster) -> Iterator[Diagnosis]:
+    """A diagnosis for every budget that keeps pods on a node that is being drained."""
+    for n, drain in c.drains.items():
+        if drain is DrainState.REFUSED:
+            there = (kubectl.missing_flag(c, p, pod) for p, pod in c.pods.items() if pod.node == n)
+            needed = dict.fromkeys(filter(None, there))
+            needed = needed or dict.fromkeys(sorted(c.scope.user.missing_flags))  # the pods may no longer exist
+            flags = listed(needed)
+            yield Diagnosis(
+                happened=(f"kubectl refused to drain {n} without {flags}",),
+                change=(f"kubectl drain {n}: add {flags}, if its pods may be removed like this",),
+            )
+        if drain is DrainState.ABORTED:
+            yield Diagnosis(
+                happened=(f"kubectl gave up draining {n} when the connection to the API server was refused",),
+                change=(f"run kubectl drain {n} again once the API server answers",),
+            )
+        if drain is DrainState.DRAINING:
+            waiting = [p for p, pod in c.pods.items() if pod.node == n and pod.awaited and not pod.deleting]
+            yield from _several_budgets(c, n, waiting)
+            for b, budget in c.budgets.items():
+                pods = [p for p in waiting if b in budgets_of(c, p)]
+                if pods and not budget.disruptions_allowed:
+                    yield _blocked(c, n, pods, b)
+
+
+def _several_budgets(c: Cluster, n: NodeId, waiting: Sequence[PodId]) -> Iterator[Diagnosis]:
+    """A diagnosis for pods that nobody can evict, because Kubernetes allows one budget for a pod.
+
+    Source: pkg/registry/core/pod/storage/eviction.go (EvictionREST.Create)
+    """
+    pods_of: dict[tuple[BudgetId, ...], list[PodId]] = {}
+    for p in waiting:
+        covering = budgets_of(c, p)
+        if len(covering) > 1:
+            pods_of.setdefault(covering, []).append(p)
+    for (first, *others), pods in pods_of.items():
+        names = listed(f"PodDisruptionBudget/{b}" for b in (first, *others))
+        text = f"delete it, or let it select other pods than PodDisruptionBudget/{first}"
+        yield Diagnosis(
+            happened=(f"kubectl drain {n} fails: {names} select {listed(pods)}, and a pod may have only one",),
+            change=tuple(change(c.scope.budgets[b].source, f"PodDisruptionBudget/{b}", text) for b in others),
+        )
+
+
+def _blocked(c: Cluster, n: NodeId, pods: Sequence[PodId], b: BudgetId) -> Diagnosis:
+    budget, manifest = c.budgets[b], c.scope.budgets[b]
+    name = f"PodDisruptionBudget/{b}"
+    counts = f"healthy pods: {budget.current_healthy}, needed: {budget.desired_healthy}"
+    happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {listed(pods)} ({counts})"
+    if budget.desired_healthy < budget.expected_pods:
+        text = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
+    elif manifest.min_available is not None:
+        text = f"replace minAvailable: {manifest.min_available} by maxUnavailable: 1"
+    else:
+        text = "set maxUnavailable: 1"
+    first = change(manifest.source, name, text)
+    return Diagnosis(happened=(happened,), change=(first, *changes_for_drains(c, pods)))

@@ -1,0 +1,106 @@
+"""Pods on a lost worker that are not replaced: StatefulSet pods, and pods that tolerate lost nodes forever.
+
+Source: https://kubernetes.io/docs/concepts/cluster-administration/node-shutdown/#non-graceful-node-shutdown and
+https://kubernetes.io/docs/concepts/scheduling-eviction/taint-and-toleration/#taint-based-evictions
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterproof.models.kubernetes.api import PodSpec
+from clusterproof.models.kubernetes.components import node_objects, scheduler
+from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_TAINT
+from clusterproof.models.kubernetes.decisions.taint_eviction import Action, process_pod_on_node
+from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import Workload, change, listed, setting, workload_of
+from clusterproof.models.kubernetes.state import Cluster, Pod
+from clusterproof.models.kubernetes.state.names import ControllerRevisionId, NodeId
+from clusterproof.system import Diagnosis
+
+
+def pods_stuck_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
+    """A diagnosis for every machine that is down while pods on its Node wait for their deletion."""
+    for n, machine in c.machines.items():
+        pods = [p for p, pod in c.pods.items() if pod.node == n and pod.deleting and keeps_its_name(c, pod)]
+        if pods and not machine.up and not node_objects.is_given_up(c, n):
+            stay = "stays" if len(pods) == 1 else "stay"
+            yield Diagnosis(
+                happened=(f"{listed(pods)} {stay} Terminating while {n} is down, and is not replaced",),
+                change=(delete_node_advice(n),),
+            )
+
+
+def pods_that_never_leave(c: Cluster) -> Iterator[Diagnosis]:
+    """A diagnosis for every pod that nobody deletes although its node is down."""
+    for p, pod in c.pods.items():
+        workload = workload_of(c.scope, p, pod.owner)
+        if pod.node is None or pod.deleting or c.machines[pod.node].up or workload is None or not workload.replicas:
+            continue
+        if tolerates_lost_node(c.scope.template(p, pod.owner).spec):
+            yield Diagnosis(
+                happened=(f"{p} stays on {pod.node}, which is down, because it tolerates lost nodes for good",),
+                change=(delete_node_advice(pod.node) if keeps_its_name(c, pod) else _name_taints(workload),),
+            )
+
+
+def pods_put_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
+    """A diagnosis for every node that is down while new pods of a Deployment or ReplicaSet may be put on it.
+
+    Each one waits there as long as it tolerates the node, usually five minutes, and the next one may do the same.
+    """
+    for p, pod in c.pods.items():
+        workload = workload_of(c.scope, p, pod.owner)
+        if pod.node is None or workload is None or pod.owner not in c.scope.replica_sets:
+            continue
+        if c.machines[pod.node].up or not c.nodes[pod.node].unreachable_no_schedule:
+            continue
+        spec = c.scope.template(p, pod.owner).spec
+        if not tolerates_lost_node(spec) and not find_untolerated_taint(
+            scheduler.taints_of(c, pod.node), spec.tolerations
+        ):
+            new_pods = f"new pods of {workload.name} may be put on {pod.node}"
+            yield Diagnosis(
+                happened=(f"{new_pods}, which is down, again and again, because they tolerate its taints",),
+                change=(_name_taints(workload),),
+            )
+
+
+def daemon_rollouts_blocked(c: Cluster) -> Iterator[Diagnosis]:
+    """A diagnosis for every DaemonSet whose rollout has stopped, because nodes that are down use up maxUnavailable.
+
+    Source: pkg/controller/daemon/update.go (rollingUpdate)
+    """
+    for d, daemon_set in c.daemon_sets.items():
+        pods = {n: [c.pods[p] for p in own if p in c.pods] for n, own in c.scope.daemon_sets[d].pods.items()}
+        down = [n for n, own in pods.items() if own and not c.machines[n].up]
+        old = any(pod.owner != daemon_set.template for n, own in pods.items() if n not in down for pod in own)
+        manifest = c.scope.daemon_sets[d].manifests[-1]
+        if down and old and manifest.strategy == "RollingUpdate":
+            field = "spec.updateStrategy.rollingUpdate.maxUnavailable"
+            text = setting(
+                field, f"set {field} to {len(down) + 1} or more, or {' and '.join(map(delete_node_advice, down))}"
+            )
+            happened = f"the rollout of DaemonSet/{d} waits for its pods on lost workers: {listed(down)}"
+            yield Diagnosis(happened=(happened,), change=(change(manifest.source, f"DaemonSet/{d}", text),))
+
+
+def _name_taints(workload: Workload) -> str:
+    text = "name only the taints that the pods need in {field}, not those of lost nodes"
+    return workload.change(setting(f"{workload.pod_spec}.tolerations", text))
+
+
+def tolerates_lost_node(spec: PodSpec) -> bool:
+    """Whether pods tolerate the unreachable taint without a time limit."""
+    return process_pod_on_node(spec.tolerations, [UNREACHABLE_TAINT], scheduled=False).action is Action.CANCEL
+
+
+def delete_node_advice(n: NodeId) -> str:
+    """The advice for a node that is permanently down."""
+    return f"once {n} is off for good: kubectl delete node {n}"
+
+
+def keeps_its_name(c: Cluster, pod: Pod) -> bool:
+    """Whether the pod belongs to a StatefulSet, which replaces it only when its Node is deleted, or is back."""
+    revision = None if pod.owner is None else c.scope.controller_revisions.get(ControllerRevisionId(pod.owner))
+    return revision is not None and revision.kind == "StatefulSet"

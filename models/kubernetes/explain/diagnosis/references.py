@@ -1,0 +1,88 @@
+"""Wrong references: missing keys that pods wait for, and ports of Services on which nothing listens."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from clusterproof.models.kubernetes.api import Labels
+from clusterproof.models.kubernetes.components.endpoints import port_targets
+from clusterproof.models.kubernetes.decisions.service_ports import Target, ports_listened_on
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change, listed, setting, workload_of
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.missing_keys import missing_keys
+from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, ServiceId, StatefulSetId
+from clusterproof.system import Diagnosis
+
+
+def pods_without_keys(c: Cluster) -> Iterator[Diagnosis]:
+    """A diagnosis for every pod that waits with CreateContainerConfigError for a key."""
+    for p, pod in c.pods.items():
+        if pod.node is None or pod.deleting or p in c.containers:
+            continue
+        versions = [c.config_maps[m].version for m in c.scope.config_maps_of(p, pod.owner)]
+        workload = workload_of(c.scope, p, pod.owner)
+        for missing in missing_keys(c.scope, p, pod.owner, versions) if all(versions) else ():
+            text = f"name a key that {missing.kind}/{missing.name} has, or add {missing.key} to it"
+            yield Diagnosis(
+                happened=(f"Pod/{p} cannot start: {missing}",),
+                change=(workload.change(text),) if workload is not None else (),
+            )
+
+
+def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -> Iterator[Diagnosis]:
+    """The mistakes in a Service: labels that no pod has, and ports on which none of its pods listens.
+
+    among: the pods to consider; empty for all.
+    """
+    service = c.scope.services[s]
+    if not c.scope.pods_of_service[s]:
+        labels = ", ".join(f"{key}={value}" for key, value in (service.selector or {}).items())
+        yield Diagnosis(
+            happened=(f"Service/{s} selects no pod: none has the labels {labels}",),
+            change=(change(service.source, f"Service/{s}", selector_advice(_labels_of_namesake(c, s))),),
+        )
+    there = (p for p in c.scope.pods_of_service[s] if p in c.pods and p in c.containers)
+    pods = [p for p in there if not among or p in among]
+    for position, port in enumerate(service.ports if pods else ()):
+        found = {port_targets(c, p, s)[position] for p in pods}
+        if Target.ANSWERS in found:
+            continue
+        why = "nothing listens" if Target.REFUSES in found else "no container has a port of this name"
+        protocol = "" if port.protocol == "TCP" else f"/{port.protocol}"
+        text = f"set targetPort of port {port.port} to {_suggested_ports(c, pods[0], port.protocol)}"
+        text += ", or let spec.selector leave these pods out" if among else ""
+        yield Diagnosis(
+            happened=(f"Service/{s} leads to port {port.target_port}{protocol} of {listed(pods)}, where {why}",),
+            change=(change(service.source, f"Service/{s}", setting("spec.selector" if among else "spec.ports", text)),),
+        )
+
+
+def selector_advice(labels: Labels) -> str:
+    """The advice for a Service's selector. labels: the matchLabels of its workload; empty if they are unknown."""
+    wanted = yaml_line(dict(labels))
+    return setting(
+        "spec.selector", f"set {{field}} to {wanted}" if labels else "write the labels of its pods in {field}"
+    )
+
+
+def _labels_of_namesake(c: Cluster, s: ServiceId) -> Labels:
+    """The matchLabels of the workload that has the Service's name; empty if there is none."""
+    written = c.scope.deployments.get(DeploymentId(s), ())
+    if written:
+        return written[-1].selector.match_labels
+    stateful_set = c.scope.stateful_sets.get(StatefulSetId(s))
+    return stateful_set.manifests[-1].selector.match_labels if stateful_set is not None else {}
+
+
+def _suggested_ports(c: Cluster, p: PodId, protocol: str) -> str:
+    """The ports to suggest instead of a targetPort on which nothing listens."""
+    return " or ".join(map(str, listened_ports(c, p, protocol))) or "one on which a container listens"
+
+
+def listened_ports(c: Cluster, p: PodId, protocol: str = "TCP") -> list[int]:
+    """The ports on which a pod listens, as far as manifests say it."""
+    owner = c.pods[p].owner
+    contents = [c.scope.config_maps[m][-1] for m in c.scope.config_maps_of(p, owner) if m in c.scope.config_maps]
+    found = ports_listened_on(c.scope.template(p, owner).spec, contents)
+    return [number for number, of in sorted(found) if of == protocol]

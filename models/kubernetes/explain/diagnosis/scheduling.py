@@ -1,0 +1,127 @@
+"""Diagnoses pods that fit on no node: the scheduler's message, and the field to change."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import attrs
+
+from clusterproof.models.kubernetes.api import LabelSelector, PodSpec
+from clusterproof.models.kubernetes.components import node_objects, scheduler
+from clusterproof.models.kubernetes.decisions.scheduler import (
+    explain,
+    find_nodes_that_fit,
+    fit_error,
+    responsible_fields,
+)
+from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import UNSCHEDULABLE
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import LABEL_MISSING
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
+from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import UNTOLERATED
+from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import IN_USE, NO_VOLUME
+from clusterproof.models.kubernetes.decisions.selectors import matches
+from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
+from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
+from clusterproof.models.kubernetes.explain.diagnosis.rollouts import STOP_FIRST, could_stop_first
+from clusterproof.models.kubernetes.explain.diagnosis.spreading import spread_over_workers
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import Workload, listed, setting, workload_of
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.system import Diagnosis
+
+_BY_REASON = {
+    LABEL_MISSING: "label the nodes with the topologyKey of {field}",
+    IN_USE: "let one pod at a time have the volume (in a Deployment strategy.type: Recreate)",
+    NO_VOLUME: "add a PersistentVolume that fits, or use a StorageClass that makes volumes like this",
+}
+"""The advice for each reason that a filter gives."""
+
+_AWAY = (UNSCHEDULABLE, f"{UNTOLERATED} {{node.kubernetes.io/")
+"""The reasons of nodes that are cordoned, down or not ready."""
+
+
+def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
+    """A diagnosis for the pods that no node accepts; those with the same reasons are combined."""
+    nodes = len(node_objects.existing_nodes(c))
+    groups: dict[tuple[str, tuple[str, ...]], list[PodId]] = {}
+    for p, pod in c.pods.items():
+        if pod.node is None and not pod.deleting:
+            incoming, there = scheduler.placed(c, p, pod), scheduler.snapshot(c, p)
+            reasons = explain(incoming, there)
+            if len(reasons) == nodes:
+                workload = workload_of(c.scope, p, pod.owner)
+                changes = tuple(_changes(workload, list(reasons.values()), incoming, there))
+                if workload and could_stop_first(c, workload) and _fits_instead(incoming, there, workload.selector):
+                    changes = (
+                        workload.change(setting(STOP_FIRST.field, f"{STOP_FIRST}, or add nodes", adds_nodes=True)),
+                    )
+                groups.setdefault((fit_error(reasons, nodes), changes), []).append(p)
+    for (error, changes), pods in groups.items():
+        fit = "fits" if len(pods) == 1 else "fit"
+        yield Diagnosis(happened=(f"{listed(pods)} {fit} no node: {error}",), change=changes)
+
+
+def _changes(
+    workload: Workload | None, reasons: Sequence[str], pod: PlacedPod, nodes: Sequence[NodeInfo]
+) -> Iterator[str]:
+    """The changes to the pod's spec: each one that is enough alone, or else all that are needed together.
+
+    The taint of control-plane nodes counts only if there is no other reason.
+    """
+    fields = list(dict.fromkeys(field for reason in reasons for field in responsible_fields(reason)))
+    if fields == ["tolerations"] and any(reason.startswith(_AWAY) for reason in reasons):
+        yield "add a worker, or bring back the nodes that are down or cordoned"
+        return
+    if workload is None:
+        return
+    found = []
+    for field in fields if len(fields) == 1 else (each for each in fields if each != "tolerations"):
+        special = [
+            fix for reason, fix in _BY_REASON.items() if reason in reasons and field in responsible_fields(reason)
+        ]
+        fixes = [fix for fix in PLACEMENT_FIXES if field.startswith(fix.field)]
+        suffices = next((fix for fix in fixes if fix.is_enough(pod, nodes, workload.selector)), None)
+        fix = None if special or not fixes else suffices or fixes[-1]
+        texts = special or [fix.text if fix else "change {field}"]
+        names = {
+            "field": f"{workload.pod_spec}.{_rule_for_nodes(pod.spec) if field.startswith('nodeSelector') else field}",
+            "constraint": spread_over_workers(workload.selector),
+            "labels": ",".join(f"{key}={value}" for key, value in pod.spec.node_selector.items()) or "what it asks for",
+            "toleration": _toleration(pod, nodes),
+            "softly": "remove minDomains and set" if _has_minimum(pod.spec) else "set",
+        }
+        adds_nodes = fix is not None and fix.adds_nodes
+        changes = (setting(names["field"], text.format(**names), adds_nodes=adds_nodes) for text in texts)
+        found += [(suffices is not None, each) for each in changes]
+    enough = [text for suffices, text in found if suffices]
+    yield from map(workload.change, enough or [text for _, text in found])
+
+
+def _fits_instead(pod: PlacedPod, nodes: Sequence[NodeInfo], selector: LabelSelector) -> bool:
+    """Whether the pod would fit if one pod that the selector selects were gone."""
+
+    def without(one: PlacedPod) -> list[NodeInfo]:
+        return [attrs.evolve(node, pods=tuple(each for each in node.pods if each is not one)) for node in nodes]
+
+    others = (each for node in nodes for each in node.pods if matches(selector, each.labels))
+    return any(find_nodes_that_fit(pod, without(each)) for each in others)
+
+
+def _rule_for_nodes(spec: PodSpec) -> str:
+    """The fields that say which nodes a pod may have."""
+    fields = {"nodeSelector": spec.node_selector, "affinity.nodeAffinity": spec.required_node_affinity}
+    return " and ".join(name for name, value in fields.items() if value)
+
+
+def _has_minimum(spec: PodSpec) -> bool:
+    """Whether a constraint has minDomains, which the API server refuses together with ScheduleAnyway."""
+    return any(each.min_domains for each in spec.topology_spread_constraints)
+
+
+def _toleration(pod: PlacedPod, nodes: Sequence[NodeInfo]) -> str:
+    """A toleration for a taint that keeps the pod from a worker, as YAML."""
+    taints = (find_untolerated_taint(node.taints, pod.spec.tolerations) for node in nodes)
+    keys = [taint.key for taint in taints if taint is not None]
+    workers = [key for key in keys if not key.startswith(("node-role.kubernetes.io/", "node.kubernetes.io/"))]
+    return yaml_line({"key": (workers or keys or ["KEY"])[0], "operator": "Exists"})

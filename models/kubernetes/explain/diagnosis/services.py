@@ -1,0 +1,83 @@
+"""Diagnoses a Service that does not answer: the state of its pods, and how to keep one of them running."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from clusterproof.models.kubernetes.explain.diagnosis.needs import pods_without_dependencies
+from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import (
+    changes_against_outages,
+    is_hit_by_fault,
+    on_one_lost_node,
+    workers_for,
+)
+from clusterproof.models.kubernetes.explain.diagnosis.readiness import pods_never_ready
+from clusterproof.models.kubernetes.explain.diagnosis.references import pods_without_keys, wrong_references
+from clusterproof.models.kubernetes.explain.diagnosis.rollouts import paused_deployments
+from clusterproof.models.kubernetes.explain.diagnosis.scheduling import pods_without_node
+from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_never_started
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import listed
+from clusterproof.models.kubernetes.state import Cluster, ContainerState
+from clusterproof.models.kubernetes.state.names import NodeId, PodId, ServiceId
+from clusterproof.system import Diagnosis
+
+
+def service_unanswered(c: Cluster, s: ServiceId, blamed: Sequence[object]) -> Iterator[Diagnosis]:
+    """The reasons why connections to a Service fail. blamed: the claim's witnesses besides the Service."""
+    mapped = [NodeId(m.node) for m in c.scope.port_mappings if m.node in blamed]
+    down = [n for n in mapped if n in c.machines and not c.machines[n].up]
+    if down:
+        yield Diagnosis(
+            happened=(f"the port of the host leads only to {listed(down)}, which is down",),
+            change=("kind configuration: add extraPortMappings to a second node, or use a load balancer",),
+        )
+        return
+    wrong = [*wrong_references(c, s), *pods_without_keys(c)]
+    if wrong:
+        yield from wrong
+        return
+    paused = list(paused_deployments(c, c.scope.pods_of_service[s]))
+    if paused:
+        yield from paused
+        return
+    pods = [p for p in c.scope.pods_of_service[s] if p in c.pods or p in blamed]
+    by_state: dict[str, list[PodId]] = {}
+    for p in pods:
+        by_state.setdefault(_pod_state(c, p), []).append(p)
+    states = "; ".join(f"{fate}: {listed(names)}" for fate, names in by_state.items())
+    happened = f"no pod of Service/{s} answers ({states})" if states else f"Service/{s} has no pods"
+    unscheduled, broken = (
+        list(pods_without_node(c)),
+        [*pods_never_started(c), *pods_never_ready(c), *pods_without_dependencies(c, pods)],
+    )
+    matters = not broken and (not unscheduled or any(is_hit_by_fault(c, p) for p in pods))
+    changes = tuple(changes_against_outages(c, c.scope.services[s], pods)) if matters else ()
+    yield Diagnosis(happened=(happened, *_why_together(c, pods)), change=changes)
+    yield from (*unscheduled, *broken)
+
+
+def _pod_state(c: Cluster, p: PodId) -> str:
+    """The state of a pod, as text before its name."""
+    pod, container = c.pods.get(p), c.containers.get(p)
+    if pod is None:
+        return "deleted"
+    if pod.node is None:
+        return "without a node"
+    if not c.machines[pod.node].up:
+        return f"on {pod.node}, which is down"
+    if pod.deleting:
+        return "being deleted"
+    if container is None or container.state in (ContainerState.EXITED, ContainerState.COMPLETED):
+        return "stopped" if container is not None else "not started"
+    if container.startup.armed:
+        return "started, and not listening yet"
+    return "not ready" if not container.ready else "started, but still without connections"
+
+
+def _why_together(c: Cluster, pods: Sequence[PodId]) -> Iterator[str]:
+    """Explain why several pods were on the one lost worker, although the scheduler prefers to spread them."""
+    bound = [p for p in pods if p in c.pods and c.pods[p].node is not None]
+    if len(bound) < 2 or not on_one_lost_node(c, bound):
+        return
+    if workers_for(c, c.scope.template(bound[0], c.pods[bound[0]].owner).spec) > 1:
+        yield "the scheduler prefers different workers for them, but nothing in the manifests requires it"

@@ -1,0 +1,37 @@
+"""Single fields with a wrong value: replicas beside an autoscaler, and a deadline that is too short."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change, setting
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import AutoscalerId, DeploymentId, StatefulSetId
+from clusterproof.system import Diagnosis
+
+
+def replicas_beside_autoscaler(c: Cluster, a: AutoscalerId) -> Iterator[Diagnosis]:
+    """A manifest that sets spec.replicas although an autoscaler scales the workload.
+
+    Source: https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/#migrating-deployments-and-statefulsets-to-horizontal-autoscaling
+    """
+    kind, name = c.scope.autoscalers[a].target
+    written = c.scope.deployments.get(DeploymentId(name), ())[-1:] if kind == "Deployment" else ()
+    if kind == "StatefulSet" and StatefulSetId(name) in c.scope.stateful_sets:
+        source = c.scope.stateful_sets[StatefulSetId(name)].manifests[-1].source
+    elif written:
+        source = written[-1].source
+    else:
+        return
+    happened = f"the manifest sets spec.replicas of {kind}/{name}, which HorizontalPodAutoscaler/{a} scales"
+    first = f"remove spec.replicas, first with kubectl apply edit-last-applied {kind.lower()}/{name}, then here"
+    yield Diagnosis(happened=(happened,), change=(change(source, f"{kind}/{name}", setting("spec.replicas", first)),))
+
+
+def short_deadline(c: Cluster, d: DeploymentId) -> Iterator[Diagnosis]:
+    """A rollout that is still going on after its progressDeadlineSeconds."""
+    written = c.scope.deployments[d][-1]
+    seconds = written.progress_deadline_seconds
+    happened = f"no new pod of Deployment/{d} became ready within {seconds} seconds"
+    text = setting("spec.progressDeadlineSeconds", "set {field} to twice the time that a pod needs until it is ready")
+    yield Diagnosis(happened=(happened,), change=(change(written.source, f"Deployment/{d}", text),))

@@ -1,0 +1,45 @@
+"""Pods that never start on their node: their volume is on another one, or the kubelet rejects them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterproof.models.kubernetes.components import kubelet_admission, volumes
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of
+from clusterproof.models.kubernetes.state import Cluster, Pod
+from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.system import Diagnosis
+
+SHARE = "use a volume with accessModes: [ReadWriteMany]"
+ON_ONE_NODE = "keep the pods that share the volume on one node, with a required podAffinity"
+ONE_AFTER_THE_OTHER = "let one pod at a time have the volume (in a Deployment strategy.type: Recreate)"
+
+
+def pods_never_started(c: Cluster) -> Iterator[Diagnosis]:
+    """A diagnosis for every pod that is bound to a node and waits there forever."""
+    for p, pod in c.pods.items():
+        if pod.node is None or pod.deleting or p in c.containers:
+            continue
+        rejected = kubelet_admission.why_rejected(c, pod.node, p, pod)
+        if rejected is not None:
+            happened = f"Pod/{p} names {pod.node}, whose kubelet rejects it: {rejected}"
+            yield _diagnosis(c, p, pod, happened, "remove nodeName, so that the scheduler looks for a node")
+        for why in volumes.why_not_mounted(c, p, pod):
+            holders = {c.claims[claim].attached for claim in c.scope.claims_of(p, pod.owner)}
+            lost = [n for n in holders if n is not None and not c.machines[n].up]
+            otherwise = ON_ONE_NODE if _shares_with_another_workload(c, p, pod) else ONE_AFTER_THE_OTHER
+            if lost:
+                otherwise = f"once {lost[0]} is off for good: kubectl delete node {lost[0]}"
+            yield _diagnosis(c, p, pod, f"Pod/{p} cannot start on {pod.node}: {why}", f"{SHARE}, or {otherwise}")
+
+
+def _shares_with_another_workload(c: Cluster, p: PodId, pod: Pod) -> bool:
+    """Whether a pod of another workload uses one of its claims. A strategy orders only the pods of one workload."""
+    claims, own = set(c.scope.claims_of(p, pod.owner)), workload_of(c.scope, p, pod.owner)
+    others = ((q, c.pods[q].owner) for q in c.pods.ids if q in c.pods)  # a drill lists only the pods of one Service
+    return any(claims & {*c.scope.claims_of(q, owner)} and workload_of(c.scope, q, owner) != own for q, owner in others)
+
+
+def _diagnosis(c: Cluster, p: PodId, pod: Pod, happened: str, text: str) -> Diagnosis:
+    workload = workload_of(c.scope, p, pod.owner)
+    return Diagnosis(happened=(happened,), change=(workload.change(text),) if workload is not None else ())

@@ -1,0 +1,202 @@
+"""The picture of a cluster at one moment: the real state of everything, beside what kubectl prints.
+
+The two can differ: the pods of a lost machine are dead, but kubectl prints `Running` until the loss is noticed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, Literal
+
+import attrs
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.components import apiserver, node_objects
+from clusterproof.models.kubernetes.components.endpoints import Availability, availability, listens
+from clusterproof.models.kubernetes.kubectl.api_objects.daemon_sets import daemon_sets
+from clusterproof.models.kubernetes.kubectl.api_objects.deployments import deployments
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.api_objects.nodes import nodes
+from clusterproof.models.kubernetes.kubectl.api_objects.pods import pods
+from clusterproof.models.kubernetes.kubectl.api_objects.stateful_sets import stateful_sets
+from clusterproof.models.kubernetes.kubectl.printers.daemon_sets import DAEMON_SET
+from clusterproof.models.kubernetes.kubectl.printers.deployments import DEPLOYMENT
+from clusterproof.models.kubernetes.kubectl.printers.nodes import NODE
+from clusterproof.models.kubernetes.kubectl.printers.pods import POD
+from clusterproof.models.kubernetes.kubectl.printers.stateful_sets import STATEFUL_SET
+from clusterproof.models.kubernetes.kubectl.printers.table import Options
+from clusterproof.models.kubernetes.state import Cluster, ContainerState, Machine, PodPhase
+from clusterproof.models.kubernetes.state.names import NodeId, PodId, pod_name
+
+Grade = Literal["good", "waiting", "bad"]
+
+NO_ANSWER = "no answer"
+"""The text that replaces kubectl's output while no API server answers."""
+
+_REQUESTS: Mapping[Availability, tuple[str, Grade]] = {
+    Availability.ANSWERED: ("every request is answered", "good"),
+    Availability.SOME_FAIL: ("some requests fail", "waiting"),
+    Availability.NONE_ANSWERED: ("every request fails", "bad"),
+}
+_ENDED: Mapping[ContainerState, tuple[str, Grade]] = {
+    ContainerState.INITIALIZING: ("initializing", "waiting"),
+    ContainerState.EXITED: ("stopped", "bad"),
+    ContainerState.COMPLETED: ("completed", "good"),
+}
+
+
+@frozen(kw_only=True)
+class PictureItem:
+    """A Service, workload, node or pod in the picture."""
+
+    name: str
+    really: str
+    """The real state."""
+    reported: str = ""
+    """The state that kubectl prints."""
+    grade: Grade = "good"
+    unnoticed: bool = False
+    """Whether the state is bad, but kubectl reports a good one."""
+    inside: tuple[PictureItem, ...] = ()
+    """The pods of a node."""
+
+
+Picture = Mapping[str, tuple[PictureItem, ...]]
+"""The items under each heading: Services, Workloads, Custom objects, Nodes."""
+
+
+def picture(instant: Instant) -> Picture:
+    """The picture of a moment."""
+    instant = attrs.evolve(instant, at_seconds=None)  # timestamps take long to find, and are not shown
+    answers = apiserver.is_serving(instant.cluster)
+    return {
+        "Services": tuple(_services(instant.cluster, answers=answers)),
+        "Workloads": tuple(_workloads(instant, answers=answers)),
+        "Custom objects": tuple(_custom_objects(instant.cluster)),
+        "Nodes": tuple(_nodes(instant, answers=answers)),
+    }
+
+
+def _services(c: Cluster, *, answers: bool) -> Iterator[PictureItem]:
+    for s, service in c.services.items():
+        if service.exists:
+            really, grade = _REQUESTS[availability(c, s)]
+            ready = sum(endpoint.condition.conditions.ready for endpoint in service.endpoints.values())
+            reported = f"{ready} ready endpoint{'s' * (ready != 1)}" if answers else NO_ANSWER
+            unnoticed = answers and grade == "bad" and ready > 0
+            yield PictureItem(name=s, really=really, reported=reported, grade=grade, unnoticed=unnoticed)
+
+
+def _workloads(instant: Instant, *, answers: bool) -> Iterator[PictureItem]:
+    """The column READY of kubectl, beside the number of pods that really run."""
+    scope, options = instant.cluster.scope, Options(now=instant.now)
+    c = instant.cluster
+    for d, one in zip(c.deployments, deployments(instant), strict=True):
+        yield _workload(c, d, scope.pods_of_deployment[d], str(DEPLOYMENT.cells(one, options)[1]), answers=answers)
+    for s, one in zip(c.stateful_sets, stateful_sets(instant), strict=True):
+        pods_of_set = scope.stateful_sets[s].all_pods
+        yield _workload(c, s, pods_of_set, str(STATEFUL_SET.cells(one, options)[1]), answers=answers)
+    for daemon, one in zip(c.daemon_sets, daemon_sets(instant), strict=True):
+        _, desired, _, ready, *_ = DAEMON_SET.cells(one, options)
+        yield _workload(c, daemon, scope.daemon_sets[daemon].all_pods, f"{ready}/{desired}", answers=answers)
+
+
+def _workload(c: Cluster, name: str, its_pods: Iterable[PodId], ready: str, *, answers: bool) -> PictureItem:
+    running = sum(_container_state(c, p)[1] == "good" for p in its_pods if p in c.containers)
+    reported, wanted = map(int, ready.split("/"))
+    return PictureItem(
+        name=name,
+        really=f"{running} of {wanted} run",
+        reported=f"{ready} ready" if answers else NO_ANSWER,
+        grade="good" if running >= wanted else "waiting" if running else "bad",
+        unnoticed=answers and running < wanted <= reported,
+    )
+
+
+def _custom_objects(c: Cluster) -> Iterator[PictureItem]:
+    """The custom objects with the status that their controllers wrote."""
+    for o, custom_object in c.custom_objects.items():
+        if custom_object.exists:
+            status = (f"{path}: {value}" for path, value in custom_object.status.items() if value not in (None, ""))
+            yield PictureItem(name=o, really=", ".join(status) or "no status yet")
+
+
+# ---------------------------------------------------------------- nodes and their pods
+
+
+def _nodes(instant: Instant, *, answers: bool) -> Iterator[PictureItem]:
+    c, options = instant.cluster, Options(now=instant.now)
+    says = {one["metadata"]["name"]: str(NODE.cells(one, options)[1]) for one in nodes(instant)}
+    inside: dict[NodeId | None, list[PictureItem]] = {}
+    for (p, pod), one in zip(c.pods.items(), pods(instant), strict=True):
+        _, ready, status, *_ = POD.cells(one, options)
+        reported = f"{ready} {status}" if answers else NO_ANSWER
+        really, grade = _pod_state(c, p)
+        unnoticed = answers and grade != "good" and status == "Running" and _all_ready(str(ready))
+        item = PictureItem(name=pod_name(p), really=really, reported=reported, grade=grade, unnoticed=unnoticed)
+        inside.setdefault(pod.node, []).append(item)
+    for p, container in c.containers.items():
+        if p not in c.pods:
+            really, _ = _container_state(c, p)
+            gone = PictureItem(name=pod_name(p), really=really, reported="deleted", grade="waiting")
+            inside.setdefault(container.node, []).append(gone)
+    for n in c.scope.nodes:
+        really, grade = _machine_state(c.machines[n])
+        said = says.get(n, "deleted") if node_objects.exists(c, n) else "deleted"
+        reported = said if answers else NO_ANSWER
+        yield PictureItem(
+            name=n,
+            really=really,
+            reported=reported,
+            grade=grade,
+            unnoticed=answers and grade == "bad" and said.startswith("Ready"),
+            inside=tuple(inside.get(n, ())),
+        )
+    if None in inside:
+        yield PictureItem(name="", really="no node yet", grade="waiting", inside=tuple(inside[None]))
+
+
+def _all_ready(ready: str) -> bool:
+    """Whether a READY column, such as 1/1, says that all containers are ready."""
+    count, _, total = ready.partition("/")
+    return count == total
+
+
+def _machine_state(machine: Machine) -> tuple[str, Grade]:
+    if not machine.up:
+        return ("lost" if machine.lost else "off"), "bad"
+    if not machine.link:
+        return "cut off from the network", "bad"
+    stopped = [
+        name
+        for name, runs in (
+            ("kubelet", machine.kubelet),
+            ("container runtime", machine.runtime),
+            ("kube-proxy", machine.proxy),
+        )
+        if not runs
+    ]
+    return (f"{' and '.join(stopped)} stopped", "bad") if stopped else ("runs", "good")
+
+
+def _pod_state(c: Cluster, p: PodId) -> tuple[str, Grade]:
+    """The real state of a pod, whatever its kubelet has reported."""
+    pod = c.pods[p]
+    if pod.phase in (PodPhase.SUCCEEDED, PodPhase.FAILED):
+        return pod.phase.value.lower(), "good" if pod.phase is PodPhase.SUCCEEDED else "bad"
+    if pod.node is None:
+        return ("fits no node" if pod.unschedulable else "waits for a node"), "waiting"
+    if not c.machines[pod.node].up:
+        return "dead", "bad"
+    return _container_state(c, p) if p in c.containers else ("not started", "waiting")
+
+
+def _container_state(c: Cluster, p: PodId) -> tuple[str, Grade]:
+    container: Any = c.containers[p]
+    if not c.machines[container.node].up:
+        return "dead", "bad"
+    if container.state is not ContainerState.RUNNING:
+        return _ENDED[container.state]
+    if container.stopping.armed:
+        return "stopping", "waiting"
+    return ("runs", "good") if listens(c, p) else ("does not answer yet", "waiting")

@@ -1,0 +1,102 @@
+"""The add-ons of a kind cluster with a metrics server: pods in kube-system that no check needs.
+
+They are not in the state. Their nodes are fixed, and their restarts follow from what happened to the machines before.
+Source: sigs.k8s.io/kind/pkg/cluster/internal/create/actions/installcni, kubeadm's add-ons,
+https://github.com/kubernetes-sigs/metrics-server
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Container, PodSpec
+from clusterproof.models.kubernetes.components import etcd, node_objects
+from clusterproof.models.kubernetes.kubectl.api_objects.addresses import node_ip
+from clusterproof.models.kubernetes.kubectl.api_objects.container_statuses import container_statuses
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant, PastStep
+from clusterproof.models.kubernetes.kubectl.api_objects.metadata import metadata, typed
+from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import pod_spec
+from clusterproof.models.kubernetes.state import Cluster, PodPhase
+from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, NodeId
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+
+NAMESPACE = "kube-system"
+COREDNS, KINDNET, KUBE_PROXY, METRICS_SERVER = "coredns", "kindnet", "kube-proxy", "metrics-server"
+
+
+@frozen(kw_only=True)
+class AddOn:
+    """A pod of an add-on: its name, its workload, and its node."""
+
+    name: str
+    workload: str
+    node: NodeId
+
+
+def add_on_pods(instant: Instant) -> Iterator[dict[str, Any]]:
+    """The add-on pods on existing nodes, as their kubelets last reported them."""
+    if etcd.has_new_store(instant.cluster):
+        return  # their Deployments and DaemonSets are lost, too
+    for each in _add_ons(instant.cluster.scope):
+        if node_objects.exists(instant.cluster, each.node):
+            yield _pod(instant, each)
+
+
+def _add_ons(scope: ClusterScope) -> Iterator[AddOn]:
+    """The add-on pods that the manifests do not define. CoreDNS is on the first node: it starts before the workers."""
+    nodes = tuple(scope.nodes)
+    workers = [n for n in nodes if n not in scope.control_planes]
+    first = next((n for n in scope.control_planes if n in nodes), nodes[0])
+    placed = {
+        COREDNS: {f"{COREDNS}-a": first, f"{COREDNS}-b": first},
+        KINDNET: {f"{KINDNET}-{n}-a": n for n in nodes},
+        KUBE_PROXY: {f"{KUBE_PROXY}-{n}-a": n for n in nodes},
+        METRICS_SERVER: {f"{METRICS_SERVER}-a": workers[0] if workers else first},
+    }
+    for workload, pods in placed.items():
+        own = f"{NAMESPACE}/{workload}"
+        if DeploymentId(own) not in scope.deployments and DaemonSetId(own) not in scope.daemon_sets:
+            yield from (AddOn(name=name, workload=workload, node=n) for name, n in pods.items())
+
+
+def _pod(instant: Instant, each: AddOn) -> dict[str, Any]:
+    c = instant.cluster
+    on_host = each.workload in (KINDNET, KUBE_PROXY)
+    spec = PodSpec(containers=(Container(name=each.workload),), node_name=each.node, host_network=on_host)
+    address = node_ip(c, each.node)
+    starts = list(instant.steps(lambda step: _is_started_by(each, step)))
+    failed = c.machines[each.node].up and not _runs(c, each)
+    return typed(
+        "Pod",
+        metadata=metadata(instant, "Pod", each.name, NAMESPACE, lambda _: True, labels={"k8s-app": each.workload}),
+        spec=pod_spec(spec),
+        status={
+            "phase": PodPhase.RUNNING.value,
+            "hostIP": address,
+            **container_statuses(
+                spec,
+                PodPhase.RUNNING,
+                not failed,
+                len(starts),
+                "Error" if failed else "",
+                instant.last(lambda step: _is_ended_by(each, step)),
+                instant.last_or_start(lambda step: _is_started_by(each, step)),
+            ),
+        },
+    )
+
+
+def _runs(c: Cluster, each: AddOn) -> bool:
+    """Whether its container runs on its machine."""
+    machine = c.machines[each.node]
+    return machine.up and (machine.proxy or each.workload != KUBE_PROXY)
+
+
+def _is_started_by(each: AddOn, step: PastStep) -> bool:
+    return _runs(step.after, each) and not _runs(step.before, each)
+
+
+def _is_ended_by(each: AddOn, step: PastStep) -> bool:
+    return _runs(step.before, each) and not _runs(step.after, each)

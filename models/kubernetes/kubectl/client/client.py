@@ -1,0 +1,95 @@
+"""Requests to the API server in one state, and the messages of kubectl on standard error."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from attrs import field
+
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.api_server.outages import ETCD_UNAVAILABLE, Outage, outage
+from clusterproof.models.kubernetes.kubectl.api_server.resources import Resource
+from clusterproof.models.kubernetes.kubectl.client import messages
+from clusterproof.models.kubernetes.kubectl.client.log import log_lines
+from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject
+
+API_SERVER = "127.0.0.1:6443"
+PAGE = 500
+"""How many objects kubectl requests at a time."""
+DISCOVERY_SECONDS = 32
+"""How long kubectl waits for the list of kinds."""
+
+
+@frozen(kw_only=True)
+class Answer:
+    """The standard output and standard error of kubectl, and its exit code."""
+
+    out: str = ""
+    err: str = ""
+    code: int = 0
+
+
+@define(kw_only=True)
+class Client:
+    """A kubectl command in a state."""
+
+    instant: Instant
+    namespace: str | None
+    """None for all namespaces."""
+    verbosity: int = 0
+    as_table: bool = False
+    """Whether the command requests tables."""
+    stderr: list[str] = field(init=False, factory=list)
+    """The lines on standard error so far."""
+    failed: bool = field(init=False, default=False)
+    """Whether an object was not found."""
+
+    def refusal(self) -> str:
+        """Why the first request gets no answer; empty if it does."""
+        why = outage(self.instant.cluster)
+        if why is None:
+            return ""
+        self._log(f"/api?timeout={DISCOVERY_SECONDS}s", "")
+        return {
+            Outage.REFUSED: messages.connection_refused(API_SERVER),
+            Outage.CLOSED: messages.connection_closed(),
+            Outage.NO_STORE: f"Error from server: {ETCD_UNAVAILABLE}",
+        }[why]
+
+    def list_all(self, resource: Resource) -> Sequence[ApiObject]:
+        """GET all objects of a kind, in the order of the store's keys."""
+        self._log(f"{resource.path(self.namespace)}?limit={PAGE}", "200 OK")
+        return self._objects(resource)
+
+    def get(self, resource: Resource, name: str) -> ApiObject | None:
+        """GET one object by its name; report it if it does not exist."""
+        found = next((one for one in self._objects(resource) if one["metadata"]["name"] == name), None)
+        self._log(f"{resource.path(self.namespace)}/{name}", "404 Not Found" if found is None else "200 OK")
+        if found is None:
+            self.stderr.append(messages.not_found(resource.qualified_plural, name))
+            self.failed = True
+        return found
+
+    def answer(self, out: str) -> Answer:
+        """The output, with all messages."""
+        return Answer(out=out, err=self._err(), code=int(self.failed))
+
+    def fail(self, line: str, code: int = 1) -> Answer:
+        """End the command with an error message."""
+        self.stderr.append(line)
+        return Answer(err=self._err(), code=code)
+
+    def _err(self) -> str:
+        return "".join(f"{line}\n" for line in self.stderr)
+
+    def _objects(self, resource: Resource) -> Sequence[ApiObject]:
+        everything = resource.listed(self.instant)
+        if not resource.namespaced or self.namespace is None:
+            return everything
+        return [one for one in everything if one["metadata"]["namespace"] == self.namespace]
+
+    def _log(self, path: str, status: str) -> None:
+        version = self.instant.cluster.scope.kubernetes_version
+        url = f"https://{API_SERVER}{path}"
+        self.stderr += log_lines(self.verbosity, url, status, as_table=self.as_table, version=version)

@@ -1,0 +1,31 @@
+"""The ConfigMaps of a scope: the versions in the manifests, and the ConfigMaps that pods only reference."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.constants.selected_pods import PossiblePod
+from clusterproof.models.kubernetes.state.names import ConfigMapId
+from clusterproof.models.kubernetes.state.scope import config_maps_read
+
+
+def build_config_maps(
+    applied: Sequence[objects.Manifests], possible_pods: Sequence[PossiblePod]
+) -> dict[ConfigMapId, tuple[objects.ConfigMap, ...]]:
+    """The versions of each ConfigMap. One without a manifest is assumed to exist, with every key."""
+    found: dict[ConfigMapId, list[objects.ConfigMap]] = {}
+    for manifests in applied:
+        for config_map in manifests.config_maps:
+            versions = found.setdefault(ConfigMapId(name_of(config_map)), [])
+            if not versions or versions[-1].data != config_map.data:
+                versions.append(config_map)
+    for template, namespace in {id(t): (t, namespace) for _, namespace, t in possible_pods}.values():
+        for m in config_maps_read(template.spec, namespace):
+            found.setdefault(m, [_assumed(m)])
+    return {m: tuple(versions) for m, versions in found.items()}
+
+
+def _assumed(m: ConfigMapId) -> objects.ConfigMap:
+    return objects.ConfigMap(metadata=objects.ObjectMeta(name=m), source=objects.Source(file="", line=0))

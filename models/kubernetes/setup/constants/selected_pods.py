@@ -1,0 +1,101 @@
+"""The pods that a Service or a PodDisruptionBudget may select, among all possible ones."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from itertools import product
+
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.decisions.selectors import matches
+from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
+from clusterproof.models.kubernetes.manifests.limits import refuse_many_rules
+from clusterproof.models.kubernetes.state.names import ConfigMapId, PodId, ServiceId
+from clusterproof.models.kubernetes.state.scope import config_maps_read
+
+PossiblePod = tuple[PodId, str, objects.PodTemplate]
+"""A pod with one template that it may have: (pod, namespace, template)."""
+
+
+Served = Mapping[ServiceId, Sequence[PossiblePod]]
+"""The possible pods that each Service selects."""
+
+
+class PodIndex:
+    """An index of all possible pods by their labels."""
+
+    def __init__(self, possible_pods: Sequence[PossiblePod]) -> None:
+        self.possible_pods = possible_pods
+        self._by_label: dict[tuple[str, str], list[PossiblePod]] = {}
+        for pod in possible_pods:
+            for label in pod[2].labels.items():
+                self._by_label.setdefault(label, []).append(pod)
+
+    def selected(self, namespace: str, selector: objects.LabelSelector | None) -> list[PossiblePod]:
+        """The possible pods of a namespace that a selector matches, in order."""
+        labels = () if selector is None else selector.match_labels.items()
+        among = min((self._by_label.get(label, []) for label in labels), key=len, default=self.possible_pods)
+        return [pod for pod in among if pod[1] == namespace and matches(selector, pod[2].labels)]
+
+
+def served_by(service: objects.Service, index: PodIndex) -> list[PossiblePod]:
+    """The possible pods that may become endpoints of a Service."""
+    if not service.selector or service.type == "ExternalName":
+        return []
+    return index.selected(service.metadata.namespace, objects.LabelSelector(match_labels=service.selector))
+
+
+def pods_of_services(
+    services: Mapping[ServiceId, objects.Service], served: Served, nodes: int
+) -> dict[ServiceId, tuple[PodId, ...]]:
+    """The pods that each Service may select. Raises ManifestError if the nodes would have too many rules for them."""
+    found = {s: tuple(dict.fromkeys(p for p, _, _ in served[s])) for s in services}
+    refuse_many_rules(nodes, [(service, len(found[s])) for s, service in services.items()])
+    return found
+
+
+def found_at(
+    services: Mapping[ServiceId, objects.Service],
+    served: Served,
+    config_maps: Mapping[ConfigMapId, tuple[objects.ConfigMap, ...]],
+) -> dict[ServiceId, dict[PodId, tuple[Target, ...] | None]]:
+    """The result of a connection to each port of each Service, by pod; None if it depends on the pod's version."""
+    return {s: _found_at(service, served[s], config_maps) for s, service in services.items()}
+
+
+def _found_at(
+    service: objects.Service,
+    possible_pods: Sequence[PossiblePod],
+    config_maps: Mapping[ConfigMapId, tuple[objects.ConfigMap, ...]],
+) -> dict[PodId, tuple[Target, ...] | None]:
+    by_template: dict[int, set[tuple[Target, ...]]] = {}
+    found: dict[PodId, set[tuple[Target, ...]]] = {}
+    for p, namespace, template in possible_pods:
+        if id(template) not in by_template:
+            versions = product(*(config_maps[m] for m in config_maps_read(template.spec, namespace)))
+            by_template[id(template)] = {targets(service, template.spec, contents) for contents in versions}
+        found.setdefault(p, set()).update(by_template[id(template)])
+    return {p: next(iter(variants)) if len(variants) == 1 else None for p, variants in found.items()}
+
+
+def starting_pods(services: Mapping[ServiceId, objects.Service], served: Served) -> tuple[PodId, ...]:
+    """The pods to which a Service may send connections before a probe has seen that they listen.
+
+    One startup or readiness probe of any application container is enough, because all of them start together.
+    """
+    return tuple(
+        dict.fromkeys(
+            p
+            for s, service in services.items()
+            for p, _, template in served[s]
+            if service.publish_not_ready_addresses or not any(map(_is_waited_for, template.spec.containers))
+        )
+    )
+
+
+def _is_waited_for(container: objects.Container) -> bool:
+    return container.startup_probe is not None or container.readiness_probe is not None
+
+
+def covered(budget: objects.PodDisruptionBudget, index: PodIndex) -> tuple[PodId, ...]:
+    """The pods that a budget may cover, once for each template."""
+    return tuple(p for p, _, _ in index.selected(budget.metadata.namespace, budget.selector))

@@ -1,0 +1,204 @@
+"""The storage part of a scope: the nodes on which claims, volumes and classes allow pods to run."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from attrs import Factory
+
+from clusterproof import Map
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
+from clusterproof.models.kubernetes.api.topology import ZONE
+from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import term_matches
+from clusterproof.models.kubernetes.decisions.selectors import matches
+from clusterproof.models.kubernetes.setup.constants.selected_pods import PossiblePod
+from clusterproof.models.kubernetes.state.names import ClaimId, NodeId, PodId, VolumeId, qualified
+from clusterproof.models.kubernetes.state.storage_scope import ClaimScope, VolumeScope
+from clusterproof.models.kubernetes.state.storage_state import Claim
+
+NO_PROVISIONER = "kubernetes.io/no-provisioner"
+NODE_DISKS = (
+    "k8s.io/minikube-hostpath",
+    "local.csi.openebs.io",
+    "microk8s.io/hostpath",
+    "openebs.io/local",
+    "rancher.io/local-path",
+    "topolvm.io",
+    "zfs.csi.openebs.io",
+)
+"""Provisioners that create volumes on the disk of one node."""
+NODE_DISK_CLASSES = ("hostpath", "local-path", "microk8s-hostpath", "openebs-hostpath")
+"""The usual StorageClass names of such provisioners, for classes that are in no manifest."""
+
+SHARED_FILE_SYSTEMS = (
+    "cephfs.csi.ceph.com",
+    "cluster.local/nfs-subdir-external-provisioner",
+    "efs.csi.aws.com",
+    "file.csi.azure.com",
+    "filestore.csi.storage.gke.io",
+    "k8s-sigs.io/nfs-subdir-external-provisioner",
+    "kubernetes.io/azure-file",
+    "nfs.csi.k8s.io",
+    "rook-ceph.cephfs.csi.ceph.com",
+)
+"""Provisioners of volumes that any number of nodes can use at a time."""
+
+MULTI_NODE_MODES = ("ReadWriteMany", "ReadOnlyMany")
+
+
+class Storage(NamedTuple):
+    """The claims that restrict pods, and the volumes that they may be bound to."""
+
+    claims: dict[ClaimId, ClaimScope]
+    volumes: dict[VolumeId, VolumeScope]
+
+
+def build_storage(
+    applied: Sequence[objects.Manifests], topology: objects.Topology, possible_pods: Iterable[PossiblePod]
+) -> Storage:
+    """The storage of manifests that are applied one after the other."""
+    users: dict[ClaimId, dict[PodId, None]] = {}
+    for p, namespace, template in possible_pods:
+        for name in template.spec.claims:
+            users.setdefault(ClaimId(qualified(namespace, name)), {})[p] = None
+    given = claims_given(applied, users)
+    builder = _Builder(applied, topology)
+    found = {c: builder.claim(c, given.get(c) or assumed_claim(c), tuple(pods)) for c, pods in users.items()}
+    restricting = {c: claim for c, claim in found.items() if builder.restricts(claim)}
+    used = {v for claim in restricting.values() for v in claim.volumes}
+    return Storage(restricting, {v: scope for v, scope in builder.volumes.items() if v in used})
+
+
+def claims_given(
+    applied: Sequence[objects.Manifests], claims: Iterable[ClaimId]
+) -> dict[ClaimId, PersistentVolumeClaim]:
+    """The claims that are in manifests, or that StatefulSets create for their pods."""
+    found = {qualified(each.metadata.namespace, each.metadata.name): each for each in _written(applied)}
+    made = {
+        qualified(each.metadata.namespace, f"{template.metadata.name}-{each.metadata.name}"): template
+        for manifests in applied
+        for each in manifests.stateful_sets
+        for template in each.volume_claim_templates
+    }
+    either = {claim: found.get(claim) or made.get(claim.rpartition("-")[0]) for claim in claims}
+    return {claim: given for claim, given in either.items() if given is not None}
+
+
+def _written(applied: Iterable[objects.Manifests]) -> Iterator[PersistentVolumeClaim]:
+    return (claim for manifests in applied for claim in manifests.persistent_volume_claims)
+
+
+def assumed_claim(claim: ClaimId) -> PersistentVolumeClaim:
+    """The assumed claim, if pods use one that is in no manifest."""
+    source = objects.Source(file="", line=0)
+    return PersistentVolumeClaim(metadata=objects.ObjectMeta(name=claim), source=source)
+
+
+def initial_claims(scopes: Mapping[ClaimId, ClaimScope]) -> Map[ClaimId, Claim]:
+    """The claims before any pod uses them."""
+    return Map({c: Claim() for c in scopes})
+
+
+@define
+class _Builder:
+    applied: Sequence[objects.Manifests]
+    topology: objects.Topology
+    volumes: dict[VolumeId, VolumeScope] = Factory(dict)
+
+    def claim(self, c: ClaimId, given: PersistentVolumeClaim, pods: tuple[PodId, ...]) -> ClaimScope:
+        """The scope of a claim, with the existing volumes that fit, or else the volumes that its class provisions."""
+        storage_class = self._class_of(given)
+        volumes = self._given_volumes(c, given, storage_class)
+        if not volumes and given.storage_class != "" and not given.volume_name:
+            volumes = self._provisioned(given, storage_class)
+        elif not volumes and given.volume_name:
+            volumes = self._made_by(f"PersistentVolume/{given.volume_name}", "network disk", None)
+        return ClaimScope(
+            volumes=tuple(volumes),
+            waits=storage_class is None or storage_class.waits,
+            pods=pods,
+            one_node=not any(mode in MULTI_NODE_MODES for mode in given.access_modes),
+            one_pod="ReadWriteOncePod" in given.access_modes,
+        )
+
+    def restricts(self, claim: ClaimScope) -> bool:
+        """Whether a claim can prevent a pod from running on some node."""
+        everywhere = len(self.topology.nodes)
+        free = (
+            len(volume.nodes) == everywhere
+            and volume.reach == "cluster"
+            and not volume.given
+            and not (volume.attached and claim.one_node)
+            for volume in map(self.volumes.__getitem__, claim.volumes)
+        )
+        return claim.one_pod or not claim.volumes or not all(free)
+
+    def _class_of(self, claim: PersistentVolumeClaim) -> StorageClass | None:
+        classes = [each for manifests in self.applied for each in manifests.storage_classes]
+        if claim.storage_class is None:
+            return next((each for each in reversed(classes) if each.is_default), None)
+        return next((each for each in classes if each.metadata.name == claim.storage_class), None)
+
+    def _given_volumes(
+        self, c: ClaimId, claim: PersistentVolumeClaim, storage_class: StorageClass | None
+    ) -> list[VolumeId]:
+        """Source: pkg/controller/volume/persistentvolume/index.go (findBestMatchForClaim)"""
+        wanted = claim.storage_class
+        if wanted is None:
+            wanted = "" if storage_class is None else storage_class.metadata.name
+        found = []
+        for volume in (each for manifests in self.applied for each in manifests.persistent_volumes):
+            name = volume.metadata.name
+            if claim.volume_name not in ("", name) or volume.storage_class != wanted:
+                continue
+            if volume.claim is not None and qualified(*volume.claim) != c:
+                continue
+            fits = volume.storage_bytes >= claim.storage_bytes and set(claim.access_modes) <= set(volume.access_modes)
+            selected = claim.selector is None or matches(claim.selector, volume.metadata.labels)
+            if fits and selected:
+                found.append(self._add_given(volume))
+        return found
+
+    def _add_given(self, volume: PersistentVolume) -> VolumeId:
+        v = VolumeId(f"PersistentVolume/{volume.metadata.name}")
+        self.volumes[v] = VolumeScope(nodes=self._nodes(volume.nodes), attached=volume.attached, given=True)
+        return v
+
+    def _provisioned(self, claim: PersistentVolumeClaim, storage_class: StorageClass | None) -> list[VolumeId]:
+        """The volumes that a class provisions. A class without a manifest is treated like the default class."""
+        many = any(mode in MULTI_NODE_MODES for mode in claim.access_modes)
+        if storage_class is None:
+            is_on_node = claim.storage_class in NODE_DISK_CLASSES
+            kinds = ("local disk",) if is_on_node else self.topology.default_storage
+            if kinds == ("local disk",):
+                return [] if many else self._made_by("", kinds[0], None)
+            return [v for kind in kinds for v in self._made_by("", "shared file system" if many else kind, None)]
+        name, provisioner = f"StorageClass/{storage_class.metadata.name}", storage_class.provisioner
+        kind = "network disk"
+        if provisioner == NO_PROVISIONER:
+            if any(v.storage_class == storage_class.metadata.name for m in self.applied for v in m.persistent_volumes):
+                return []
+            kind = "local disk"  # a static provisioner creates the volumes, so they are in no manifest
+        if provisioner in NODE_DISKS:
+            kind = "local disk"
+        if provisioner in SHARED_FILE_SYSTEMS or (many and kind == "network disk"):
+            kind = "shared file system"
+        return [] if many and kind == "local disk" else self._made_by(name, kind, storage_class.allowed_nodes)
+
+    def _made_by(self, name: str, kind: str, allowed: tuple[objects.NodeSelectorTerm, ...] | None) -> list[VolumeId]:
+        v = VolumeId(f"{kind} of {name}" if name else kind)
+        zones = len({spec.labels.get(ZONE) for spec in self.topology.nodes})
+        self.volumes[v] = VolumeScope(
+            nodes=self._nodes(allowed),
+            reach="node" if kind == "local disk" else "zone" if kind == "network disk" and zones > 1 else "cluster",
+            attached=kind == "network disk",
+        )
+        return [v]
+
+    def _nodes(self, terms: tuple[objects.NodeSelectorTerm, ...] | None) -> tuple[NodeId, ...]:
+        nodes = self.topology.nodes
+        fitting = (spec for spec in nodes if terms is None or any(term_matches(term, spec) for term in terms))
+        return tuple(NodeId(spec.name) for spec in fitting)

@@ -1,0 +1,212 @@
+"""Finds the states for `start: deployed`: every stable state after apply without faults, and so every placement.
+
+Choices vary, and so does the order of the steps that race (`races.py`). All other steps are taken first, in the order
+of the components. Without reductions, every step is taken in every order.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Collection, Sequence
+from functools import partial
+from typing import TypeVar
+
+from attrs import field
+
+from clusterproof import System
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.setup.initial.equal_nodes import EmptyNodes, reducible_node_classes
+from clusterproof.models.kubernetes.setup.initial.equal_pods import PodSymmetry, equal_pods
+from clusterproof.models.kubernetes.setup.initial.fault_free_run import FaultFreeRun
+from clusterproof.models.kubernetes.setup.initial.races import Races, in_any_order, is_branched_on
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance, Step
+
+T = TypeVar("T")
+
+SAMPLES = 12
+"""How many placements `start: sampled` uses."""
+
+MAX_SAMPLED_INSTANCES = 200_000
+"""The limit on samples times instances, which gives larger clusters fewer samples."""
+
+MAX_STATES, MAX_UNREDUCED_STATES = 100_000, 1_000_000
+"""The limits of one search for the stable states, with and without reductions."""
+
+
+@frozen
+class StableStates:
+    """The result of a search for stable states."""
+
+    states: Sequence[Cluster]
+    visited: int
+    """The number of states that were visited."""
+    complete: bool = True
+    """Whether the search was not stopped early."""
+    endless: bool = False
+    """Whether some runs reach no stable state."""
+
+
+def deployed_states(
+    fault_free: System[Cluster],
+    *,
+    keep_going: Callable[[int], bool] = lambda _: True,
+    remember: Callable[[Compiled], object] = lambda _: None,
+) -> StableStates:
+    """Run a system without faults until nothing changes, with all choices and all orders that may matter.
+
+    Symmetry reduction tries only the first of several equal empty workers, and keeps one of the placements that only
+    exchange equal pods.
+
+    keep_going: is called with the number of states, and returns False to stop the search.
+    remember: may add a cache for the system's functions, which changes no result.
+    """
+    compiled, scope = Compiled(fault_free), fault_free.initial_states[0].scope
+    remember(compiled)
+    races, empty = Races(compiled), EmptyNodes(compiled, reducible_node_classes(scope))
+    symmetry = PodSymmetry(compiled, equal_pods(scope))
+    search = _Search(compiled, keep_going, symmetry.key, MAX_STATES if scope.reductions else MAX_UNREDUCED_STATES)
+
+    def reduced(row: str) -> Sequence[Step]:
+        races.check_growth(row)
+        return empty.without_symmetric_bindings(row, canonical_steps(compiled, row, races.racing, symmetry))
+
+    # Few orders come first. They find most states, also if a bound stops the rest, and traces count states in order.
+    search.run(reduced)
+    if not scope.reductions:
+        search.run(lambda row: compiled.steps(row).steps)
+    while scope.reductions and search.complete and not search.endless and races.widen(search.ends):
+        search.run(reduced)
+    return StableStates(list(map(compiled.schema.state, search.ends)), search.visited, search.complete, search.endless)
+
+
+@define(eq=False)
+class _Search:
+    """Depth-first searches for the rows without steps, with their combined result."""
+
+    compiled: Compiled
+    keep_going: Callable[[int], bool]
+    key_of: Callable[[str], object]
+    """Gives symmetric rows the same key, so that only one of them is searched."""
+    max_states: int
+    visited: int = field(init=False, default=0)
+    complete: bool = field(init=False, default=True)
+    endless: bool = field(init=False, default=False)
+    _ends: dict[object, str] = field(init=False, factory=dict)
+
+    @property
+    def ends(self) -> Collection[str]:
+        """The rows without steps, in the order in which they were found."""
+        return self._ends.values()
+
+    def run(self, steps_of: Callable[[str], Sequence[Step]]) -> None:
+        """Follow some steps from the initial rows."""
+        todo = [(self.key_of(row), row) for row in self.compiled.initial_rows()]
+        sources: dict[object, list[object]] = {key: [] for key, _ in todo}
+        while todo and len(sources) <= self.max_states and self.keep_going(self.visited + len(sources)):
+            key, row = todo.pop()
+            steps = steps_of(row)
+            if not steps:
+                self._ends.setdefault(key, row)
+            for step in reversed(steps):
+                reached = self.key_of(step.row)
+                if reached not in sources:
+                    todo.append((reached, step.row))
+                sources.setdefault(reached, []).append(key)
+        self.visited += len(sources)
+        self.complete = self.complete and not todo
+        ending = list(self._ends)
+        while ending:
+            ending += sources.pop(ending.pop(), ())
+        self.endless = self.complete and bool(sources)
+
+
+def first_deployed_state(
+    fault_free: System[Cluster],
+    *,
+    keep_going: Callable[[int], bool] = lambda _: True,
+    remember: Callable[[Compiled], object] = lambda _: None,
+) -> StableStates:
+    """The first stable state of `deployed_states`, without a search for the others.
+
+    Every choice takes its first outcome, and the first pod is scheduled first. The other arguments are those of
+    `deployed_states`.
+    """
+    compiled = Compiled(fault_free)
+    remember(compiled)
+    run = FaultFreeRun(compiled, compiled.initial_rows()[0], _scheduling(fault_free))
+    visited = 1
+    while run.take_step():
+        visited += 1
+        if not keep_going(visited):
+            return StableStates([], visited, complete=False)
+    return StableStates([compiled.schema.state(run.row)], visited, complete=False)
+
+
+def _scheduling(fault_free: System[Cluster]) -> Callable[[Instance], bool]:
+    """Whether an instance schedules a pod whose placement depends on others."""
+    return partial(is_branched_on, in_any_order=in_any_order(fault_free.initial_states[0]))
+
+
+def canonical_steps(
+    compiled: Compiled, row: str, racing: Collection[Instance], symmetry: PodSymmetry | None = None
+) -> list[Step]:
+    """The steps of the first instance that does not race; if none of these has one, the steps of all others.
+
+    symmetry: if given, only one of the steps that differ only in equal pods is kept.
+    """
+    found: list[Step] = []
+    earlier, later = (set[PodId](), set[PodId]()) if symmetry is None else symmetry.repeated(row)
+    for instance, evaluation in compiled.enabled_with(row):
+        if not (later if instance in racing else earlier).isdisjoint(instance.arguments):
+            continue
+        steps = [step for outcome in evaluation.outcomes if (step := compiled.step(row, instance, outcome)) is not None]
+        if steps and instance not in racing:
+            return steps
+        found += steps
+    waited_for = all(step.instance.urgent and not step.instance.last and step.row != row for step in found)
+    return found if found and waited_for else compiled.steps(row).steps  # the clock may have its turn
+
+
+def _shuffled(generator: random.Random, items: Sequence[T]) -> Sequence[T]:
+    return generator.sample(items, len(items))
+
+
+def sampled_states(
+    fault_free: System[Cluster],
+    *,
+    samples: int = SAMPLES,
+    keep_going: Callable[[int], bool] = lambda _: True,
+    remember: Callable[[Compiled], object] = lambda _: None,
+) -> StableStates:
+    """Some stable states, each at the end of a run with random choices and a random order of scheduling.
+
+    The random numbers are always the same, so a trace from one of these states can be replayed. The other arguments are
+    those of `deployed_states`.
+    """
+    compiled = Compiled(fault_free)
+    remember(compiled)
+    starts = compiled.initial_rows()
+    quiescent: dict[str, None] = {}
+    visited = 0
+    for number in range(min(samples, _affordable(compiled))):
+        generator = random.Random(number)  # noqa: S311  (a sample, not a secret)
+        run = FaultFreeRun(
+            compiled,
+            starts[number % len(starts)],
+            _scheduling(fault_free),
+            ordered=partial(_shuffled, generator),
+        )
+        while run.take_step():
+            visited += 1
+            if not keep_going(visited):
+                return StableStates([compiled.schema.state(row) for row in quiescent], visited, complete=False)
+        quiescent[run.row] = None
+    return StableStates([compiled.schema.state(row) for row in quiescent], visited)
+
+
+def _affordable(compiled: Compiled) -> int:
+    """How many placements fit into a short time: one in the largest clusters."""
+    return max(1, MAX_SAMPLED_INSTANCES // len(compiled.instances))

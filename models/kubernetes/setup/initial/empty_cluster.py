@@ -1,0 +1,121 @@
+"""The cluster before anything is applied to it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from itertools import chain
+
+from clusterproof import Map, SetOf, Table, Timer
+from clusterproof.models.kubernetes.components.leases import first_leases
+from clusterproof.models.kubernetes.setup.constants.admission import (
+    initial_quotas,
+    initial_webhook_configurations,
+)
+from clusterproof.models.kubernetes.setup.constants.autoscalers import initial_autoscaler_states
+from clusterproof.models.kubernetes.setup.constants.deployments import (
+    initial_finalizers,
+    initial_ownership,
+    initial_progress,
+)
+from clusterproof.models.kubernetes.setup.constants.storage import initial_claims
+from clusterproof.models.kubernetes.state import (
+    Cluster,
+    ConfigMap,
+    ControllerProcess,
+    CustomObject,
+    Disk,
+    DrainState,
+    Kubectl,
+    Machine,
+    Node,
+    PodDisruptionBudget,
+    Proxy,
+    RemovableNode,
+    Service,
+    StaticPod,
+    WorkItem,
+)
+from clusterproof.models.kubernetes.state.admission_state import Namespace
+from clusterproof.models.kubernetes.state.names import (
+    REGISTRY,
+    ConfigMapId,
+    PodId,
+)
+from clusterproof.models.kubernetes.state.needs import Presence
+from clusterproof.models.kubernetes.state.nodes import Registry
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.models.kubernetes.state.traffic import LoadBalancer, TargetGroup
+from clusterproof.models.kubernetes.state.workload_scopes import Document
+
+
+def empty_cluster(scope: ClusterScope) -> Cluster:
+    """The cluster before anything is applied."""
+    pools: list[Iterable[PodId]] = [*scope.pods_of_deployment.values(), scope.bare_pods]
+    pools += [each.pods for each in scope.replica_sets.values()]
+    pools += [each.pods for each in scope.controller_revisions.values()]
+    pools += [each.pods for each in scope.custom_objects.values()]
+    pools.append(scope.job_of)
+    pods = tuple(dict.fromkeys(chain.from_iterable(pools)))
+    autoscalers, autoscaler_memories, cpu_demands = initial_autoscaler_states(scope.autoscalers)
+    without_rules = Proxy(rules=Map((s, SetOf(scope.pods_of_service[s])) for s in scope.services))
+    return Cluster(
+        scope=scope,
+        deployments=Table(scope.deployments),
+        rollout_progress=initial_progress(scope),
+        deployment_finalizers=initial_finalizers(scope),
+        owned_replica_sets=initial_ownership(scope),
+        replica_sets=Table(scope.replica_sets),
+        pods=Table(pods),
+        services=Map((s, Service(endpoints=Table(scope.pods_of_service[s]))) for s in scope.services),
+        budgets=Map((b, PodDisruptionBudget()) for b in scope.budgets),
+        config_maps=Map((m, ConfigMap(version=0 if _is_applied(scope, m) else 1)) for m in scope.config_maps),
+        nodes=Map((n, Node(unschedulable=spec.unschedulable)) for n, spec in scope.nodes.items()),
+        removable_nodes=Map((n, RemovableNode()) for n in scope.removable_nodes),
+        zones=Map((z, Timer()) for z in dict.fromkeys(scope.zone_of.values())),
+        machines=Map((n, Machine()) for n in dict.fromkeys((*scope.nodes, *scope.control_planes))),
+        static_pods=Map((s, StaticPod()) for s in scope.static_pods),
+        disks=Map(dict.fromkeys(scope.control_planes if scope.disks_may_be_lost else (), Disk.WRITTEN)),
+        leases=Map(first_leases(scope)),
+        containers=Table(pods),
+        proxies=Map(dict.fromkeys(scope.nodes, without_rules)),
+        drains=Map((n, DrainState.NONE) for n in scope.nodes),
+        kubectl=Kubectl(),
+        custom_objects=Map((o, CustomObject(status=Map(s.first_status))) for o, s in scope.custom_objects.items()),
+        controller_processes=Map(
+            dict.fromkeys((o.controller for o in scope.custom_objects.values()), ControllerProcess())
+        ),
+        work_items=Map((o, WorkItem(memory=Map(s.first_memory))) for o, s in scope.custom_objects.items()),
+        creates=Map(dict.fromkeys(scope.custom_objects if scope.most_creates is not None else (), 0)),
+        stateful_sets=Table(scope.stateful_sets),
+        daemon_sets=Table(scope.daemon_sets),
+        controller_revisions=Table(scope.controller_revisions),
+        autoscalers=autoscalers,
+        autoscaler_memories=autoscaler_memories,
+        cpu_demands=cpu_demands,
+        quotas=initial_quotas(scope.quotas),
+        webhook_configurations=initial_webhook_configurations(scope.webhooks),
+        refused=Map({w: False for d in scope.documents if (w := d.workload) and _may_be_refused(scope, d)}),
+        namespaces=Map((n, Namespace()) for n in scope.namespaces),
+        jobs=Table(scope.jobs),
+        cron_jobs=Table(scope.cron_jobs),
+        job_pods=Table(scope.job_of),
+        claims=initial_claims(scope.claims),
+        target_groups=Map(
+            (g, TargetGroup(targets=Table(scope.pods_of_service[of.service]))) for g, of in scope.traffic.groups.items()
+        ),
+        load_balancers=Map((b, LoadBalancer(lost_nodes=Table(scope.nodes))) for b in scope.traffic.load_balancers),
+        excluded=Map(dict.fromkeys(scope.excludable_nodes, False)),
+        registries=Map({REGISTRY: Registry()} if scope.images_may_fail else {}),
+        needed=Map(dict.fromkeys(scope.needed, Presence.ASSUMED)),
+        missed=Map(dict.fromkeys(scope.asking_pods, ())),
+    )
+
+
+def _may_be_refused(scope: ClusterScope, document: Document) -> bool:
+    limits_pods = bool(scope.limit_ranges) or scope.enforces_pod_security
+    return bool(scope.quotas or scope.webhooks) or (document.kind == "Pod" and limits_pods)
+
+
+def _is_applied(scope: ClusterScope, m: ConfigMapId) -> bool:
+    folders = (folder for o in scope.custom_objects.values() for folder in o.folders)
+    return any(d.kind == "ConfigMap" and d.name == m for d in chain(scope.documents, *folders))

@@ -1,0 +1,93 @@
+"""Symmetry reduction for placements: finds workers that differ only by name.
+
+Three pods have a million placements on a hundred workers. If these are equal and empty, a pod can always take the first
+one, and five placements are left.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+import attrs
+from attrs import field
+
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
+from clusterproof.models.kubernetes.components import scheduler
+from clusterproof.models.kubernetes.state.names import NodeId
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Step
+
+MIN_EQUAL_NODES = 4
+"""The smallest class that is reduced. With up to three equal workers, every placement is checked."""
+
+_NODE_FIELDS = ("nodes", "control_planes", "zone_of", "processes")
+"""The fields of the scope that follow from the nodes alone."""
+
+
+def reducible_node_classes(scope: ClusterScope) -> list[tuple[NodeId, ...]]:
+    """The classes of equal workers that are large enough for the reduction; none if reductions are off."""
+    return [nodes for nodes in equal_nodes(scope) if len(nodes) >= MIN_EQUAL_NODES and scope.reductions]
+
+
+def equal_nodes(scope: ClusterScope) -> list[tuple[NodeId, ...]]:
+    """The classes of workers that can be exchanged without changing the scope, which is all that functions know.
+
+    They are equal except for their names and hostname labels, and neither occurs anywhere else: in a selector, a
+    volume, a mapped port, an action of the user, or the name of a DaemonSet's pod. A reconcile function may know them.
+    """
+    if scope.custom_objects:
+        return []
+    text = repr([getattr(scope, each.name) for each in attrs.fields(ClusterScope) if each.name not in _NODE_FIELDS])
+    hostnames = Counter(spec.labels.get(HOSTNAME) for spec in scope.nodes.values())
+    classes: dict[str, list[NodeId]] = {}
+    for n, spec in scope.nodes.items():
+        hostname = spec.labels.get(HOSTNAME)
+        if n not in scope.control_planes and n not in text:
+            is_own = hostname is not None and hostnames[hostname] == 1 and _is_unused(hostname, text)
+            labels = {**spec.labels, HOSTNAME: None} if is_own else spec.labels
+            classes.setdefault(repr((attrs.evolve(spec, name="", labels={}), sorted(labels.items()))), []).append(n)
+    return [tuple(nodes) for nodes in classes.values() if len(nodes) > 1]
+
+
+def _is_unused(hostname: str, text: str) -> bool:
+    """Whether no selector in a text can single out a hostname. Gt and Lt compare numbers without naming them."""
+    return hostname not in text and not hostname.isdigit()
+
+
+@define(eq=False)
+class EmptyNodes:
+    """Finds the empty nodes that a pod need not try, in a row of a system without faults."""
+
+    compiled: Compiled
+    classes: Sequence[tuple[NodeId, ...]]
+    _placed: list[int] = field(init=False, factory=list)  # the slots that may contain a node's id
+    _own: dict[NodeId, list[int]] = field(init=False, factory=dict)  # for each node, the slots about it
+
+    def __attrs_post_init__(self) -> None:
+        schema = self.compiled.schema
+        self._placed = [slot for slot, types in schema.ids_in.items() if NodeId in types]
+        for shape in schema.root.walk():
+            for n, child in shape.children.items() if shape.key_type is NodeId else ():
+                self._own.setdefault(n, []).extend(each.slot for each in child.walk() if each.slot >= 0)
+
+    def without_symmetric_bindings(self, row: str, steps: Sequence[Step]) -> Sequence[Step]:
+        """The steps from a row, without bindings to an empty node if the pod is also bound to an earlier, equal one."""
+        if not self.classes or not any(step.instance.action is scheduler.bind for step in steps):
+            return steps
+        earlier = {f"node={n}": f"node={first}" for n, first in self._equal_to_earlier(row)}
+        bound = {(step.instance, step.label) for step in steps if step.instance.action is scheduler.bind}
+        return [step for step in steps if (step.instance, earlier.get(step.label)) not in bound]
+
+    def _equal_to_earlier(self, row: str) -> Iterator[tuple[NodeId, NodeId]]:
+        """The empty nodes that are in the same state as an earlier one of their class, each with the first of these."""
+        value_at = self.compiled.schema.value_at
+        occupied = {value_at(row, slot) for slot in self._placed}
+        for nodes in self.classes:
+            firsts: dict[tuple[object, ...], NodeId] = {}
+            for n in (n for n in nodes if n not in occupied):
+                first = firsts.setdefault(tuple(value_at(row, slot) for slot in self._own[n]), n)
+                if first != n:
+                    yield n, first

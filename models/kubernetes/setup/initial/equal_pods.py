@@ -1,0 +1,119 @@
+"""Symmetry reduction for placements: finds pods that differ only by name.
+
+Ten pods of a Deployment have 1,024 placements on two workers. Only eleven of them differ by more than names.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import Any
+
+from attrs import field
+
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.state.names import NodeId, PodId
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.records import parts_of
+
+MIN_POOL_SIZE = 10
+"""The smallest pool that is reduced. With up to four replicas, or eight names, every placement is checked."""
+
+
+def equal_pods(scope: ClusterScope) -> list[tuple[PodId, ...]]:
+    """The classes of equal pods: the pool of each Deployment or ReplicaSet, unless a user action names one of its pods.
+
+    A reconcile function may refer to the names of pods, and so may properties, see `cluster_system`.
+    """
+    if scope.custom_objects or not scope.once_for_equal_pods:
+        return []
+    pools = [*scope.pods_of_deployment.values(), *(r.pods for r in scope.replica_sets.values() if r.deployment is None)]
+    named = {name for names in scope.user.targets.values() for name in names}
+    return [pool for pool in pools if len(pool) >= MIN_POOL_SIZE and named.isdisjoint(pool)]
+
+
+@define(eq=False)
+class _Part:
+    """Adjacent slots of one pod."""
+
+    slots: range
+    known: dict[str, int] = field(init=False, factory=dict)
+    """The number that stands for the values of these slots, by their text in a row."""
+
+
+@define(eq=False)
+class PodSymmetry:
+    """Gives rows the same key if exchanging equal pods turns one into the other.
+
+    A row in which a value mentions one of these pods is its own key.
+    """
+
+    compiled: Compiled
+    classes: list[tuple[PodId, ...]]
+    """The classes of equal pods."""
+    _pods: frozenset[Any] = field(init=False)
+    _columns: list[list[list[_Part]]] = field(init=False)  # for each pod of each class, its slots in the same order
+    _rest: list[int] = field(init=False)
+    _mentioning: list[int] = field(init=False)  # the slots whose values may contain pods
+    _numbers: dict[tuple[Any, ...], int] = field(init=False, factory=dict)
+    _row: str = field(init=False, default="")
+    _found: list[list[tuple[int, ...]]] | None = field(init=False, default=None)
+
+    def __attrs_post_init__(self) -> None:
+        self._pods = frozenset(p for pods in self.classes for p in pods)
+        slots = self.compiled.schema.slots
+        self._columns = [[self._slots_of(p) for p in pods] for pods in self.classes]
+        taken = {slot for columns in self._columns for column in columns for part in column for slot in part.slots}
+        self._rest = [slot.number for slot in slots if slot.number not in taken]
+        self._mentioning = [slot for slot, types in self.compiled.schema.ids_in.items() if types - {NodeId}]
+
+    def _slots_of(self, p: PodId) -> list[_Part]:
+        """The slots of one pod, in the same order for every pod."""
+        found: list[_Part] = []
+        for slot in (slot.number for slot in self.compiled.schema.slots if f"[{p}]" in slot.path):
+            if found and found[-1].slots.stop == slot:
+                found[-1].slots = range(found[-1].slots.start, slot + 1)
+            else:
+                found.append(_Part(range(slot, slot + 1)))
+        return found
+
+    def key(self, row: str) -> object:
+        """The key of a row."""
+        found = self._pod_states(row)
+        if found is None:
+            return row
+        rest = "".join([row[slot] for slot in self._rest])
+        return rest, *[frozenset(Counter(columns).items()) for columns in found]
+
+    def repeated(self, row: str) -> tuple[set[PodId], set[PodId]]:
+        """The pods that have the same state as an earlier pod of their class, and as a later one."""
+        found = self._pod_states(row) or []
+        earlier, later = set[PodId](), set[PodId]()
+        for pods, columns in zip(self.classes, found, strict=False):
+            first = dict(zip(reversed(columns), reversed(pods), strict=True))
+            last = dict(zip(columns, pods, strict=True))
+            earlier.update(set(pods).difference(first.values()))
+            later.update(set(pods).difference(last.values()))
+        return earlier, later
+
+    def _pod_states(self, row: str) -> list[list[tuple[int, ...]]] | None:
+        """The state of each pod of each class, as numbers; None if any value mentions one of the pods."""
+        if row != self._row:
+            value_at = self.compiled.schema.value_at
+            mentioned = not self.classes or any(self._is_mentioned(value_at(row, slot)) for slot in self._mentioning)
+            states = [[tuple([self._number(row, part) for part in parts]) for parts in c] for c in self._columns]
+            self._row, self._found = row, None if mentioned else states
+        return self._found
+
+    def _number(self, row: str, part: _Part) -> int:
+        """A number that stands for the values in some slots, for all pods."""
+        text = row[part.slots.start : part.slots.stop]
+        number = part.known.get(text)
+        if number is None:
+            values = tuple([self.compiled.schema.value_at(row, slot) for slot in part.slots])
+            number = part.known[text] = self._numbers.setdefault(values, len(self._numbers))
+        return number
+
+    def _is_mentioned(self, value: Any) -> bool:
+        """Whether a value is one of the pods, or contains one."""
+        return value in self._pods or any(map(self._is_mentioned, parts_of(value) or ()))

@@ -1,0 +1,449 @@
+"""Prepares a system for the engines: rows, instances of actions and properties, and steps.
+
+Budgets, the virtual clock, deadlines and serial numbers are handled here. An engine needs only `initial_rows`, `steps`
+and `judge`.
+"""
+
+from __future__ import annotations
+
+import enum
+import itertools
+import typing
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Any
+
+from attrs import field
+
+from clusterproof.claims import Property, StepInfo
+from clusterproof.components import Action, Component, unbounded
+from clusterproof.data_classes import define
+from clusterproof.errors import SpecError
+from clusterproof.fairness import Fairness, FairnessGroup, groups_of
+from clusterproof.runtime.evaluation import Evaluation, Evaluator, Judgement
+from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.instances import Instance, PropertyInstance, Step, Steps, text_of
+from clusterproof.runtime.outcomes import Outcome
+from clusterproof.runtime.renumbering import Renumbering
+from clusterproof.runtime.schema import Schema, patch
+from clusterproof.runtime.shared_cache import SharedCache
+from clusterproof.system import System
+from clusterproof.values import Timer
+
+Observer = Callable[[str, Instance | PropertyInstance, Evaluation | Judgement], None]
+"""Receives the row, the function that was evaluated, and the result."""
+
+
+@define(eq=False)
+class Compiled:
+    """A system prepared for the engines."""
+
+    system: System[Any]
+    schema: Schema = field(init=False)
+    evaluator: Evaluator = field(init=False)
+    instances: tuple[Instance, ...] = field(init=False)
+    clock: Instance = field(init=False)
+    starts: Sequence[str] = field(init=False, default=())
+    """The initial rows. A caller may set others; by default they are computed from the initial states."""
+    observe: Observer | None = field(init=False, default=None)
+    """A callback for every evaluation, including cached ones."""
+    shared_cache: SharedCache | None = field(init=False, default=None)
+    """A cache of evaluations that several searches share."""
+    action_names: frozenset[str] = field(init=False)
+    """The names of the instances."""
+    timer_slots: tuple[int, ...] = field(init=False)
+    derived_slots: tuple[int, ...] = field(init=False)
+    """The slots that a step may change without writing them: serial numbers and deadlines."""
+    next_serial: int = field(init=False)
+    """The value of `fresh`. With n held numbers, no renumbered number is above 2n."""
+    evaluate_with: Callable[[str, Instance], Evaluation] = field(init=False)
+    """Evaluates one instance on a row. A cache may replace this function and the next two."""
+    enabled_with: Callable[[str], Iterable[tuple[Instance, Evaluation]]] = field(init=False)
+    """Evaluates all instances on a row, and yields the enabled ones."""
+    judge_with: Callable[[PropertyInstance, str], Judgement] = field(init=False)
+    """Evaluates a property on a row."""
+    constraint: tuple[PropertyInstance, ...] = field(init=False, default=())
+    """The state constraint: the search expands only states in which these hold."""
+    groups: tuple[FairnessGroup, ...] = field(init=False, default=())
+    """The sets of instances that share one fairness condition."""
+    divisible: bool = field(init=False, default=True)
+    """Whether actions may be evaluated in parts; see `action_parts`."""
+    _serials: Renumbering = field(init=False)
+    _with_deadline: tuple[Instance, ...] = field(init=False)
+    _some_act_last: bool = field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        states = self.system.initial_states
+        self.schema = Schema(states[0])
+        self.instances = self._instances()
+        # The instances come first: budgets and deadlines are slots too, and the evaluator needs the number of slots.
+        self.evaluator = Evaluator(self.schema, timed=self.system.timing == "timed")
+        self.clock = Instance(
+            number=len(self.instances),
+            action=None,
+            component="clock",
+            name="advance",
+            lane="clock",
+            fairness=Fairness.WEAK,
+        )
+        for instance in self.instances:
+            self.evaluator.declared_writes.fields(instance.action, instance.arguments)  # refuses unknown names
+        self.groups = groups_of(self.system.fair, self.instances, len(self.instances) + 1)
+        if self.system.constraint is not None:
+            self.constraint = tuple(self.property_instances(self.system.constraint))
+        self._prepare()
+
+    def _prepare(self) -> None:
+        """Compute what every step needs: the slots of timers, serial numbers and deadlines."""
+        self.action_names = frozenset(instance.name for instance in self.instances)
+        self._some_act_last = any(instance.last for instance in self.instances)
+        slots = self.schema.slots
+        self.timer_slots = tuple(slot.number for slot in slots if slot.role == "timer")
+        serials = {s.number: s.role == "held serial" for s in slots if s.role in ("serial", "held serial")}
+        self._serials = Renumbering(self.schema, serials)
+        self.next_serial = 2 * sum(serials.values()) + 1
+        self._with_deadline = tuple(i for i in self.instances if i.deadline_slot >= 0)
+        self.derived_slots = (*serials, *(i.deadline_slot for i in self._with_deadline))
+        self.evaluate_with = self.evaluate
+        self.enabled_with = self.enabled
+        self.judge_with = self.judge
+
+    # ---------------------------------------------------------------- building
+    def _instances(self) -> tuple[Instance, ...]:
+        budget_slots: dict[Action[Any], int] = {}
+        for action, budget in self.system.budgets.items():
+            if budget is not unbounded and budget != 0:
+                slot = self.schema.add_slot(
+                    path=f"budget.{action}", object_name="budget", field_path=f".{action}", role="budget"
+                )
+                budget_slots[action] = slot
+        found: list[Instance] = []
+        for component in self.system.components:
+            for action in component.actions:
+                if self.system.budgets.get(action, 1) != 0:
+                    found += self._instances_of(component, action, budget_slots.get(action, -1), len(found))
+        return tuple(found)
+
+    def _instances_of(self, component: Component, action: Action[Any], budget: int, first: int) -> list[Instance]:
+        parameters = action.parameters
+        if component.each is not None and next(iter(parameters.values()), None) != component.each:
+            name = getattr(component.each, "__name__", component.each)
+            message = f"{action}: component {component.name!r} has a lane per {name}.\n"
+            raise SpecError(message + f"  write def {action.name}(state, x: {name}, ...): the lane comes first")
+        domains = [self.domain(hint, f"{action}({name})") for name, hint in parameters.items()]
+        made: list[Instance] = []
+        for arguments in itertools.product(*domains):
+            lane = f"{component.name}[{text_of(arguments[0])}]" if component.each is not None else component.name
+            instance = Instance(
+                number=first + len(made), action=action, component=component.name, name=action.name,
+                arguments=arguments, lane=lane, fault=action.fault, urgent=action.urgent,
+                last=action.last and self.system.timing == "timed", fairness=action.fairness, budget_slot=budget,
+                deadline_slot=self._deadline_slot(action, arguments),
+            )  # fmt: skip
+            made.append(instance)
+        return made
+
+    def _deadline_slot(self, action: Action[Any], arguments: tuple[Any, ...]) -> int:
+        if action.within_seconds is None or self.system.timing == "untimed":
+            return -1
+        name = f"{action}({', '.join(map(text_of, arguments))})"
+        return self.schema.add_slot(
+            path=f"deadline.{name}", object_name="deadline", field_path=f".{name}", role="deadline"
+        )
+
+    def writable(self, instance: Instance) -> frozenset[int] | None:
+        """The slots that an instance may write; None if its action declares no `writes`.
+
+        Raises SpecError if the declaration names an unknown field or parameter.
+        """
+        return self.evaluator.declared_writes.slots(instance.action, instance.arguments)
+
+    def domain(self, hint: Any, where: str) -> tuple[Any, ...]:
+        """The values of a parameter type. Raises SpecError if they are unknown.
+
+        where: the parameter, for the message.
+        """
+        if hint in self.system.domains:
+            return tuple(self.system.domains[hint])
+        if hint in self.schema.universes and hint not in self.schema.ambiguous:
+            return self.schema.universes[hint]
+        if hint is bool:
+            return (False, True)
+        if isinstance(hint, type) and issubclass(hint, enum.Enum):
+            return tuple(hint)
+        if typing.get_origin(hint) is typing.Literal:
+            return typing.get_args(hint)
+        name = getattr(hint, "__name__", hint)
+        if hint is self.schema.root.cls:
+            raise SpecError(f"{where}: only a property with @step takes two states.\n  write @step above it")
+        if hint in self.schema.ambiguous:
+            why = f"{name} is the id type of collections with different ids."
+        else:
+            why = "which values may it take?"
+        message = (
+            f"{where}: {why}\n  write System(..., domains={{{name}: [...]}}), or annotate it with an id of the state, "
+        )
+        raise SpecError(message + "an Enum, a Literal or bool")
+
+    def property_instances(self, prop: Property[Any]) -> list[PropertyInstance]:
+        """One instance of the property for each object that it is about."""
+        domains = [self.domain(hint, f"{prop.name}({name})") for name, hint in prop.parameters.items()]
+        hints = list(prop.parameters.values())
+        return [
+            PropertyInstance(
+                prop=prop,
+                arguments=arguments,
+                object_name=", ".join(self.object_name(h, a) for h, a in zip(hints, arguments, strict=True)),
+            )
+            for arguments in itertools.product(*domains)
+        ]
+
+    def object_name(self, id_type: Any, identity: Any) -> str:
+        """The user's name for the object with this id, e.g. "Deployment/web"."""
+        types = {id_type}
+        while isinstance(id_type, typing.NewType):  # a NewType of a NewType names the same objects
+            id_type = id_type.__supertype__
+            types.add(id_type)
+        for shape in self.schema.root.walk():
+            if shape.key_type in types and identity in shape.children:
+                child = shape.children[identity]
+                name = child.object_name or (self.schema.slots[child.slot].object_name if child.slot >= 0 else "")
+                return name or text_of(identity)
+        return text_of(identity)
+
+    # ---------------------------------------------------------------- rows and steps
+    def initial_rows(self) -> list[str]:
+        """The rows to start from, in order and without duplicates."""
+        if not self.starts:
+            self.starts = self.rows_of(self.system.initial_states)
+        return list(self.starts)
+
+    def rows_of(self, states: Iterable[Any]) -> list[str]:
+        """The initial rows for these states, with full budgets and running deadlines, without duplicates."""
+        extra = [slot for slot in self.schema.slots if slot.role in ("budget", "deadline")]
+        budgets = {str(action): budget for action, budget in self.system.budgets.items()}
+        rows: dict[str, None] = {}
+        for state in states:
+            row = self._untimed(self.schema.row(state))
+            if not is_built_in(type(state)):
+                self.schema.check_types(enumerate(row), {}, "the initial state")
+            for slot in extra:
+                value = budgets[slot.field_path[1:]] if slot.role == "budget" else None
+                row += self.schema.encode(slot.number, value)
+            rows[self._update_deadlines(self.renumber(row), None)] = None
+        return list(rows)
+
+    def _untimed(self, row: str) -> str:
+        """Make every running timer due, if the system is untimed."""
+        if self.evaluator.timed:
+            return row
+        armed = [s for s in self.timer_slots if (timer := self.schema.value_at(row, s)) is not None and timer.armed]
+        return patch(row, tuple((slot, self.schema.encode(slot, Timer(0))) for slot in armed))
+
+    def evaluate(self, row: str, instance: Instance) -> Evaluation:
+        """Return the reads and outcomes of an instance on a row. Calls the function unless the result is cached."""
+        if instance.action is None:
+            raise SpecError("the clock is no function of the specification")
+        evaluation = None if self.shared_cache is None else self.shared_cache.evaluation(row, instance)
+        if evaluation is None:
+            self.evaluator.recorder.part = instance.part
+            who, budget = str(instance), instance.budget_slot
+            evaluation = self.evaluator.run_action(instance.action, instance.arguments, row, who, budget)
+            if self.shared_cache is not None and not self.evaluator.recorder.needs_id:  # see `pool_order` of Recorder
+                self.shared_cache.add_evaluation(row, instance, evaluation)
+        if self.observe is not None:
+            self.observe(row, instance, evaluation)
+        return evaluation
+
+    def enabled(self, row: str) -> Iterator[tuple[Instance, Evaluation]]:
+        """The instances with an outcome on a row, or with an exhausted pool, in order."""
+        for instance in self.instances:
+            evaluation = self.evaluate_with(row, instance)
+            if evaluation.outcomes or evaluation.exhausted:
+                yield instance, evaluation
+
+    def steps(self, row: str) -> Steps:
+        """Every step that changes the row. An outcome that changes nothing is no step and uses no budget."""
+        if self.is_beyond(row):
+            return Steps([], 0, (), beyond=True)
+        steps: list[Step] = []
+        stuttering = 0
+        exhausted: tuple[str, ...] = ()
+        busy = late = False
+        for instance, evaluation in self._by_priority(self.enabled_with(row)):
+            if instance.last and busy and not late:
+                break
+            late = instance.last
+            if evaluation.exhausted:
+                exhausted += evaluation.exhausted
+                busy = busy or instance.urgent  # with a larger bound it would have acted
+            for outcome in evaluation.outcomes:
+                step = self.step(row, instance, outcome)
+                if step is None:
+                    stuttering += 1
+                    continue
+                busy = busy or self.is_awaited(row, step)
+                steps.append(step)
+            if instance.queued and busy:
+                break
+        if not busy and self.evaluator.timed:
+            later = self.advance_clock(row)
+            if later is not None:
+                steps.append(Step(self.clock, later[0], later[1], later[1]))
+        return Steps(steps, stuttering, exhausted)
+
+    def _by_priority(self, enabled: Iterable[tuple[Instance, Evaluation]]) -> Iterable[tuple[Instance, Evaluation]]:
+        """Sort the enabled instances by `priority`."""
+        return sorted(enabled, key=lambda each: priority(each[0])) if self._some_act_last else enabled
+
+    def is_beyond(self, row: str) -> bool:
+        """Whether the row violates the state constraint."""
+        return bool(self.constraint) and not all(self.judge_with(instance, row).holds for instance in self.constraint)
+
+    @property
+    def promised(self) -> tuple[Instance | FairnessGroup, ...]:
+        """Everything that can have a fairness condition: the instances, the clock and the groups."""
+        return (*self.instances, self.clock, *self.groups)
+
+    def fairness_labels(self, instance: Instance) -> tuple[int, ...]:
+        """The numbers by which fairness conditions refer to an instance: its own, and those of its groups."""
+        if not self.groups:
+            return (instance.number,)
+        return (instance.number, *(group.number for group in self.groups if instance.number in group.members))
+
+    def is_fair(self, instance: Instance) -> bool:
+        """Whether an instance has a fairness condition, alone or in a group."""
+        return instance.fairness is not None or len(self.fairness_labels(instance)) > 1
+
+    def step(self, row: str, instance: Instance, outcome: Outcome) -> Step | None:
+        """The step for one outcome of an instance on a row, None if nothing changes."""
+        if instance.only is not None:
+            outcome = outcome.within(instance.only)
+        raw = self.apply(row, instance, outcome)
+        if raw is None:
+            return None
+        if not self.derived_slots:
+            return Step(instance, outcome.label, raw, raw, outcome.marks)
+        numbered = outcome.fresh_slots or not self._serials.slots.keys().isdisjoint(dict(outcome.writes))
+        settled = self._update_deadlines(self.renumber(raw) if numbered else raw, (row, instance))
+        return Step(instance, outcome.label, settled, raw, outcome.marks)
+
+    def is_awaited(self, row: str, step: Step) -> bool:
+        """Whether the clock must wait for a step. It does not wait for one that renumbering undoes."""
+        return step.row != row and (step.instance.urgent or self.is_overdue(row, step.instance))
+
+    def holds_up_clock(self, row: str, instance: Instance, evaluation: Evaluation) -> bool:
+        """Whether the clock must wait for an instance, also for one that would act if a pool were larger."""
+        if not instance.urgent and instance.deadline_slot < 0:
+            return False
+        steps = (self.step(row, instance, outcome) for outcome in evaluation.outcomes)
+        exhausted = instance.urgent and bool(evaluation.exhausted)
+        return exhausted or any(step is not None and self.is_awaited(row, step) for step in steps)
+
+    def apply(self, row: str, instance: Instance, outcome: Outcome) -> str | None:
+        """The row after an outcome, before serial numbers are renumbered; None if nothing changes."""
+        writes = outcome.writes
+        if outcome.fresh_slots:
+            issued = [(s, self.schema.encode(s, self.next_serial)) for s in outcome.fresh_slots]
+            writes = (*writes, *issued)
+        writes = tuple([write for write in writes if row[write[0]] != write[1]])
+        if not writes:
+            return None
+        if instance.budget_slot >= 0:
+            left = self.schema.value_at(row, instance.budget_slot) - 1
+            writes = (*writes, (instance.budget_slot, self.schema.encode(instance.budget_slot, left)))
+        return patch(row, writes)
+
+    def renumber(self, row: str) -> str:
+        """Renumber the serial numbers: keep only their order relative to the held ones."""
+        return patch(row, self._serials.writes(row))
+
+    # ---------------------------------------------------------------- time
+    def is_overdue(self, row: str, instance: Instance) -> bool:
+        """Whether the deadline of an instance has come."""
+        return instance.deadline_slot >= 0 and self.schema.value_at(row, instance.deadline_slot) == 0
+
+    def _update_deadlines(self, row: str, step: tuple[str, Instance] | None) -> str:
+        """Start, restart or stop the deadlines of `within_seconds`. A deadline runs while its step stays enabled.
+
+        step: the previous row and the instance that led to this row; None for an initial row.
+        """
+        if not self._with_deadline:
+            return row
+        writes = []
+        for instance in self._with_deadline:
+            outcomes = self.evaluate_with(row, instance).outcomes
+            enabled = any(self.apply(row, instance, outcome) is not None for outcome in outcomes)
+            left = self.schema.value_at(row, instance.deadline_slot)
+            taken = step is not None and step[1] is instance
+            if not enabled:
+                left = None
+            elif left is None or taken:
+                left = instance.action.within_seconds if instance.action else None
+            writes.append((instance.deadline_slot, self.schema.encode(instance.deadline_slot, left)))
+        return patch(row, tuple(writes))
+
+    def advance_clock(self, row: str, at_most: int | None = None) -> tuple[str, str] | None:
+        """Jump to the next instant at which a timer or deadline is due.
+
+        Returns the label of the step and the next row, or None if nothing is running.
+        at_most: jump at most this many seconds, and exactly this many if nothing is due before.
+        """
+        schema = self.schema
+        running: list[tuple[int, int]] = []
+        for slot in self.timer_slots:
+            timer = schema.value_at(row, slot)  # None in an object that does not exist
+            if timer is not None and timer.seconds:
+                running.append((slot, timer.seconds))
+        deadlines = [
+            (i.deadline_slot, left) for i in self._with_deadline if (left := schema.value_at(row, i.deadline_slot))
+        ]
+        waits = [seconds for _, seconds in running + deadlines] + ([] if at_most is None else [at_most])
+        if not waits:
+            return None
+        jump = min(waits)
+        writes = [(slot, schema.encode(slot, Timer(seconds - jump))) for slot, seconds in running]
+        writes += [(slot, schema.encode(slot, seconds - jump)) for slot, seconds in deadlines]
+        return f"+{jump}s", patch(row, tuple(writes))
+
+    # ---------------------------------------------------------------- properties
+    def judge(
+        self, instance: PropertyInstance, row: str, after: str | None = None, step: StepInfo | None = None
+    ) -> Judgement:
+        """Evaluate a property on a row, or on the two rows of a step."""
+        judgement = (
+            None if self.shared_cache is None else self.shared_cache.judgement(instance, row + (after or ""), step)
+        )
+        if judgement is None:
+            judgement = self.evaluator.judge(instance.prop, instance.arguments, row, after, step)
+            if self.shared_cache is not None:
+                self.shared_cache.add_judgement(instance, row + (after or ""), step, judgement)
+        if self.observe is not None:
+            self.observe(row, instance, judgement)
+        return judgement
+
+    def explained(
+        self, instance: PropertyInstance, row: str, after: str | None = None, step: StepInfo | None = None
+    ) -> Judgement:
+        """Like `judge`, but also call the functions that compute which objects to blame."""
+        recorder = self.evaluator.recorder
+        recorder.explaining = True
+        try:
+            return self.evaluator.judge(instance.prop, instance.arguments, row, after, step)
+        finally:
+            recorder.explaining = False
+
+    def with_instances(self, instances: Iterable[Instance]) -> Compiled:
+        """A copy in which only these instances act. It keeps `shared_cache`, but no other cache and no observer."""
+        part = object.__new__(Compiled)
+        part.system, part.schema, part.evaluator, part.clock = self.system, self.schema, self.evaluator, self.clock
+        part.instances = tuple(instances)
+        part.observe, part.starts = None, ()
+        part.divisible = False
+        part.shared_cache, part.constraint, part.groups = self.shared_cache, self.constraint, self.groups
+        part._prepare()
+        return part
+
+
+def priority(instance: Instance) -> int:
+    """The order in which instances may act: 0 at any time, 1 if nothing else is urgent, 2 after the queued ones too."""
+    return 0 if not instance.last else 1 if instance.queued else 2

@@ -1,0 +1,366 @@
+"""Evaluates one function on one row.
+
+The evaluation of an action contains the slots that it read, in order, and its outcomes: `(label, writes)`. The function
+runs once for each option of `choose`, so one evaluation contains all outcomes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from attrs import evolve, field
+
+from clusterproof.claims import RESPONSES, Claim, Property, StepInfo, Whenever
+from clusterproof.data_classes import define, frozen
+from clusterproof.errors import DroppedClaimError, SpecError, UserCodeError
+from clusterproof.runtime.action_parts import IndivisibleError
+from clusterproof.runtime.action_results import result_of
+from clusterproof.runtime.declared_writes import DeclaredWrites
+from clusterproof.runtime.drafts import Drafts
+from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.folds import Folds
+from clusterproof.runtime.guards import NO_GUARD, Guard
+from clusterproof.runtime.outcomes import (
+    Outcome,
+    outcome_of,
+    refuse_open_latches,
+    refuse_writes_to_deleted,
+    with_unique_labels,
+)
+from clusterproof.runtime.purity_check import PurityCheck
+from clusterproof.runtime.pushdown import with_pushdown
+from clusterproof.runtime.recorder import NO_SLOTS, Disabled, PoolExhausted, Reader, Recorder, recording
+from clusterproof.runtime.schema import Schema
+from clusterproof.runtime.source_lines import at, line_of
+from clusterproof.runtime.split_sets import SplitReader
+from clusterproof.runtime.views import make_node
+
+if TYPE_CHECKING:
+    from clusterproof.components import Action
+
+
+@frozen
+class Evaluation:
+    """The reads of one evaluation of an action, in order, and its outcomes."""
+
+    reads: tuple[int, ...]
+    outcomes: tuple[Outcome, ...]
+    soft_reads: frozenset[int] = NO_SLOTS
+    """The reads that only decide which of several interchangeable ids is used."""
+    exhausted: tuple[str, ...] = ()
+    """The pools without a free id."""
+    folds: Folds | None = None
+    """The calls of `count`, `total` and `matching`, if any. Their reads are in `reads`, too."""
+    guard: Guard = NO_GUARD
+    """The comparisons that the checker has made for the action; see `guards`."""
+
+    @property
+    def inputs(self) -> frozenset[int]:
+        """The slots that the function itself has read."""
+        return frozenset(self.reads) - self.guard.reads
+
+    def result(self) -> object:
+        """The outcomes as a set, to compare evaluations regardless of order."""
+        return {evolve(outcome, marks=tuple(sorted(outcome.marks))) for outcome in self.outcomes}
+
+    def also_reading(self, slots: tuple[int, ...]) -> Evaluation:
+        """A copy with additional reads at the end."""
+        return evolve(self, reads=_joined(self.reads, slots), folds=_with(self.folds, slots))
+
+
+@frozen
+class Judgement:
+    """The result of evaluating a property on a state or a step."""
+
+    reads: tuple[int, ...]
+    """The slots that were read, in order. Those of the state after a step are numbered after those before it."""
+    claims: tuple[tuple[Claim, tuple[int, ...]], ...] = ()
+    """The claims, each with the slots first read since the previous claim, or with all so far if there are none."""
+    response: Whenever | None = None
+    """The result of a `leads_to` or `again_and_again` property."""
+    folds: Folds | None = None
+    """The calls of `count`, `total` and `matching`, if any."""
+    unchanged: frozenset[int] = NO_SLOTS
+    """The reads whose values do not matter, except that they are equal before and after the step."""
+    step: StepInfo | None = None
+    """The action that took the step, if the property has a parameter for it."""
+
+    def also_reading(self, slots: tuple[int, ...]) -> Judgement:
+        """A copy with additional reads at the end."""
+        return evolve(self, reads=_joined(self.reads, slots), folds=_with(self.folds, slots))
+
+    def verdict(self) -> object:
+        """The truth values, to compare judgements regardless of wording and order."""
+        return self.response, sorted(made.holds for made, _ in self.claims)
+
+    @property
+    def holds(self) -> bool:
+        """Whether all claims hold."""
+        return all(made.holds for made, _ in self.claims)
+
+
+def _yielded(prop: Property[Any], clauses: Any) -> Iterator[Any]:
+    """Yield the clauses of a property. Raises SpecError if its generator returns one, which Python would drop."""
+    returned = yield from clauses
+    if returned not in (None, True, (), []):
+        what = (
+            "a claim" if isinstance(returned, Claim) else "claims" if isinstance(returned, Iterator) else repr(returned)
+        )
+        message = f"{prop.name} yields claims, but also returns {what}, which would be ignored.\n"
+        raise SpecError(message + "  write yield claim(...) or yield from other(...), and `return` without a value")
+
+
+def _numbered(goal: Claim, texts: dict[str, int]) -> Claim:
+    """Give a goal a text of its own, because engines tell goals apart by it. texts: counts the earlier goals."""
+    number = texts[goal.says] = texts.get(goal.says, 0) + 1
+    return goal if number == 1 else evolve(goal, says=f"{goal.says} #{number}")
+
+
+def _joined(reads: tuple[int, ...], more: tuple[int, ...]) -> tuple[int, ...]:
+    return tuple(dict.fromkeys((*reads, *more)))
+
+
+def _with(folds: Folds | None, more: tuple[int, ...]) -> Folds | None:
+    return None if folds is None else evolve(folds, exact=_joined(folds.exact, more))
+
+
+@define(eq=False)
+class Evaluator:
+    """Evaluates functions on rows of one schema."""
+
+    schema: Schema
+    timed: bool = True
+    pushdown: bool = False
+    """Whether to use predicate pushdown and split sets; see `pushdown` and `split_sets`."""
+    purity: PurityCheck = field(factory=PurityCheck)
+    new: dict[int, set[Any]] = field(init=False, factory=dict)
+    """The members that were added to each split set and have no slot yet."""
+    stops: list[BaseException] | None = field(init=False, default=None)
+    """If set to a list, it collects the exceptions that end runs of actions early."""
+    recorder: Recorder = field(init=False)
+    declared_writes: DeclaredWrites = field(init=False)
+    _before: Reader = field(init=False)
+    _after: Reader = field(init=False)
+    _drafts: Drafts = field(init=False)
+    _view: Any = field(init=False)
+    _after_view: Any = field(init=False, default=None)
+    _with_pushdown: dict[Callable[..., Any], Callable[..., Any]] = field(init=False, factory=dict)
+
+    def __attrs_post_init__(self) -> None:
+        self.recorder = Recorder(timed=self.timed, state_class=self.schema.root.cls)
+        self.declared_writes = DeclaredWrites(self.schema)
+        self._before = self._reader(offset=0)
+        self._after = self._reader(offset=len(self.schema.slots))
+        self._drafts = Drafts(self._before, make_node)
+        self.recorder.replaced = self._drafts.replaced
+        self._view = make_node(self.schema.root, self._before, self._drafts).view
+
+    def _reader(self, offset: int) -> Reader:
+        schema = self.schema
+        if self.pushdown:
+            return SplitReader(self.recorder, offset, None, schema.visible, schema.split, self.new)
+        return Reader(self.recorder, offset, None, schema.visible)
+
+    def run_action(
+        self, action: Action[Any], arguments: tuple[Any, ...], row: str, who: str, budget_slot: int = -1
+    ) -> Evaluation:
+        """Evaluate an action. Raises SpecError or UserCodeError, naming the step."""
+        evaluate = partial(self._run_action, action, arguments, row, who, budget_slot)
+        return self.purity.evaluate(action.function, who, evaluate, Evaluation.result)
+
+    def _run_action(
+        self, action: Action[Any], arguments: tuple[Any, ...], row: str, who: str, budget_slot: int
+    ) -> Evaluation:
+        recorder = self.recorder
+        recorder.begin(who, may_write=False)
+        self._before.row = row
+        outcomes: list[Outcome] = []
+        exhausted: list[str] = []
+        try:
+            with recording(recorder):
+                if budget_slot >= 0 and self._before.read(budget_slot, "budget") == 0:
+                    return self._evaluation(outcomes, exhausted)
+                if not self._runs(action, arguments):
+                    return self._evaluation(outcomes, exhausted)
+                recorder.begin_action()
+                recorder.may_write, recorder.tracks_lines = True, not is_built_in(action.function)
+                while True:
+                    self._run_branch(action, arguments, row, outcomes, exhausted)
+                    if not recorder.next_branch():
+                        return self._evaluation(outcomes, exhausted)
+                    self._drafts.reset()
+                    recorder.begin_branch()
+        finally:
+            self._drafts.reset()
+            self._before.row = None
+
+    def gate(self, action: Action[Any], arguments: tuple[Any, ...], row: str) -> tuple[bool, tuple[int, ...]]:
+        """Whether the component of an action runs on a row, and the slots that this depends on."""
+        self.recorder.begin(str(action), may_write=False)
+        self._before.row = row
+        try:
+            with recording(self.recorder):
+                return self._runs(action, arguments), self.recorder.all_reads()
+        finally:
+            self._before.row = None
+
+    def _runs(self, action: Action[Any], arguments: tuple[Any, ...]) -> bool:
+        runs_when = action.component.runs_when
+        if runs_when is None:
+            return True
+        lane = arguments[:1] if action.component.each is not None else ()
+        try:
+            return bool(self._call(runs_when, lane))
+        except Disabled:
+            return False
+        finally:
+            self._drafts.reset()
+
+    def _run_branch(
+        self, action: Action[Any], arguments: tuple[Any, ...], row: str, outcomes: list[Outcome], exhausted: list[str]
+    ) -> None:
+        recorder, enabled, returned = self.recorder, True, None
+        try:
+            returned = self._call(action.function, arguments)
+        except (Disabled, PoolExhausted) as stop:
+            enabled = False
+            if self.stops is not None:
+                self.stops.append(stop)
+        self._checked(self._drafts.refuse_changed_sources)
+        self.schema.foreign.refuse_changes(self._before.row or "", recorder.who, action.function)
+        went_on = enabled and recorder.part_is_empty  # the function swallowed it, for example with a bare `except:`
+        if recorder.part is not None and (recorder.indivisible or went_on):
+            raise IndivisibleError(recorder.who)
+        if recorder.is_of_other_part:
+            return
+        if recorder.exhausted:  # also if the function swallowed it, for example with a bare `except:`
+            if recorder.exhausted not in exhausted:
+                exhausted.append(recorder.exhausted)
+            return
+        if not enabled:
+            return
+        if returned is not None or action.has_result:
+            returned = result_of(action, returned, recorder)
+        self._checked(self._drafts.commit)
+        refuse_writes_to_deleted(self.schema, self._before)
+        refuse_open_latches(self.schema, recorder)
+        self.declared_writes.refuse_others(recorder.writes, action, arguments, recorder.who)
+        outcome = outcome_of(self.schema, recorder, returned)
+        if not recorder.comparisons.allows(row, outcome.writes):
+            return
+        outcomes.append(outcome)
+        if recorder.tracks_lines:
+            self.schema.check_types(outcome.writes, recorder.lines, recorder.who)
+
+    def _call(self, function: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
+        try:
+            try:
+                return self._called(function)(self._view, *arguments)
+            finally:
+                self._raise_caught()
+        except SpecError as error:
+            raise self._named(error) from error
+        except (Exception, SystemExit) as error:
+            raise UserCodeError(self.recorder.who, error, at(line_of(error))) from error
+
+    def _raise_caught(self) -> None:
+        """Raise the first error of the language again, in case the function has caught it."""
+        if self.recorder.language_errors:
+            raise self.recorder.language_errors[0]
+
+    def _checked(self, check: Callable[[], None]) -> None:
+        try:
+            check()
+        except SpecError as error:
+            raise self._named(error) from error
+
+    def _called(self, function: Callable[..., Any]) -> Callable[..., Any]:
+        """The function to call: the given one, or a recompiled version of it."""
+        recompiled = self.purity.replacements.get(function)
+        if recompiled is None and self.pushdown:
+            recompiled = self._with_pushdown[function] = self._with_pushdown.get(function) or with_pushdown(function)
+        return recompiled or function
+
+    def _named(self, error: SpecError) -> SpecError:
+        """The error with the step or property in front and the line behind, unless they are already there."""
+        who, text = self.recorder.who, str(error)
+        where = "" if "\n  at " in text else at(line_of(error))
+        return type(error)((text if text.startswith(who) else f"{who}: {text}") + where)
+
+    def _evaluation(self, outcomes: list[Outcome], exhausted: list[str]) -> Evaluation:
+        recorder = self.recorder
+        guard = recorder.comparisons.finish(recorder.reads, recorder.folds)
+        folds = recorder.recorded_folds()
+        reads = tuple(recorder.reads) if folds is None else folds.all_reads()
+        return Evaluation(reads, with_unique_labels(outcomes), recorder.soft_reads, tuple(exhausted), folds, guard)
+
+    # ---------------------------------------------------------------- properties
+    def judge(
+        self,
+        prop: Property[Any],
+        arguments: tuple[Any, ...],
+        row: str,
+        after: str | None = None,
+        step: StepInfo | None = None,
+    ) -> Judgement:
+        """Evaluate a property on a row, or on a pair of rows for a step property."""
+        evaluate = partial(self._judge, prop, arguments, row, after, step)
+        return self.purity.evaluate(prop.function, prop.name, evaluate, Judgement.verdict)
+
+    def _judge(
+        self, prop: Property[Any], arguments: tuple[Any, ...], row: str, after: str | None, step: StepInfo | None
+    ) -> Judgement:
+        recorder = self.recorder
+        recorder.begin(prop.name, may_write=False)
+        self._before.row, self._after.row = row, after
+        views: tuple[Any, ...] = (self._view,)
+        info = None
+        if prop.kind == "step":
+            if self._after_view is None:
+                self._after_view = make_node(self.schema.root, self._after, self._drafts).view
+            views = (self._view, self._after_view)
+            if prop.wants_step:
+                info, arguments = step, prop.with_step_info(arguments, step)
+        try:
+            with recording(recorder):
+                made = self._called(prop.function)(*views, *arguments)
+                judgement = self._response(prop, made) if prop.kind in RESPONSES else self._claims(prop, made, info)
+                self._raise_caught()
+                return judgement
+        except SpecError as error:
+            raise self._named(error) from error
+        except Disabled:
+            raise SpecError(
+                f"{prop.name} calls require(), which only actions may do.\n  write `if`, and yield no claim"
+            ) from None
+        except (Exception, SystemExit) as error:
+            raise UserCodeError(prop.name, error, at(line_of(error))) from error
+        finally:
+            self._drafts.reset()
+            self._before.row = self._after.row = None
+
+    def _response(self, prop: Property[Any], made: Any) -> Judgement:
+        if not isinstance(made, Whenever):
+            raise SpecError(f"{prop.name} returned {made!r}.\n  a {prop.kind} property returns Whenever(given, then)")
+        return Judgement(self.recorder.all_reads(), (), made, self.recorder.recorded_folds())
+
+    def _claims(self, prop: Property[Any], made: Any, step: StepInfo | None) -> Judgement:
+        if made is None or isinstance(made, (bool, Claim)):
+            message = f"{prop.name} returned {made!r}.\n"
+            raise SpecError(message + "  a property yields its clauses: yield claim(condition, 'what it says', who)")
+        claims: list[tuple[Claim, tuple[int, ...]]] = []
+        known, texts = 0, dict[str, int]()
+        for clause in _yielded(prop, made):
+            if not isinstance(clause, Claim):
+                message = f"{prop.name} yields {clause!r}.\n"
+                raise SpecError(message + "  write yield claim(condition, 'what it says', who)")
+            reads = self.recorder.all_reads()
+            claims.append((_numbered(clause, texts) if prop.kind == "reachable" else clause, reads[known:] or reads))
+            known = len(reads)
+        if (errors := self.recorder.language_errors) and not all(made.holds for made, _ in claims):
+            errors[:] = [error for error in errors if not isinstance(error, DroppedClaimError)]  # `if c: yield c`
+        unchanged = self.recorder.unchanged if prop.kind == "step" else NO_SLOTS
+        folds = self.recorder.recorded_folds()
+        return Judgement(self.recorder.all_reads(), tuple(claims), None, folds, unchanged, step)

@@ -1,0 +1,109 @@
+"""Actions and properties with their arguments, and the steps that actions take."""
+
+from __future__ import annotations
+
+import enum
+from functools import cached_property
+from typing import TYPE_CHECKING, Any
+
+from clusterproof.claims import Property, StepInfo
+from clusterproof.data_classes import frozen
+from clusterproof.fairness import Fairness
+from clusterproof.runtime.action_parts import ActionPart
+
+if TYPE_CHECKING:
+    from clusterproof.components import Action
+
+
+def text_of(value: object) -> str:
+    """Format a value for steps and differences."""
+    if isinstance(value, enum.Enum):
+        return str(value.value) if isinstance(value.value, str) else value.name.lower()
+    if value is None:
+        return "-"
+    if isinstance(value, bool):
+        return "true" if value else "false"
+    return str(value)
+
+
+@frozen(kw_only=True, eq=False)
+class Instance:
+    """An action with its arguments. Fairness is promised for each instance."""
+
+    number: int
+    action: Action[Any] | None
+    """The action; None for the clock."""
+    component: str
+    name: str
+    arguments: tuple[Any, ...] = ()
+    lane: str = ""
+    """The component with its id if it has one, such as "kubelet[n1]"."""
+    fault: bool = False
+    urgent: bool = False
+    last: bool = False
+    """Whether it runs only when no other urgent step is possible."""
+    queued: bool = False
+    """Whether it also waits for earlier instances with this flag, because their order makes no difference."""
+    only: frozenset[int] | None = None
+    """If set, its steps change only these slots, whatever the action writes."""
+    fairness: Fairness | None = None
+    budget_slot: int = -1
+    """The slot with the rest of its action's budget; -1 if there is no limit."""
+    deadline_slot: int = -1
+    """The slot with the rest of `within_seconds`; -1 if there is no deadline."""
+    part: ActionPart | None = None
+    """Evaluate only this part of the action: see `spec/runtime/action_parts.py`."""
+
+    def __str__(self) -> str:
+        return self._text
+
+    @cached_property
+    def _text(self) -> str:
+        shown = self.arguments[1:] if self.lane != self.component else self.arguments
+        return f"{self.lane}.{self.name}({', '.join(map(text_of, shown))})"
+
+    @cached_property
+    def info(self) -> StepInfo:
+        """The step as step properties see it."""
+        return StepInfo(component=self.component, action=self.name, arguments=self.arguments, fault=self.fault)
+
+
+@frozen(kw_only=True, eq=False)
+class PropertyInstance:
+    """A property with the object that it is about."""
+
+    prop: Property[Any]
+    arguments: tuple[Any, ...] = ()
+    object_name: str = ""
+
+    @property
+    def key(self) -> tuple[str, str]:
+        """The names of the property and of the object, which several claims may share."""
+        return self.prop.name, self.object_name
+
+
+@frozen
+class Step:
+    """A step from a row."""
+
+    instance: Instance
+    label: str
+    """The choices and the result."""
+    row: str
+    """The next row."""
+    raw: str
+    """The next row before serial numbers are renumbered and deadlines updated. Step properties see this one."""
+    marks: tuple[str, ...] = ()
+
+
+@frozen
+class Steps:
+    """All steps from a row."""
+
+    steps: list[Step]
+    stuttering: int
+    """The number of outcomes that changed nothing."""
+    exhausted: tuple[str, ...]
+    """The pools without a free id."""
+    beyond: bool = False
+    """Whether the row violates the state constraint, so that its steps were not computed."""

@@ -1,0 +1,102 @@
+"""Finds out from the source whether the argument of `require` is optional. Then 0 and "" are not ambiguous."""
+
+from __future__ import annotations
+
+import ast
+import dis
+import inspect
+import linecache
+import typing
+from collections.abc import Iterator
+from functools import lru_cache
+from types import CodeType, FrameType
+from typing import Any
+
+from clusterproof.containers import Map
+from clusterproof.runtime.declared_types import alternatives
+from clusterproof.runtime.records import hints_of_fields, is_named_tuple, types_in
+from clusterproof.state_class import is_state_class
+
+_FUNCTIONS = (ast.FunctionDef, ast.Lambda)
+
+
+def is_optional(caller: FrameType, state_class: Any) -> bool:
+    """Whether the declared type of the argument of the running call allows None. False if this is unknown."""
+    return _is_optional(caller.f_code, caller.f_code.co_filename, caller.f_lasti, state_class)
+
+
+@lru_cache(maxsize=4096)
+def _is_optional(code: CodeType, file: str, offset: int, state_class: Any) -> bool:
+    running = [each for each in dis.get_instructions(code) if each.offset <= offset][-1].positions
+    try:
+        module = ast.parse("".join(linecache.getlines(file, getattr(inspect.getmodule(code), "__dict__", None))))
+    except SyntaxError:  # the file was changed meanwhile
+        return False
+    end = None if running is None else (running.end_lineno, running.end_col_offset)
+    for function in reversed([node for node in ast.walk(module) if isinstance(node, _FUNCTIONS)]):  # inner ones first
+        for call in ast.walk(function):
+            if isinstance(call, ast.Call) and (call.end_lineno, call.end_col_offset) == end and len(call.args) == 1:
+                hints = list(_Types(module, function, state_class).of(call.args[0]))
+                return bool(hints) and all(type(None) in alternatives(hint) for hint in hints)
+    return False
+
+
+class _Types:
+    """Infers the possible types of an expression, only to tell whether they allow None. Any means unknown."""
+
+    def __init__(self, module: ast.Module, function: ast.AST, state_class: Any) -> None:
+        self._module, self._function, self._followed = module, function, set[str]()
+        records = (each for each in types_in(state_class) if is_state_class(each) or is_named_tuple(each))
+        self._fields = [pair for record in records for pair in hints_of_fields(record).items()]
+
+    def of(self, node: ast.AST | None) -> Iterator[Any]:
+        if isinstance(node, ast.Attribute):  # of every field with this name
+            yield from [hint for name, hint in self._fields if name == node.attr] or [Any]
+        elif isinstance(node, ast.Subscript):
+            yield from (_entry(hint) for hint in self.of(node.value))
+        elif isinstance(node, ast.Name):
+            yield from self._of_name(node.id)
+        elif isinstance(node, ast.Call):
+            yield from self._of_call(node)
+        else:
+            yield Any
+
+    def _of_name(self, name: str) -> Iterator[Any]:
+        if name in self._followed:  # as in x = require(x)
+            return
+        self._followed.add(name)
+        nodes = list(ast.walk(self._function))
+        values = {id(each): node.value for node in nodes if isinstance(node, ast.Assign) for each in node.targets}
+        declared = [node.annotation for node in nodes if isinstance(node, ast.arg) and node.arg == name]
+        declared += [n.annotation for n in nodes if isinstance(n, ast.AnnAssign) and ast.unparse(n.target) == name]
+        yield from map(_written, declared)
+        for node in () if declared else nodes:
+            if isinstance(node, ast.Name) and node.id == name and isinstance(node.ctx, ast.Store):
+                yield from self.of(values.get(id(node)))
+
+    def _of_call(self, call: ast.Call) -> Iterator[Any]:
+        name = getattr(call.func, "id", getattr(call.func, "attr", ""))
+        defined = [node for node in ast.walk(self._module) if isinstance(node, ast.FunctionDef) and node.name == name]
+        defaults = [*call.args[1:], *(each.value for each in call.keywords if each.arg == "default")]
+        if defined:
+            yield from (_written(each.returns) for each in defined)
+        elif name == "require" and call.args:
+            yield from self.of(call.args[0])
+        elif name in ("get", "next", "min", "max"):
+            yield _written(defaults[-1]) if defaults else None if name == "get" else Any
+        else:
+            yield Any
+
+
+def _entry(hint: Any) -> Any:
+    """The type of `x[...]`."""
+    origin, arguments = typing.get_origin(hint), typing.get_args(hint)
+    return arguments[1] if origin is Map else arguments[0] if origin is tuple and arguments[1:] == (...,) else Any
+
+
+def _written(node: ast.AST | None) -> Any:
+    """None for an annotation or a default that allows None, else Any."""
+    if isinstance(node, ast.BinOp):
+        return None if None in (_written(node.left), _written(node.right)) else Any
+    text = "" if node is None else ast.unparse(node)
+    return None if text == "None" or text.removeprefix("typing.").startswith("Optional[") else Any

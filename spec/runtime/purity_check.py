@@ -1,0 +1,96 @@
+"""Finds functions that depend on more than the state, by their source and by repeated calls."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any, TypeVar
+
+import attrs
+from attrs import field
+
+from clusterproof.claims import claim
+from clusterproof.data_classes import define
+from clusterproof.errors import SpecError, UserCodeError, impure
+from clusterproof.linearizability import answered, called, linearizable
+from clusterproof.runtime.external_inputs import external_inputs_of, is_built_in
+from clusterproof.runtime.set_orders import in_other_orders
+from clusterproof.state_class import evolve
+
+T = TypeVar("T")
+Function = Callable[..., Any]
+
+FIRST_REPEATS = 7
+"""The number of repeats of a function's first evaluation, so that a random result is almost certainly noticed."""
+
+MAX_REPEATED = 12
+"""The first evaluations of each function are repeated, up to this many."""
+
+MAX_REORDERED = 500
+"""If a function uses sets, up to this many evaluations are repeated with the sets in other orders."""
+
+
+@define(eq=False)
+class PurityCheck:
+    """Repeats the first evaluations of each function of a system, and compares the results."""
+
+    replacements: dict[Function, Function] = field(init=False, factory=dict)
+    """The version of a function that the evaluator must call while its sets are reordered."""
+    _evaluated: dict[Function, int] = field(init=False, factory=dict)
+
+    def evaluate(self, function: Function, who: str, evaluate: Callable[[], T], summary: Callable[[T], object]) -> T:
+        """Return the result of `evaluate`, after checking that repeated calls agree. Built-in functions run once.
+
+        summary: extracts the part of a result that must not depend on the order of a set.
+
+        Raises ImpureError for a function whose results differ.
+        """
+        before = self._evaluated.get(function, 0)
+        if before >= MAX_REORDERED:
+            return evaluate()
+        if not before and is_built_in(function):
+            self._evaluated[function] = MAX_REORDERED
+            return evaluate()
+        found = evaluate()
+        if not before:
+            _refuse_mistakes_in_source(function, who)
+        self._evaluated[function] = before + 1
+        if before < MAX_REPEATED and any(evaluate() != found for _ in range(1 if before else FIRST_REPEATS)):
+            raise impure(who)
+        for recompiled in in_other_orders(function):
+            self.replacements[function] = recompiled
+            try:
+                other = found
+                with suppress(SpecError, UserCodeError):
+                    other = evaluate()
+            finally:
+                del self.replacements[function]
+            if summary(other) != summary(found):
+                raise impure(who, "depends on the order of a set")
+        return found
+
+
+def _refuse_mistakes_in_source(function: Function, who: str) -> None:
+    inputs = external_inputs_of(function)
+    if inputs.nondeterministic:
+        raise impure(who, f"calls {inputs.nondeterministic}")
+    if inputs.exact_type:
+        message = f"{who}: {inputs.exact_type} does not recognise a record of the state.\n"
+        raise SpecError(message + "  write isinstance(...)")
+    if inputs.unused:
+        message = f"{who}: the statement `{inputs.unused}` has no effect.\n"
+        raise SpecError(message + "  write an assignment, require(...) or yield claim(...)")
+    for callee in inputs.discarded:
+        if instead := _use_of_result(callee):
+            message = f"{who}: the result of {callee.__name__}(...) is not used, so the call has no effect.\n"
+            raise SpecError(f"{message}  {instead}")
+
+
+def _use_of_result(callee: Function) -> str:
+    """Say how to use the result of a function that has no other effect; empty for other functions."""
+    if callee in (claim, linearizable) or inspect.isgeneratorfunction(callee):
+        return "in a property, write yield claim(...) or yield from other(...)"
+    if callee in (evolve, attrs.evolve, called, answered):
+        return "assign it to a field of the state"
+    return "write def instead of async def" if inspect.iscoroutinefunction(callee) else ""

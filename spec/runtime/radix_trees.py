@@ -1,0 +1,62 @@
+"""Decision trees whose nodes read several slots at once, for callers that look up whole rows.
+
+A function of ten pods reads hundreds of slots, and few of their values decide which slot it reads next. So a node has
+all slots up to the next such decision. This takes a fraction of the time and memory of one node for each slot.
+"""
+
+from __future__ import annotations
+
+from operator import itemgetter
+from typing import Any
+
+from clusterproof.runtime.decision_trees import contradiction
+
+Tree = Any
+"""An inner node is (getter of its slots, {characters: subtree}, slots), a leaf is a result, and None is unknown."""
+
+
+def find(tree: Tree, row: str) -> Any:
+    """The result for a row; None if it is unknown."""
+    while tree.__class__ is tuple:
+        tree = tree[1].get(tree[0](row))
+    return tree
+
+
+def insert(tree: Tree, reads: tuple[int, ...], row: str, leaf: Any, who: str) -> Tree:
+    """Add the result for a row to a tree, and return the root.
+
+    reads: the slots that the function read, in order.
+    who: the name of the function, for the error.
+
+    Raises ImpureError if the function behaved differently on a row with the same values.
+    """
+    top: dict[object, Tree] = {None: tree}
+    children, values, done, node = top, None, 0, tree
+    while node.__class__ is tuple:
+        slots = reads[done : done + len(node[2])]
+        if slots != node[2]:
+            common = next((place for place, slot in enumerate(slots) if slot != node[2][place]), len(slots))
+            if not common:
+                raise contradiction(who, "read")
+            node = children[values] = _split(node, common)
+        children, values, done = node[1], node[0](row), done + len(node[2])
+        node = children.get(values)
+    rest = reads[done:]
+    if node is not None and (rest or node != leaf):
+        raise contradiction(who, "read" if rest else "did")
+    if rest:
+        read = itemgetter(*rest)
+        leaf = read, {read(row): leaf}, rest
+    children[values] = leaf
+    return top[None]
+
+
+def _split(node: Tree, count: int) -> Tree:
+    """Split a node in two levels, so that the first reads only `count` of its slots."""
+    _, children, slots = node
+    first, rest = slots[:count], slots[count:]
+    of_first, of_rest, read_rest = itemgetter(*range(count)), itemgetter(*range(count, len(slots))), itemgetter(*rest)
+    between: dict[object, Tree] = {}
+    for values, child in children.items():
+        between.setdefault(of_first(values), (read_rest, {}, rest))[1][of_rest(values)] = child
+    return itemgetter(*first), between, first

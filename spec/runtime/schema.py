@@ -1,0 +1,365 @@
+"""The slots of a state class, and states as rows.
+
+A *row* is a string with one character for each slot: character i stands for the i-th value that was ever stored in that
+slot. Rows are small, hash fast, and can be compared like states.
+"""
+
+from __future__ import annotations
+
+import copy
+import sys
+import typing
+from collections.abc import Iterable, Iterator, Mapping
+from itertools import compress, count
+from operator import ne
+from typing import Any
+
+import attrs
+
+from clusterproof.containers import Map, SetOf, Table
+from clusterproof.data_classes import frozen
+from clusterproof.errors import SpecError
+from clusterproof.runtime.declared_types import DeclaredTypes
+from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.foreign_objects import ForeignObjects
+from clusterproof.runtime.ordered_sets import OrderedSet, ordered, sort_key
+from clusterproof.runtime.plain_values import plain_identity
+from clusterproof.runtime.records import everything_in, hints_of_fields, identity_of, refuse_lookalikes, types_in
+from clusterproof.runtime.serial_numbers import SerialNumber, SerialText
+from clusterproof.runtime.shapes import Kind, Shape, assign, short_text
+from clusterproof.runtime.slot_roles import Role, id_type_of, role_of
+from clusterproof.state_class import display_name, is_state_class
+from clusterproof.values import Latch, Timer, is_fresh
+
+_PIECE = 64
+"""The number of characters that `differing_slots` compares at once."""
+
+_FEW_WRITES = 8
+"""`patch` replaces up to this many characters one by one, which is faster than building a list."""
+
+
+@frozen(kw_only=True)
+class Slot:
+    """One scalar of the state."""
+
+    number: int
+    path: str
+    """The path in Python, such as "pods[web-0].node"."""
+    object_name: str = ""
+    """The user's name of the object, such as "Pod/web-0"."""
+    field_path: str = ""
+    """The user's name of the field, such as ".spec.nodeName"."""
+    role: Role = "value"
+    id_type: Any = None
+    """The id type that the slot contains or is about, if any."""
+    hint: Any = None
+    """The type of the field."""
+
+
+class Schema:
+    """The slots of a state class for fixed sets of ids, and the values that each slot has taken."""
+
+    def __init__(self, initial: Any) -> None:
+        self.slots: list[Slot] = []
+        self.presence_slots: list[int] = []
+        """For each slot: the presence slot of its object in a Table, or -1."""
+        self.decode: list[list[Any]] = []
+        """For each slot: its values, by the code of their character."""
+        self.visible: list[list[Any]] = []
+        """The same values as functions see them. They differ only for serial numbers."""
+        self._encode: list[dict[Any, str]] = []
+        self.universes: dict[Any, tuple[Any, ...]] = {}
+        """The ids of each id type."""
+        self.ambiguous: set[Any] = set()
+        """The id types whose collections have different ids."""
+        self.latches: set[int] = set()
+        self.types = DeclaredTypes()
+        self.foreign = ForeignObjects()
+        self._presence_slot = -1
+        self.ids_in: dict[int, set[Any]] = {}
+        """For each slot with the role "value": the id types in its type hint."""
+        self.split: dict[int, dict[Any, int]] = {}
+        """For the slot of each split set: the slots of its members."""
+        self.joined: dict[tuple[int, str], str] = {}
+        """A cache from (slot of a split set, characters of its members) to the character of the whole set."""
+        if not is_state_class(type(initial)):
+            raise SpecError(_no_state(initial))
+        self.root = self._object(type(initial), initial, path="", object_name="", field_path="")
+        self._link_references()
+
+    # ---------------------------------------------------------------- values <-> characters
+    def encode(self, slot: int, value: Any) -> str:
+        """The character that stands for a value in a slot."""
+        codes = self._encode[slot]
+        plain = plain_identity(value)
+        key = plain or identity_of(value)
+        try:
+            code = codes.get(key)
+        except TypeError:
+            where, kind = self.slots[slot].path, type(value).__name__
+            message = f"{where} contains a {kind}, which could change later.\n"
+            raise SpecError(message + "  store a tuple or a frozenset, or declare a Map, Table or SetOf") from None
+        if code is None:
+            if not plain and (isinstance(value, SerialText) or _holds_serial(value)):
+                message = (
+                    f"{self.slots[slot].path}: a serial number inside of a {type(value).__name__} is not renumbered.\n"
+                )
+                raise SpecError(message + "  store it in a field of its own, annotated HeldSerial")
+            if not plain and self.slots[slot].role == "value" and _holds_timer(value):
+                message = f"{self.slots[slot].path} holds a timer that would never run out.\n"
+                raise SpecError(message + "  store it in a field of its own, annotated Timer")
+            if len(codes) > sys.maxunicode:
+                message = f"{self.slots[slot].path} has taken more than a million values.\n"
+                raise SpecError(message + "  limit it, e.g. min(n + 1, 3), or make it a Serial")
+            code = codes[key] = chr(len(codes))
+            self.decode[slot].append(value if plain else ordered(value))
+            if not plain:
+                self.foreign.watch(slot, code, self.slots[slot].path, value)
+            if self.visible[slot] is not self.decode[slot]:
+                self.visible[slot].append(None if value is None else self._serial(self.slots[slot], value))
+        return code
+
+    def _serial(self, slot: Slot, rank: int) -> SerialNumber:
+        """A serial number as functions see it. Even ranks are those that no HeldSerial holds; see `renumbering`."""
+        number = SerialNumber(rank)
+        if slot.role == "serial" and rank % 2 == 0 and not is_built_in(self.root.cls):
+            number.unheld_in = slot.path
+        return number
+
+    def check_types(self, writes: Iterable[tuple[int, str]], lines: Mapping[int, str], otherwise: str) -> None:
+        """Add warnings for values outside the type of their field.
+
+        lines: the line that assigned each slot.
+        otherwise: the place to name for the other slots.
+        """
+        written = dict(writes)
+        if self.types.checked.issuperset(written.items()):
+            return
+        for slot, character in written.items():
+            if (slot, character) in self.types.checked:
+                continue
+            entry = self.presence_slots[slot]
+            if entry not in written or self.decode[entry][ord(written[entry])]:  # else its object does not exist
+                self.types.checked.add((slot, character))
+                value = self.decode[slot][ord(character)]
+                self.types.check(slot, self.slots[slot].path, value, lines.get(slot) or otherwise)
+
+    def value_at(self, row: str, slot: int) -> Any:
+        """The value of one slot of a row."""
+        if slot in self.split:
+            return OrderedSet(member for member, inner in self.split[slot].items() if self.value_at(row, inner))
+        return self.decode[slot][ord(row[slot])]
+
+    def row(self, value: Any) -> str:
+        """The row of a state. Raises SpecError if its ids differ from those of the schema."""
+        written: dict[int, Any] = {}
+        assign(self.root, value, written)
+        return "".join(self.encode(slot, written[slot]) for slot in range(len(written)))
+
+    def state(self, row: str, shape: Shape | None = None) -> Any:
+        """The state (or the part below `shape`) of a row."""
+        shape = shape or self.root
+        if shape.kind == "scalar":
+            return self.value_at(row, shape.slot)
+        if shape.kind == "object":
+            return shape.cls(**{name: self.state(row, child) for name, child in shape.children.items()})
+        if shape.kind == "map":
+            return Map({key: self.state(row, child) for key, child in shape.children.items()})
+        if shape.kind == "table":
+            present = {
+                k: self.state(row, child) for k, child in shape.children.items() if self.value_at(row, child.slot)
+            }
+            return Table(shape.children, present)
+        return SetOf(shape.children, [key for key, child in shape.children.items() if self.value_at(row, child.slot)])
+
+    # ---------------------------------------------------------------- split sets
+    def with_split(self, members: Mapping[int, Iterable[Any]]) -> Schema:
+        """A copy of the schema in which some frozensets have a slot for each of these members; see `split_sets`."""
+        schema = copy.copy(self)
+        for name in ("slots", "presence_slots", "decode", "visible", "_encode"):
+            setattr(schema, name, [*getattr(self, name)])  # the values of a slot stay common to both
+        schema.split, schema.joined = {}, {}
+        for slot, known in members.items():
+            path, schema.split[slot] = self.slots[slot].path, {}
+            for member in sorted(known, key=sort_key):
+                inner = schema.split[slot][member] = schema.add_slot(path=f"{path}[{member}]", role="member")
+                schema.encode(inner, False)
+                schema.encode(inner, True)
+        return schema
+
+    def split_row(self, row: str) -> str:
+        """Convert a row of the unsplit schema to a row of this one."""
+        there = {slot: self.decode[slot][ord(row[slot])] for slot in self.split}
+        inner = (self.encode(s, m in there[slot]) for slot, members in self.split.items() for m, s in members.items())
+        return "".join((*(("\0" if slot in there else c) for slot, c in enumerate(row)), *inner))
+
+    def joined_row(self, row: str) -> str:
+        """Convert a row of this schema to a row of the unsplit one."""
+        end = len(self.slots) - sum(map(len, self.split.values()))
+        characters = list(row[:end])
+        for slot, members in self.split.items():
+            flags, end = row[end : end + len(members)], end + len(members)
+            if (slot, flags) not in self.joined:
+                self.joined[slot, flags] = self.encode(slot, OrderedSet(compress(members, flags.encode())))
+            characters[slot] = self.joined[slot, flags]
+        return "".join(characters)
+
+    # ---------------------------------------------------------------- building
+    def add_slot(self, **description: Any) -> int:
+        """Append a slot and return its number."""
+        number = len(self.slots)
+        self.slots.append(Slot(number=number, **description))
+        self.presence_slots.append(self._presence_slot)
+        self.decode.append([])
+        self.visible.append([] if description.get("role") in ("serial", "held serial") else self.decode[-1])
+        self._encode.append({})
+        return number
+
+    def _object(self, cls: Any, value: Any, *, path: str, object_name: str, field_path: str) -> Shape:
+        shape = Shape(kind="object", path=path, object_name=object_name, field_path=field_path, cls=cls)
+        hints = hints_of_fields(cls)
+        for attribute in attrs.fields(cls):
+            name = attribute.name
+            inner = _default(attribute) if value is None else getattr(value, name)
+            shown = display_name(attribute)
+            dotted = f"{path}.{name}" if path else name
+            shape.children[name] = self._shape(inner, hints[name], dotted, object_name, field_path, shown or f".{name}")
+        return shape
+
+    def _shape(self, value: Any, hint: Any, path: str, object_name: str, field_path: str, shown: str) -> Shape:
+        if typing.get_origin(hint) in (Map, Table, SetOf):
+            if value is None:
+                message = f"{path}: its ids are unknown.\n"
+                raise SpecError(message + "  give the field a default, e.g. SetOf(ids)")
+            return self._collection(value, hint, path, object_name, field_path, shown)
+        if is_state_class(hint) and not object_name:
+            return self._object(hint, value, path=path, object_name=shown.lstrip("."), field_path="")
+        if is_state_class(hint):
+            return self._object(hint, value, path=path, object_name=object_name, field_path=field_path + shown)
+        role = role_of(hint, value, path)
+        refuse_lookalikes(hint, path)
+        slot = self.add_slot(
+            path=path,
+            object_name=object_name,
+            field_path=field_path + shown,
+            role=role,
+            id_type=id_type_of(hint),
+            hint=hint,
+        )
+        self.types.hints[slot] = hint
+        if hint == Latch:
+            self.latches.add(slot)
+        if role == "value":
+            self.ids_in[slot] = {part for part in types_in(hint) if isinstance(part, typing.NewType)}
+        return Shape(kind="scalar", path=path, slot=slot)
+
+    def _collection(self, value: Any, hint: Any, path: str, object_name: str, field_path: str, shown: str) -> Shape:
+        given: object = value
+        if not isinstance(given, (Map, SetOf)):
+            name = typing.get_origin(hint).__name__
+            form = {"Map": "Map({a: 0, b: 0})", "Table": "Table(ids)", "SetOf": "SetOf(ids)"}[name]
+            raise SpecError(f"{path} must be a {name}, not {short_text(value)}.\n  write e.g. {form}")
+        kind: Kind = "table" if isinstance(value, Table) else "map" if isinstance(value, Map) else "set"
+        key_type, *of = typing.get_args(hint)
+        keys = value.ids if isinstance(value, Table) else value.universe if isinstance(value, SetOf) else tuple(value)
+        known = self.universes.get(key_type)
+        if not known:
+            self.universes[key_type] = keys
+        elif keys and known != keys:  # an empty collection does not define the ids of its type
+            self.ambiguous.add(key_type)  # two sets of ids: a parameter of this type needs System(domains=...)
+        shape = Shape(kind=kind, path=path, object_name=object_name, field_path=field_path + shown, key_type=key_type)
+        for key in keys:
+            place = f"{path}[{key}]"
+            named, below = (
+                (object_name, f"{field_path}{shown}[{key}]")
+                if object_name
+                else (f"{shown.lstrip('.')}/{key}".lstrip("/"), "")
+            )
+            if kind == "set":
+                slot = self.add_slot(
+                    path=place, object_name=named, field_path=below or ".member", role="member", id_type=key_type
+                )
+                shape.children[key] = Shape(kind="scalar", path=place, slot=slot)
+                shape.members[key] = slot
+            elif kind == "map":
+                shape.children[key] = self._shape(value[key], of[0], place, named, below, "")
+            else:
+                shape.children[key] = self._entry(value.get(key), of[0], place, named, below)
+        return shape
+
+    def _entry(self, value: Any, cls: Any, path: str, object_name: str, field_path: str) -> Shape:
+        if not is_state_class(cls):
+            raise SpecError(
+                f"{path}: a Table holds @state objects, not {cls}.\n  write a Map, or a SetOf for yes and no"
+            )
+        presence = self.add_slot(path=path, object_name=object_name, field_path=field_path, role="presence")
+        around, self._presence_slot = self._presence_slot, presence
+        shape = self._object(cls, value, path=path, object_name=object_name, field_path=field_path)
+        shape.slot, self._presence_slot = presence, around
+        return shape
+
+    def _link_references(self) -> None:
+        """Find the slots that prevent the reuse of each id of a Table."""
+        holders: dict[Any, list[int]] = {}
+        about: dict[tuple[Any, Any], list[int]] = {}
+        tables = []
+        for shape in self.root.walk():
+            if shape.kind in ("table", "set"):
+                for key, child in shape.children.items():
+                    about.setdefault((shape.key_type, key), []).append(child.slot)
+            if shape.kind == "table":
+                tables.append(shape)
+            for id_type in self.ids_in.get(shape.slot, ()) if shape.kind == "scalar" else ():
+                holders.setdefault(id_type, []).append(shape.slot)
+        for table in tables:
+            for key, entry in table.children.items():
+                inside = {below.slot for below in entry.walk()}
+                yes_no = [(s, False) for s in about[table.key_type, key] if s not in inside]
+                named = [(s, True) for s in holders.get(table.key_type, ()) if s not in inside]
+                entry.references = tuple(yes_no + named)
+
+
+def _no_state(initial: object) -> str:
+    """The message for an initial state that is no object of a state class."""
+    name = initial.__name__ if isinstance(initial, type) else type(initial).__name__
+    if isinstance(initial, type) and is_state_class(initial):
+        return f"{name} is a class, not a state.\n  write System({name}(...), ...)"
+    if type(initial).__module__ == "builtins" and not isinstance(initial, type):
+        return f"{short_text(initial)} is no state.\n  write a class with @state above it, and System(State(...), ...)"
+    return f"{name} is no state class.\n  write @state above class {name}"
+
+
+def _holds_serial(value: Any) -> bool:
+    """Whether a value holds a serial number, as functions read them, or `fresh`."""
+    return any(isinstance(part, SerialNumber) or is_fresh(part) for part in everything_in(value) if part is not value)
+
+
+def _holds_timer(value: Any) -> bool:
+    return any(isinstance(part, Timer) and part.seconds for part in everything_in(value))
+
+
+def _default(attribute: attrs.Attribute[Any]) -> Any:
+    default: Any = attribute.default
+    if isinstance(default, attrs.Factory):  # type: ignore[arg-type]
+        return None if default.takes_self else default.factory()
+    return None if default is attrs.NOTHING else default
+
+
+def patch(row: str, writes: tuple[tuple[int, str], ...]) -> str:
+    """The row with some characters replaced."""
+    if len(writes) <= _FEW_WRITES:
+        for slot, character in writes:
+            row = f"{row[:slot]}{character}{row[slot + 1 :]}"
+        return row
+    characters = list(row)
+    for slot, character in writes:
+        characters[slot] = character
+    return "".join(characters)
+
+
+def differing_slots(before: str, after: str) -> Iterator[int]:
+    """The slots in which two rows differ, in order. Long rows are compared piece by piece."""
+    for start in range(0, len(before), _PIECE):
+        old, new = before[start : start + _PIECE], after[start : start + _PIECE]
+        if old != new:
+            yield from compress(count(start), map(ne, old, new))
