@@ -8,43 +8,43 @@ from typing import Any
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.application_drill import (
+from clusterproof.checker.drill.fixes.application_drill import (
     ApplicationResult,
     Setting,
     application_result,
     with_slow_starts,
 )
-from clusterproof.checker.drill.applications.addresses import Address
-from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.checker.drill.cluster_drill import ClusterResult, Sampling, drill_cluster, with_scenes
-from clusterproof.checker.drill.confirmation import confirmed
-from clusterproof.checker.drill.coverage import Coverage
-from clusterproof.checker.drill.events import Event
+from clusterproof.checker.drill.fixes.confirmation import confirmed
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
 from clusterproof.checker.drill.fixes.shared_quotas import with_room_for_all
+from clusterproof.checker.drill.fixes.trials import with_fixes
+from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.causes import with_remaining_outages
+from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Sampling, drill_cluster, with_scenes
 from clusterproof.checker.drill.outcomes.dependents import results_with_dependencies
 from clusterproof.checker.drill.outcomes.entry_points import with_entry_points
 from clusterproof.checker.drill.outcomes.excuses import shown_events, with_excuses, with_only
 from clusterproof.checker.drill.outcomes.merging import INTERRUPTED
-from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.outcomes.subjects import subjects_of
-from clusterproof.checker.drill.parallel import Runner
+from clusterproof.checker.drill.plan.addresses import Address
+from clusterproof.checker.drill.plan.coverage import Coverage
+from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.report.answers import drill_answers
-from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.drill.simulation.cluster import DrilledCluster
-from clusterproof.checker.drill.simulation.player import Player
-from clusterproof.checker.drill.trials import with_fixes
-from clusterproof.checker.drill.warnings.further_events import assumed_replacements, two_faults
-from clusterproof.checker.drill.warnings.limit_ranges import with_refused_pods
-from clusterproof.checker.drill.warnings.notes import (
+from clusterproof.checker.drill.rules.further_events import assumed_replacements, two_faults
+from clusterproof.checker.drill.rules.limit_ranges import with_refused_pods
+from clusterproof.checker.drill.rules.notes import (
     assumed,
     assumed_pace,
     more_zones,
     scale_down_notes,
 )
-from clusterproof.checker.drill.warnings.placement import crowded_together, fewer_workers
-from clusterproof.checker.drill.warnings.traffic import traffic_notes
+from clusterproof.checker.drill.rules.placement import crowded_together, fewer_workers
+from clusterproof.checker.drill.rules.traffic import traffic_notes
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.drill.simulate.player import Player
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.acceptance import Accepted, unknown_object_warnings, with_accepted

@@ -9,13 +9,13 @@ from typing import Any
 
 import pytest
 
-from clusterproof.checker.drill.events import Event
-from clusterproof.checker.drill.outcomes.outcome import Outcome
-from clusterproof.checker.drill.parallel import Runner
-from clusterproof.checker.drill.planning import planned_drill
+from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.outcome import Outcome
+from clusterproof.checker.drill.model.result import DrillResult
+from clusterproof.checker.drill.plan.planning import planned_drill
 from clusterproof.checker.drill.report.words import cell, circumstances, duration
-from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
+from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.pytest_plugin.gaps import gap_items
 from clusterproof.checker.render.escape import printable

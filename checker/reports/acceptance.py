@@ -117,7 +117,7 @@ def _day(text: str, place: str) -> date:
 
 
 def _events() -> Sequence[str]:
-    from clusterproof.checker.drill.events import EVENTS
+    from clusterproof.checker.drill.model.events import EVENTS
 
     return (*(event.name for event in EVENTS), ANY)
 

@@ -8,7 +8,7 @@ from typing import Any
 import attrs
 from observed.recording import Counts, Recording
 
-from clusterproof.checker.drill.script import EventStep
+from clusterproof.checker.drill.model.script import EventStep
 from clusterproof.checker.inputs.clusters.workloads import FIELDS, template_of, with_template
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.models.kubernetes import api as objects

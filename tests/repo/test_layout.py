@@ -38,6 +38,8 @@ ABOUT_CLUSTERS = (
     "checker/inputs/repository/",
     "checker/search/cluster_simulator/",
     "checker/drill/",
+    "models/kubernetes/api/manifests.py",  # this and the next still call the reader of repositories
+    "models/kubernetes/manifests/load.py",
 )
 # Folders from bottom to top: each folder or file in them imports only from the lines before it.
 LAYERS = {

@@ -7,8 +7,8 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.applications.argo_rollouts import API_VERSION
-from clusterproof.checker.drill.applications.grouping import Application
+from clusterproof.checker.drill.plan.argo_rollouts import API_VERSION
+from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workloads import (
     FIELDS,
     Workload,

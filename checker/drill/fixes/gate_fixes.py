@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import attrs
 
-from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.checker.drill.applications.selecting import selects
 from clusterproof.checker.drill.fixes.fix import Fix
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.models.kubernetes.api.traffic import SENDERS, Backend
 from clusterproof.models.kubernetes.setup.constants.documents import name_of

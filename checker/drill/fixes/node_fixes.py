@@ -7,8 +7,8 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.fixes.fix import Fix, changed_template, requirement_yaml
+from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE

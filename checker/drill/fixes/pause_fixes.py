@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from clusterproof.checker.drill.application_drill import ApplicationResult
-from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.checker.drill.applications.selecting import selects
-from clusterproof.checker.drill.events import BY_NAME, Kind
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.fixes.fix import Yaml, changed_template
-from clusterproof.checker.drill.outcomes.outcome import Grade
-from clusterproof.checker.drill.simulation.cluster import DrilledCluster
+from clusterproof.checker.drill.model.events import BY_NAME, Kind
+from clusterproof.checker.drill.model.outcome import Grade
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects

@@ -6,9 +6,6 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.checker.drill.applications.second_pods import ANNOTATION, Twice, may_run_twice
-from clusterproof.checker.drill.applications.selecting import selects
 from clusterproof.checker.drill.fixes.fix import (
     Fix,
     Yaml,
@@ -19,6 +16,9 @@ from clusterproof.checker.drill.fixes.fix import (
 )
 from clusterproof.checker.drill.fixes.node_fixes import has_host_path
 from clusterproof.checker.drill.fixes.quota_fixes import listed, room_for_rollouts
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.second_pods import ANNOTATION, Twice, may_run_twice
+from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
     full_name,

@@ -7,11 +7,11 @@ from itertools import product
 
 import attrs
 
-from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.checker.drill.applications.selecting import selects
-from clusterproof.checker.drill.applications.sidecars import application_containers
-from clusterproof.checker.drill.applications.undeclared_ports import is_side_port, undeclared_ports
 from clusterproof.checker.drill.fixes.fix import Fix, changed_template
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.drill.plan.sidecars import application_containers
+from clusterproof.checker.drill.plan.undeclared_ports import is_side_port, undeclared_ports
 from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
     template_of,

@@ -7,9 +7,9 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.checker.drill.applications.quotas import wanted_pods
 from clusterproof.checker.drill.fixes.fix import Fix, head_of
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.quotas import wanted_pods
 from clusterproof.checker.inputs.clusters.workloads import Workload, replicas_of, template_of
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage

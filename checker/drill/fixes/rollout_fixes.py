@@ -6,11 +6,11 @@ from collections.abc import Callable
 
 import attrs
 
-from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.checker.drill.applications.related_objects import disk_users
-from clusterproof.checker.drill.applications.second_pods import Twice, may_run_twice
 from clusterproof.checker.drill.fixes.fix import Fix, changed_spec
 from clusterproof.checker.drill.fixes.probe_fixes import add_readiness_probe
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.related_objects import disk_users
+from clusterproof.checker.drill.plan.second_pods import Twice, may_run_twice
 from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
     full_name,

@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from enum import Enum, auto
 
-from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.checker.drill.events import Kind
 from clusterproof.checker.drill.fixes.fix import Fix
 from clusterproof.checker.drill.fixes.gate_fixes import add_readiness_gate
 from clusterproof.checker.drill.fixes.node_fixes import allow_more_nodes
@@ -27,6 +25,8 @@ from clusterproof.checker.drill.fixes.rollout_fixes import roll, roll_with_probe
 from clusterproof.checker.drill.fixes.spread_fixes import leave_out_tainted, share_workers, spread, spread_each_release
 from clusterproof.checker.drill.fixes.start_fixes import keep_in_releases, pull_if_not_present, start_in_parallel
 from clusterproof.checker.drill.fixes.webhook_fixes import leave_out_own_namespace
+from clusterproof.checker.drill.model.events import Kind
+from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
 )

@@ -6,8 +6,8 @@ from collections.abc import Callable
 
 import attrs
 
-from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.fixes.fix import Fix, changed_template
+from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workloads import Workload, replicas_of, selector_of, template_of
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE

@@ -6,8 +6,8 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.applications.grouping import Application
 from clusterproof.checker.drill.fixes.fix import Fix, head_of, requirement_yaml
+from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration

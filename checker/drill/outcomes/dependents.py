@@ -13,8 +13,8 @@ from math import inf
 
 import attrs
 
-from clusterproof.checker.drill.application_drill import ApplicationResult
-from clusterproof.checker.drill.outcomes.outcome import DOWN_GRADES, FAILING_GRADES, Grade, Line, Outcome, ServiceResult
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.model.outcome import DOWN_GRADES, FAILING_GRADES, Grade, Line, Outcome, ServiceResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.system import Diagnosis

@@ -9,9 +9,9 @@ from collections.abc import Iterable, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.application_drill import ApplicationResult
-from clusterproof.checker.drill.applications.addresses import Address, addresses_by_service
-from clusterproof.checker.drill.outcomes.outcome import DOWN_GRADES, FAILING_GRADES, Grade, Line, Outcome, ServiceResult
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.model.outcome import DOWN_GRADES, FAILING_GRADES, Grade, Line, Outcome, ServiceResult
+from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
 from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.system import Diagnosis

@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterable, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.events import BY_NAME, Event
-from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.events import BY_NAME, Event
+from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 
 _ORDER = (Grade.OK, Grade.SOME, Grade.UNFINISHED, Grade.DOWN, Grade.NEVER)
 _EXPECTED = "only an outage that does not end counts for this event"

@@ -7,10 +7,10 @@ from collections.abc import Mapping, Sequence
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.outcomes.outcome import Grade, Likelihood, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, ServiceResult
 from clusterproof.checker.drill.outcomes.rows import NOT_POSSIBLE, Defect
 from clusterproof.checker.drill.outcomes.subjects import Subject
-from clusterproof.checker.drill.simulation.placements import Placement, Source
+from clusterproof.checker.drill.simulate.placements import Placement, Source
 from clusterproof.data_classes import define
 from clusterproof.system import Diagnosis
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import chain
 
-from clusterproof.checker.drill.events import Event, Kind
+from clusterproof.checker.drill.model.events import Event, Kind
 from clusterproof.checker.drill.outcomes.subjects import Subject
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.models.kubernetes.components import images, volumes

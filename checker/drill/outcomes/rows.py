@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from clusterproof.checker.drill.model.outcome import Grade, Outcome
 from clusterproof.checker.drill.outcomes.obstacles import (
     recovery_action,
     why_lacking,
@@ -11,10 +12,9 @@ from clusterproof.checker.drill.outcomes.obstacles import (
     why_pending,
     workloads_lacking_pods,
 )
-from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome
 from clusterproof.checker.drill.outcomes.subjects import Subject
-from clusterproof.checker.drill.simulation.timeline import DOWN, FAILING, FOREVER
-from clusterproof.checker.drill.simulation.world import Run, World, why_unanswered
+from clusterproof.checker.drill.simulate.timeline import DOWN, FAILING, FOREVER
+from clusterproof.checker.drill.simulate.world import Run, World, why_unanswered
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components.endpoints import Availability

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 
-from clusterproof.checker.drill.applications.addresses import Address
-from clusterproof.checker.drill.applications.grouping import Application
-from clusterproof.checker.drill.applications.selecting import pods_selected, selects
-from clusterproof.checker.drill.simulation.failover import Candidates, Leader
+from clusterproof.checker.drill.plan.addresses import Address
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.selecting import pods_selected, selects
+from clusterproof.checker.drill.simulate.failover import Candidates, Leader
 from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
     bare_name,

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.drill.application_drill import ProposedFix
-from clusterproof.checker.drill.events import Event
+from clusterproof.checker.drill.fixes.application_drill import ProposedFix
 from clusterproof.checker.drill.fixes.search import Effect
+from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.outcome import Grade
+from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.causes import Cause, causes
-from clusterproof.checker.drill.outcomes.outcome import Grade
 from clusterproof.checker.drill.report.places import places_of
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.report.words import NEARLY, duration, length
-from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.terminal import Terminal

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from clusterproof.checker.drill.events import Event
-from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.report.words import NEARLY, circumstances, duration
 from clusterproof.checker.reports.words import counted

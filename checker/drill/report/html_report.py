@@ -6,10 +6,11 @@ from collections.abc import Iterator, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.application_drill import ApplicationResult
-from clusterproof.checker.drill.events import Event
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.result import NO_ANSWER, DrillResult
 from clusterproof.checker.drill.outcomes.causes import causes
-from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.report.answers import fix_for, outage_text
 from clusterproof.checker.drill.report.causes import fix_facts, title, to_paste, typical
 from clusterproof.checker.drill.report.headline import headline
@@ -19,7 +20,6 @@ from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.report.service_map import Accepted, accepted_outages, service_map
 from clusterproof.checker.drill.report.table import harmful, names_of, short_names, some_names
 from clusterproof.checker.drill.report.words import cell, duration
-from clusterproof.checker.drill.result import NO_ANSWER, DrillResult
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.render.html.document import Card, Cell, Document, Facts, Frame, Story, Table
 from clusterproof.checker.render.html.document import Grade as Colour

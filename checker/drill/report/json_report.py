@@ -6,12 +6,12 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from math import inf
 from typing import Any
 
-from clusterproof.checker.drill.application_drill import ApplicationResult, ProposedFix
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, ProposedFix
 from clusterproof.checker.drill.fixes.pause_fixes import MissingPause
+from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, ServiceResult
+from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
-from clusterproof.checker.drill.outcomes.outcome import Likelihood, Outcome, ServiceResult
 from clusterproof.checker.drill.report.places import places_of_fix
-from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.reports.answers import all_findings
 from clusterproof.models.kubernetes.manifests.routes import routes

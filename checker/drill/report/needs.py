@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from clusterproof.checker.drill.outcomes.outcome import ServiceResult
+from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.inputs.clusters.workloads import bare_name

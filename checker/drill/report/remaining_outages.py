@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from math import inf
 
-from clusterproof.checker.drill.application_drill import ApplicationResult
-from clusterproof.checker.drill.applications.second_pods import Twice
-from clusterproof.checker.drill.events import Event
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
-from clusterproof.checker.drill.outcomes.outcome import Grade, ServiceResult
+from clusterproof.checker.drill.plan.second_pods import Twice
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.report.words import duration, length
 from clusterproof.checker.render.escape import printable

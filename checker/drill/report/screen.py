@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from clusterproof.checker.drill.events import Event
-from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.report.causes import cause_lines
 from clusterproof.checker.drill.report.headline import headline
 from clusterproof.checker.drill.report.needs import dependency_lines
@@ -14,7 +15,6 @@ from clusterproof.checker.drill.report.pauses import pause_lines
 from clusterproof.checker.drill.report.remaining_outages import remaining_hints, remaining_outages
 from clusterproof.checker.drill.report.table import harmful, names_of, some_names, table_lines
 from clusterproof.checker.drill.report.words import duration, how_often
-from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.acceptance import accepted_lines

@@ -7,13 +7,13 @@ from math import inf
 
 import attrs
 
-from clusterproof.checker.drill.events import Event
+from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
-from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.report.needs import NEEDED_FOR
 from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import cell, how_often
-from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.render.maps.service_map import Box, Fate, Level, Link, MapEvent, Role, ServiceMap, Status
 from clusterproof.checker.reports.answers import is_expected

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-from clusterproof.checker.drill.events import Event
-from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.report.words import cell
 from clusterproof.checker.render.escape import printable
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from math import inf
 
-from clusterproof.checker.drill.events import Event
-from clusterproof.checker.drill.outcomes.outcome import Grade, Likelihood, Outcome
+from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome
 
 NEARLY = 0.8
 """An outage that lasts this share of another one is nearly as long."""

@@ -13,12 +13,12 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.atomic_files import write_together
-from clusterproof.checker.drill.application_drill import ProposedFix
-from clusterproof.checker.drill.parallel import Runner
-from clusterproof.checker.drill.planning import planned_drill
+from clusterproof.checker.drill.fixes.application_drill import ProposedFix
+from clusterproof.checker.drill.model.result import DrillResult
+from clusterproof.checker.drill.plan.planning import planned_drill
 from clusterproof.checker.drill.report.kustomize import KUSTOMIZATION, Kustomization, component_files
 from clusterproof.checker.drill.report.places import places_of_fix
-from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.repository.kustomizations import kustomization_in
 from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.checker.inputs.targets.errors import UsageError

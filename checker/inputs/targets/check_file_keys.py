@@ -55,7 +55,7 @@ def _properties() -> Any:
 
 
 def _events() -> Any:
-    from clusterproof.checker.drill.events import BY_NAME
+    from clusterproof.checker.drill.model.events import BY_NAME
 
     return BY_NAME
 

@@ -6,9 +6,9 @@ from typing import Any
 
 from support.kubernetes.drills import drilled
 
-from clusterproof.checker.drill.applications.argo_rollouts import ROLLOUTS, without_namesakes
-from clusterproof.checker.drill.applications.grouping import Application, applications
 from clusterproof.checker.drill.fixes.placement_fixes import leave_early, second_pod
+from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
+from clusterproof.checker.drill.plan.grouping import Application, applications
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 

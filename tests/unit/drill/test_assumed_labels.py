@@ -5,7 +5,7 @@ from __future__ import annotations
 import attrs
 import pytest
 
-from clusterproof.checker.drill.applications.grouping import applications
+from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_labels
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts

@@ -8,15 +8,15 @@ import pytest
 from support.kubernetes.clusters import manifests, webhook
 from support.kubernetes.dependencies import app, env, init, probe
 
-from clusterproof.checker.drill.cluster_drill import Sampling, drill_cluster
+from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.result import DrillResult
+from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.outcomes.dependents import with_dependencies
-from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.parallel import Runner
-from clusterproof.checker.drill.planning import planned_drill
+from clusterproof.checker.drill.plan.planning import planned_drill
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.screen import Screen
-from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.drill.warnings.dependencies import severe_warnings
+from clusterproof.checker.drill.rules.dependencies import severe_warnings
+from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request

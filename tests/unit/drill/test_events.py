@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 from clusterproof.checker.cli.drill_options import drill_help
-from clusterproof.checker.drill.events import BY_NAME
+from clusterproof.checker.drill.model.events import BY_NAME
 
 MANUAL = Path(__file__).parents[3] / "docs" / "drill.md"
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from clusterproof.checker.drill.applications.fewer_pods import with_fewer_pods
-from clusterproof.checker.drill.applications.grouping import applications
+from clusterproof.checker.drill.plan.fewer_pods import with_fewer_pods
+from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 DEPLOYMENT = """\

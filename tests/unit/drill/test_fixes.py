@@ -10,10 +10,10 @@ import pytest
 import yaml
 from support.kubernetes.drills import drilled
 
-from clusterproof.checker.drill.application_drill import ProposedFix
-from clusterproof.checker.drill.applications.grouping import applications
-from clusterproof.checker.drill.applications.shape import shape_of
+from clusterproof.checker.drill.fixes.application_drill import ProposedFix
 from clusterproof.checker.drill.fixes.rules import FIX_RULES
+from clusterproof.checker.drill.plan.grouping import applications
+from clusterproof.checker.drill.plan.shape import shape_of
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts

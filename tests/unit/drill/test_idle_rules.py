@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from clusterproof.checker.drill.warnings.idle_rules import idle_autoscalers, idle_rules
+from clusterproof.checker.drill.rules.idle_rules import idle_autoscalers, idle_rules
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 WEB = """\

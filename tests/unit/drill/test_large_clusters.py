@@ -9,10 +9,10 @@ from collections.abc import Mapping
 import pytest
 from support.kubernetes.drills import drilled
 
-from clusterproof.checker.drill.applications.fewer_nodes import fewer_nodes
-from clusterproof.checker.drill.applications.grouping import Application, applications
-from clusterproof.checker.drill.outcomes.outcome import Grade
-from clusterproof.checker.drill.simulation.building import drilled_cluster
+from clusterproof.checker.drill.model.outcome import Grade
+from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
+from clusterproof.checker.drill.plan.grouping import Application, applications
+from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.inputs.clusters.room import shortage
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE

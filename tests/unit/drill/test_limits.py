@@ -10,8 +10,8 @@ import pytest
 from clusterproof.checker.cli import main
 from clusterproof.checker.drill.fixes import search
 from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
-from clusterproof.checker.drill.simulation import world
-from clusterproof.checker.drill.simulation.world import World
+from clusterproof.checker.drill.simulate import world
+from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.search.simulator import OutOfIdsError, Simulator, StepLimitError
 from clusterproof.models.kubernetes.setup.constants import pod_templates
 

@@ -7,9 +7,9 @@ from types import SimpleNamespace
 import pytest
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.drill.events import BY_NAME, with_zone_count
-from clusterproof.checker.drill.outcomes.outcome import Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.warnings.notes import (
+from clusterproof.checker.drill.model.events import BY_NAME, with_zone_count
+from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.rules.notes import (
     assumed_volumes,
     more_zones,
     not_drilled,

@@ -8,8 +8,8 @@ import pytest
 import yaml
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.drill.applications.grouping import applications
-from clusterproof.checker.drill.applications.leaders import with_leaders
+from clusterproof.checker.drill.plan.grouping import applications
+from clusterproof.checker.drill.plan.leaders import with_leaders
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.live_objects import reduced
 from clusterproof.models.kubernetes.manifests.load import load_manifests

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from support.kubernetes.upstream_callers import get_pods_to_delete
 
-from clusterproof.checker.drill.applications.grouping import applications
-from clusterproof.checker.drill.warnings.pods_left import left_together, max_left
+from clusterproof.checker.drill.plan.grouping import applications
+from clusterproof.checker.drill.rules.pods_left import left_together, max_left
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.replicaset import PodView

@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from clusterproof.checker.drill.simulation.building import running_on
-from clusterproof.checker.drill.simulation.placements import real_nodes
+from clusterproof.checker.drill.simulate.building import running_on
+from clusterproof.checker.drill.simulate.placements import real_nodes
 from clusterproof.models.kubernetes.manifests.live_objects import reduced, written_objects
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 import pytest
 from support.kubernetes.drills import drilled_together
 
-from clusterproof.checker.drill.application_drill import ApplicationResult
-from clusterproof.checker.drill.applications.grouping import applications
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 

@@ -7,10 +7,10 @@ from functools import cache
 import attrs
 from support.kubernetes.drills import drilled, drilled_together
 
-from clusterproof.checker.drill.application_drill import ApplicationResult
-from clusterproof.checker.drill.applications.grouping import applications
-from clusterproof.checker.drill.outcomes.outcome import Scene
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.model.outcome import Scene
 from clusterproof.checker.drill.outcomes.scenes import BEFORE
+from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.models.kubernetes.explain.picture import PictureItem
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology

@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from clusterproof.checker.drill.applications.grouping import applications
-from clusterproof.checker.drill.applications.second_pods import Twice, may_run_twice
 from clusterproof.checker.drill.fixes.placement_fixes import leave_at_all, leave_early, one_at_a_time, second_pod
 from clusterproof.checker.drill.fixes.probe_fixes import add_readiness_probe
 from clusterproof.checker.drill.fixes.rollout_fixes import roll
-from clusterproof.checker.drill.warnings.guesses import port_notes, quorum_notes, sidecar_notes
+from clusterproof.checker.drill.plan.grouping import applications
+from clusterproof.checker.drill.plan.second_pods import Twice, may_run_twice
+from clusterproof.checker.drill.rules.guesses import port_notes, quorum_notes, sidecar_notes
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 SERVICE = """

@@ -6,20 +6,20 @@ import attrs
 import pytest
 from support.kubernetes.group_manifests import AWAY_FROM, budget, daemon_set, service, workload
 
-from clusterproof.checker.drill import confirmation
-from clusterproof.checker.drill.applications import fewer_pods
-from clusterproof.checker.drill.applications.grouping import applications
-from clusterproof.checker.drill.applications.independence import are_independent
-from clusterproof.checker.drill.cluster_drill import Sampling, drill_cluster
-from clusterproof.checker.drill.events import BY_NAME, EVENTS, Event
+from clusterproof.checker.drill.fixes import confirmation
+from clusterproof.checker.drill.fixes.trials import with_fixes
+from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event
+from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.outcomes.subjects import subjects_of
-from clusterproof.checker.drill.parallel import Runner
-from clusterproof.checker.drill.simulation import strikes
-from clusterproof.checker.drill.simulation.building import drilled_cluster
-from clusterproof.checker.drill.simulation.cluster import DrilledCluster
-from clusterproof.checker.drill.simulation.player import Player
-from clusterproof.checker.drill.simulation.room import has_ample_room
-from clusterproof.checker.drill.trials import with_fixes
+from clusterproof.checker.drill.plan import fewer_pods
+from clusterproof.checker.drill.plan.grouping import applications
+from clusterproof.checker.drill.plan.independence import are_independent
+from clusterproof.checker.drill.simulate import strikes
+from clusterproof.checker.drill.simulate.building import drilled_cluster
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.drill.simulate.player import Player
+from clusterproof.checker.drill.simulate.room import has_ample_room
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts

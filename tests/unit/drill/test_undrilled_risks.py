@@ -6,10 +6,10 @@ import pytest
 from support.kubernetes.clusters import webhook
 from support.kubernetes.dependencies import app
 
-from clusterproof.checker.drill.parallel import Runner
-from clusterproof.checker.drill.planning import planned_drill
+from clusterproof.checker.drill.plan.planning import planned_drill
 from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.run import DrillPlan
+from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.reports.terminal import Terminal
 

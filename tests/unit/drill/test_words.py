@@ -5,10 +5,10 @@ from __future__ import annotations
 import attrs
 import pytest
 
-from clusterproof.checker.drill.application_drill import ApplicationResult
-from clusterproof.checker.drill.applications.second_pods import Evidence, Twice
-from clusterproof.checker.drill.events import BY_NAME
-from clusterproof.checker.drill.outcomes.outcome import Grade, Likelihood, Outcome, ServiceResult
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.model.events import BY_NAME
+from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, ServiceResult
+from clusterproof.checker.drill.plan.second_pods import Evidence, Twice
 from clusterproof.checker.drill.report.headline import headline
 from clusterproof.checker.drill.report.remaining_outages import remaining_hints, remaining_outages
 from clusterproof.checker.drill.report.table import short_names

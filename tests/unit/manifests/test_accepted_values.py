@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from clusterproof.checker.drill.applications.argo_rollouts import ROLLOUTS
+from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
 from clusterproof.models.kubernetes.decisions.cron_schedule import parse_schedule
 from clusterproof.models.kubernetes.manifests.fields import INT32_MAX
 from clusterproof.models.kubernetes.manifests.load import load_document_texts

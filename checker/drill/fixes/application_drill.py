@@ -1,0 +1,141 @@
+"""The result of a drill for one application: its rows, and the fixes that were tried."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+
+import attrs
+from attrs import Factory
+
+from clusterproof.checker.drill.fixes.fix import Yaml
+from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME, make_fix
+from clusterproof.checker.drill.fixes.search import Effect
+from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.second_pods import Evidence, may_run_twice
+from clusterproof.checker.drill.rules.slow_starts import killed_while_starting
+from clusterproof.checker.drill.simulate.timeline import FOREVER
+from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.system import Diagnosis
+
+
+@frozen(kw_only=True)
+class Setting:
+    """The nodes and the startup time, and which of these facts are only assumed."""
+
+    topology: objects.Topology
+    labels_known: bool = True
+    """Whether the nodes have their real labels. Otherwise they are assumed to have the labels that pods ask for."""
+    sizes_known: bool = True
+    """Whether the nodes have a size. Otherwise they have room for everything."""
+    startup_seconds: int = 10
+    startup_given: bool = False
+    """Whether the user gave `startup_seconds`. Otherwise containers are assumed to start before a probe kills them."""
+
+
+@frozen(kw_only=True)
+class ProposedFix:
+    """A tested fix for one workload. The fields without a description are those of `Fix`."""
+
+    rule: str
+    """The name of its `FixRule`."""
+    cause: str
+    what_to_do: str
+    workload: str
+    """The full name of the workload."""
+    shown: Yaml
+    patches: tuple[Yaml, ...]
+    resources: tuple[Yaml, ...]
+    effects: tuple[Effect, ...]
+    """The outcomes that it changed in the trial."""
+    evidence: str = ""
+    question: str = ""
+
+
+@frozen(kw_only=True)
+class ApplicationResult:
+    """The rows of one application before and after its fixes."""
+
+    rows: tuple[ServiceResult, ...]
+    fixed_rows: tuple[ServiceResult, ...]
+    """The rows with all `fixes` applied."""
+    fixes: tuple[ProposedFix, ...] = ()
+    sources: Mapping[str, objects.Source] = Factory(dict)
+    """The file and line of each workload."""
+    single_pods: Mapping[str, Evidence] = Factory(dict)
+    """The workloads that have one pod and should not get another, each with the reason."""
+    questions: tuple[ProposedFix, ...] = ()
+    """Fixes that help but may do harm, so the user has to decide. `fixed_rows` does not include them."""
+    entry_points: tuple[ServiceResult, ...] = ()
+    """The rows of its addresses. They stay in `rows` until `with_entry_points` completes them."""
+    fixed_entry_points: tuple[ServiceResult, ...] = ()
+
+
+def never_started(row: ServiceResult, why: Diagnosis, action: str) -> ServiceResult:
+    """The row of a Service whose containers never listen. action: what users have to do."""
+    down = Outcome(grade=Grade.NEVER, seconds=FOREVER, partly_seconds=FOREVER, action=action)
+    return attrs.evolve(row, broken=why, outcomes=dict.fromkeys(row.outcomes, down))
+
+
+def with_slow_starts(
+    application: Application, rows: Iterable[ServiceResult], setting: Setting
+) -> tuple[ServiceResult, ...]:
+    """Mark a Service as never answering if a probe kills the containers of all its workloads while they start."""
+    startup_seconds = setting.startup_seconds if setting.startup_given else None
+    found = {full_name(each): killed_while_starting(each, startup_seconds) for each in application.workloads}
+    killed = {name: why for name, why in found.items() if why is not None}
+    return tuple(
+        never_started(row, killed[row.workloads[0]], "give its containers more time")
+        if killed.keys() >= {*row.workloads}
+        else row
+        for row in rows
+    )
+
+
+def application_result(
+    application: Application,
+    rows: tuple[ServiceResult, ...],
+    fixed_rows: tuple[ServiceResult, ...],
+    found: Iterable[tuple[str, str, tuple[Effect, ...]]],
+) -> ApplicationResult:
+    """Build the result of an application.
+
+    found: the rule, workload and effects of each fix, in the order in which they were applied.
+    """
+    fixes = []
+    fixed = application
+    for name, workload, effects in found:
+        rule, fix = RULES_BY_NAME[name], make_fix(fixed, name, workload)
+        assert fix is not None, "a fix that was tried can be made again"
+        fixed = fixed if fix.question else fix.application
+        endless = any(effect.before.grade is Grade.UNFINISHED or effect.before.was_forced for effect in effects)
+        fixes.append(
+            ProposedFix(
+                rule=name,
+                cause=fix.cause or (endless and rule.cause_if_endless) or rule.cause,
+                what_to_do=fix.what_to_do or rule.what_to_do,
+                workload=workload,
+                shown=fix.shown,
+                patches=fix.patches,
+                resources=fix.resources,
+                effects=effects,
+                evidence=fix.evidence,
+                question=fix.question,
+            )
+        )
+    single = {
+        full_name(each): why
+        for each in fixed.workloads
+        if replicas_of(each) == 1 and (why := may_run_twice(application, each)).is_against
+    }
+    sources = {full_name(each): each.source for each in application.workloads}
+    return ApplicationResult(
+        rows=rows,
+        fixed_rows=fixed_rows,
+        fixes=tuple(each for each in fixes if not each.question),
+        questions=tuple(each for each in fixes if each.question),
+        sources=sources,
+        single_pods=single,
+    )

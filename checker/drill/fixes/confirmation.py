@@ -1,0 +1,175 @@
+"""Drills the whole cluster with all fixes together, because each was tried on its application alone."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping, Sequence
+
+import attrs
+
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, ProposedFix
+from clusterproof.checker.drill.fixes.rules import FIX_RULES, Reach, make_fix
+from clusterproof.checker.drill.fixes.search import Effect, effects_between, helps, is_worse, loses_answer
+from clusterproof.checker.drill.model.events import BY_NAME, Event
+from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
+from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster, is_large
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.independence import are_independent
+from clusterproof.checker.drill.report.words import length
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.drill.simulate.room import with_unlimited_room
+from clusterproof.checker.inputs.clusters.workloads import bare_name
+
+MAX_ROUNDS = 5
+"""The limit on drills of the whole cluster. If they do not confirm the fixes, all of them become questions."""
+TAINT_SECONDS = 30
+"""The outage after a lost zone varies by this much with the order in which its nodes are tainted."""
+
+Rows = Mapping[str, ServiceResult]
+
+
+def confirmed(
+    cluster: DrilledCluster,
+    results: Sequence[ApplicationResult],
+    events: Sequence[Event],
+    sampling: Sampling,
+    runner: Runner,
+) -> list[ApplicationResult]:
+    """Keep the fixes that help in the whole cluster and make nothing worse there.
+
+    A fix that may have made something worse becomes a question. After Ctrl-C, all fixes become questions.
+    """
+    results, question = list(results), ""
+    for _ in range(MAX_ROUNDS):
+        if not any(one.fixes for one in results):
+            return results
+        changed = cluster.with_applications(map(_fixed, cluster.applications, results))
+        rows = _after_fixes(cluster, changed, results, events, sampling, runner)
+        if rows is None:
+            question = "does it help in the whole cluster, too? The drill was interrupted before it could try that."
+            break
+        worse = {number: found for number, one in enumerate(results) if (found := _regressions(one, rows))}
+        if suspects := _suspects(changed, results, worse):
+            question = _regression_question(next(iter(worse.values()))[0])
+            results = [_as_questions(one, suspects.get(n, ()), question) for n, one in enumerate(results)]
+            continue
+        seen = [_with_observed_outcomes(one, rows) for one in results]
+        if all(len(new.fixes) == len(old.fixes) for new, old in zip(seen, results, strict=True)):
+            return seen
+        results = [new if new.fixes else attrs.evolve(new, fixed_rows=new.rows) for new in seen]
+    else:
+        question = "does it help together with the other changes? The drill could not confirm that."
+    return [_as_questions(one, one.fixes, question) for one in results]
+
+
+def _after_fixes(
+    before: DrilledCluster,
+    after: DrilledCluster,
+    results: Sequence[ApplicationResult],
+    events: Sequence[Event],
+    sampling: Sampling,
+    runner: Runner,
+) -> Rows | None:
+    """The rows with all fixes. In a large cluster of independent applications, only the fixed ones are drilled."""
+    is_loose = not (before.is_coupled or after.is_coupled or after.needs) and are_independent(after.applications)
+    if not (is_loose and is_large(before)):
+        return _drilled(after, events, sampling, runner)
+    fixed = after.with_applications(each for each, one in zip(after.applications, results, strict=True) if one.fixes)
+    fixed = attrs.evolve(fixed, topology=with_unlimited_room(fixed.topology, fixed.manifests))
+    rows = _drilled(fixed, events, attrs.evolve(sampling, reverses=False), runner)
+    return None if rows is None else {**{row.name: row for one in results for row in one.rows}, **rows}
+
+
+def _drilled(cluster: DrilledCluster, events: Sequence[Event], sampling: Sampling, runner: Runner) -> Rows | None:
+    """The rows of a cluster, or None after Ctrl-C.
+
+    Random placements are skipped if room is ample, because the worst placements then find more.
+    """
+    sampling = sampling if cluster.competes_for_room else attrs.evolve(sampling, placements=sampling.placements or 0)
+    try:
+        rows = None if runner.interrupted else drill_cluster(cluster, events, sampling, runner).rows
+    except KeyboardInterrupt:
+        runner.interrupted = True
+    return None if runner.interrupted else rows
+
+
+def _fixed(application: Application, result: ApplicationResult) -> Application:
+    """The application with its fixes."""
+    for each in result.fixes:
+        fix = make_fix(application, each.rule, each.workload)
+        application = application if fix is None else fix.application
+    return application
+
+
+def _regressions(result: ApplicationResult, rows: Rows) -> list[Effect]:
+    """The outages of an application that are new or clearly longer, and that its own trials did not show."""
+    seen = [rows[row.name] for row in result.rows if row.broken is None]
+    both = zip(effects_between(result.rows, seen), effects_between(result.fixed_rows, seen), strict=True)
+    return [pair[0] for pair in both if all(is_worse(each) and not _is_nearly_equal(each) for each in pair)]
+
+
+def _is_nearly_equal(effect: Effect) -> bool:
+    before, after = effect.before, effect.after
+    return before.grade is after.grade is Grade.DOWN and after.seconds <= before.seconds + TAINT_SECONDS
+
+
+def _regression_question(effect: Effect) -> str:
+    name, event = bare_name(effect.service), " ".join(BY_NAME[effect.event].heading)
+    if loses_answer(effect):
+        return f"does it help in the whole cluster, too? With all changes together, {name} has no answer ({event})."
+    change = f"{event}: {length(effect.before)} -> {length(effect.after)}"
+    return f"can you make room for it? With all changes together, {name} gets worse ({change})."
+
+
+def _suspects(
+    changed: DrilledCluster, results: Sequence[ApplicationResult], worse: Collection[int]
+) -> dict[int, Sequence[ProposedFix]]:
+    """The fixes to take back, by application.
+
+    If room is short, the fixes that add pods come first. Next come the fixes of the applications that got worse, and
+    last the other fixes that move pods. The remaining fixes take no room and move no pod, so a neighbour can differ
+    with them only because its random placements differ.
+    """
+    adding, moving = (
+        {rule.name for rule in FIX_RULES if rule.reach in reaches}
+        for reaches in ({Reach.ROOM}, {Reach.ROOM, Reach.PLACES})
+    )
+
+    def chosen(is_suspect: Callable[[int, ProposedFix], bool]) -> dict[int, Sequence[ProposedFix]]:
+        found = ((n, [each for each in one.fixes if is_suspect(n, each)]) for n, one in enumerate(results))
+        return {number: fixes for number, fixes in found if fixes and worse}
+
+    return (
+        chosen(lambda _, fix: changed.competes_for_room and fix.rule in adding)
+        or chosen(lambda number, _: number in worse)
+        or chosen(lambda _, fix: fix.rule in moving)
+    )
+
+
+def _as_questions(result: ApplicationResult, fixes: Sequence[ProposedFix], question: str) -> ApplicationResult:
+    """Turn some fixes into questions. `fixed_rows` is reset until the next drill of the whole cluster."""
+    if not fixes:
+        return result
+    asked = (attrs.evolve(each, question=question) for each in fixes)
+    left = tuple(each for each in result.fixes if each not in fixes)
+    return attrs.evolve(result, fixes=left, questions=(*asked, *result.questions), fixed_rows=result.rows)
+
+
+def _with_observed_outcomes(result: ApplicationResult, rows: Rows) -> ApplicationResult:
+    """Replace the outcomes of the trials by those of the whole cluster, and drop the fixes that no longer help."""
+    if not result.fixes and not any(each.fails_with for row in result.rows for each in row.outcomes.values()):
+        return result  # otherwise the fix of a Service that it needs may have helped it
+    fixed_rows = tuple(rows[row.name] if row.broken is None else row for row in result.fixed_rows)
+    fixes = (_with_true_effects(each, rows) for each in result.fixes)
+    return attrs.evolve(result, fixes=tuple(each for each in fixes if each), fixed_rows=fixed_rows)
+
+
+def _with_true_effects(fix: ProposedFix, rows: Rows) -> ProposedFix | None:
+    """Limit the effects of a fix to what all fixes reach together. Return None if no effect is left."""
+    effects = []
+    for effect in fix.effects:
+        seen = rows[effect.service].outcomes[effect.event]
+        is_true = (seen.badness[:2], seen.lacks_pods) <= (effect.after.badness[:2], effect.after.lacks_pods)
+        if is_true or helps(attrs.evolve(effect, after=seen)):
+            effects.append(effect if is_true else attrs.evolve(effect, after=seen))
+    return attrs.evolve(fix, effects=tuple(effects)) if effects or not fix.effects else None

@@ -1,0 +1,237 @@
+"""The events of a drill. Each is declared here and nowhere else; docs/extending.md shows how to add one."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from enum import Enum, auto
+from typing import Literal
+
+import attrs
+
+from clusterproof.checker.drill.model.script import EventStep, Script, Site
+from clusterproof.checker.drill.model.scripts import workloads
+from clusterproof.checker.drill.model.scripts.nodes import REBOOT, START, replacement, upgrade
+from clusterproof.checker.inputs.clusters.workers import zones_of
+from clusterproof.checker.inputs.clusters.workloads import Workload
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import NodeSpec
+from clusterproof.models.kubernetes.components import faults
+
+CONTROL_PLANE_SECONDS = 600
+"""The time for which a stopped control plane is away."""
+
+Release = Literal["none", "good", "bad"]
+"""Whether an event needs a new release of the workloads: none, one that works, or one whose pods never listen."""
+
+
+class Kind(Enum):
+    """The effect of an event on pods. A fix rule names the kinds that it may help with."""
+
+    BAD_RELEASE = auto()
+    ROLLOUT = auto()
+    CRASH = auto()
+    DRAIN = auto()
+    REBOOT = auto()
+    WORKER_LOSS = auto()
+    ZONE_LOSS = auto()
+    CONTROL_PLANE = auto()
+    SCALE_DOWN = auto()
+    REGISTRY = auto()
+    RESTART = auto()
+
+
+@frozen(kw_only=True)
+class Event:
+    """One thing that may happen to a cluster."""
+
+    name: str
+    kind: Kind
+    heading: tuple[str, str]
+    """Two short lines for its column."""
+    says: str
+    """The event in a sentence, after "when"."""
+    scripts: Callable[[Site], list[Script]]
+    """Returns one script for each way in which the event can happen, and none if it cannot happen."""
+    strikes: Literal["all", "worker", "zone", "pod"] = "all"
+    """The target. A script runs once for each worker or pod; for zones there is one script each."""
+    release: Release = "none"
+    """The release that the step `apply` rolls out."""
+    after: str = ""
+    """The name of an event that is played to its end first."""
+    also_after: str = ""
+    """The name of an event that moves pods, so that this one is tried both before and after it."""
+    compared_with: tuple[str, ...] = ()
+    """The names of other events. If there are any, this is a further event, which counts only if it does more harm."""
+    may_add_harm: Callable[[Site], bool] = lambda _: True
+    """Whether it can do more harm than `compared_with`. If not, it is played only if the user names it."""
+    only_endless: bool = False
+    """Whether only an outage that does not end counts, because no manifest can prevent the others."""
+    suspect: Callable[[Workload], bool] | None = None
+    """For an event with two faults: whether a workload is at risk. It gets a warning unless the event is named."""
+    why: str = ""
+    """The reason that this warning gives."""
+    replaces_nodes: bool = False
+    """Whether its script needs the machines that replace the workers of the pools."""
+
+    @property
+    def strikes_all(self) -> bool:
+        """Whether it hits every workload, and not only those in one place."""
+        return self.strikes == "all"
+
+    @property
+    def kinds(self) -> frozenset[Kind]:
+        """Its kind, and that of the event before it."""
+        return frozenset({self.kind, *(BY_NAME[self.after].kinds if self.after else ())})
+
+
+_LOSE = EventStep(action=faults.crash_node, says="{0} is lost", says_of_many="{n} workers are lost")
+_BREAK = EventStep(action=faults.break_images, says="new pods no longer start")
+
+EVENTS: tuple[Event, ...] = (
+    Event(
+        name="bad-release",
+        kind=Kind.BAD_RELEASE,
+        heading=("bad", "release"),
+        says="a new release never listens",
+        scripts=lambda site: [workloads.release(site)],
+        release="bad",
+    ),
+    Event(
+        name="rollout",
+        kind=Kind.ROLLOUT,
+        heading=("rollout", "restart"),
+        says="a rollout is restarted",
+        scripts=lambda site: [workloads.release(site)],
+        release="good",
+    ),
+    Event(
+        name="container-crash",
+        kind=Kind.CRASH,
+        heading=("container", "crashes"),
+        says="a container crashes",
+        scripts=lambda _: [(EventStep(action=faults.crash_container, says="a container of {0} crashes"),)],
+        strikes="pod",
+    ),
+    Event(
+        name="upgrade",
+        kind=Kind.DRAIN,
+        heading=("cluster", "upgrade"),
+        says="the workers are drained and rebooted one after the other",
+        scripts=lambda site: [upgrade(site)],
+    ),
+    Event(
+        name="worker-reboot",
+        kind=Kind.REBOOT,
+        heading=("worker", "reboots"),
+        says="a worker reboots",
+        scripts=lambda _: [(REBOOT, START)],
+        strikes="worker",
+        also_after="rollout",
+    ),
+    Event(
+        name="worker-lost",
+        kind=Kind.WORKER_LOSS,
+        heading=("worker", "lost"),
+        says="a worker is lost",
+        scripts=lambda _: [(_LOSE,)],
+        strikes="worker",
+        also_after="rollout",
+    ),
+    Event(
+        name="zone-lost",
+        kind=Kind.ZONE_LOSS,
+        heading=("zone", "lost"),
+        says="a zone is lost",
+        scripts=lambda site: [tuple(map(_LOSE.on, zone)) for zone in zones_of(site.nodes).values()],
+        strikes="zone",
+        also_after="rollout",
+    ),
+    Event(
+        name="worker-lost-after-upgrade",
+        kind=Kind.WORKER_LOSS,
+        heading=("lost after", "upgrade"),
+        says="a worker is lost right after an upgrade",
+        scripts=lambda _: [(_LOSE,)],
+        strikes="worker",
+        after="upgrade",
+    ),
+    Event(
+        name="control-plane-away",
+        kind=Kind.CONTROL_PLANE,
+        heading=("control", "plane"),
+        says="the control plane is away for 10 minutes",
+        scripts=lambda _: [
+            (
+                EventStep(action=faults.stop_control_plane, says="the control plane stops"),
+                EventStep(
+                    action=faults.start_control_plane,
+                    after_seconds=CONTROL_PLANE_SECONDS,
+                    says="the control plane is back",
+                ),
+            )
+        ],
+    ),
+    Event(
+        name="node-replacement",
+        kind=Kind.DRAIN,
+        heading=("node", "replacement"),
+        says="the workers are replaced by new ones",
+        scripts=lambda site: [script] if (script := replacement(site)) else [],
+        compared_with=("upgrade",),
+        may_add_harm=lambda site: bool(site.pools),
+        replaces_nodes=True,
+    ),
+    Event(
+        name="upgrade-during-bad-release",
+        kind=Kind.DRAIN,
+        heading=("upgrade,", "bad images"),
+        says="the workers are upgraded while no new pod can start",
+        scripts=lambda site: [(_BREAK, *(replacement(site) or upgrade(site)))],
+        compared_with=("upgrade", "bad-release"),
+        may_add_harm=lambda site: any(map(workloads.has_moving_tag, site.workloads)),
+        only_endless=True,
+        suspect=workloads.has_moving_tag,
+        why="with the tag latest, or none, a bad release also breaks the pods that replace evicted ones",
+        replaces_nodes=True,
+    ),
+    Event(
+        name="scale-down",
+        kind=Kind.SCALE_DOWN,
+        heading=("scale", "down"),
+        says="an autoscaler removes a pod",
+        scripts=lambda site: [script] if (script := workloads.scale_down(site)) else [],
+        compared_with=("rollout", "upgrade"),
+        may_add_harm=lambda site: bool(workloads.shrinking(site)),
+    ),
+    Event(
+        name="registry-away",
+        kind=Kind.REGISTRY,
+        heading=("registry", "away"),
+        says="containers crash one after the other while the registry is away",
+        scripts=lambda site: [workloads.without_registry(site)],
+        compared_with=("container-crash",),
+        may_add_harm=lambda site: any(map(workloads.pulls_always, site.workloads)),
+        suspect=workloads.pulls_always,
+        why="with imagePullPolicy Always, the default for the tag latest or none, each restart needs the registry",
+    ),
+    Event(
+        name="all-pods-restart",
+        kind=Kind.RESTART,
+        heading=("all pods", "restart"),
+        says="all pods are lost at once",
+        scripts=lambda site: [tuple(workloads.restart_of_all(site))],
+        compared_with=("rollout", "container-crash", "upgrade", "worker-reboot"),
+        may_add_harm=lambda site: site.may_deadlock,
+        only_endless=True,
+    ),
+)
+"""Every event, in the order of the columns."""
+
+BY_NAME: Mapping[str, Event] = {event.name: event for event in EVENTS}
+
+
+def with_zone_count(nodes: Sequence[NodeSpec], events: Sequence[Event]) -> tuple[Event, ...]:
+    """Add the number of zones to the sentence of the event that loses one."""
+    zones = len(zones_of(nodes))
+    lost = f"one of {zones} zones is lost"
+    return tuple(attrs.evolve(each, says=lost) if each.kind is Kind.ZONE_LOSS and zones else each for each in events)

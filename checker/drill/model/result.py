@@ -1,0 +1,88 @@
+"""The result of a drill, from which all reports are made."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from attrs import Factory
+
+from clusterproof.checker.drill.fixes.application_drill import (
+    ApplicationResult,
+)
+from clusterproof.checker.drill.fixes.pause_fixes import MissingPause
+from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.plan.coverage import Coverage
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.reports.answers import Answer, findings
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.manifests.written import WrittenObject
+
+OUTAGE, WRONG_INPUT, NO_ANSWER = 1, 2, 3
+"""The exit codes."""
+
+
+@frozen(kw_only=True)
+class DrillResult:
+    """The answers of a drill."""
+
+    drilled: Sequence[ApplicationResult]
+    """The result for each application."""
+    events: Sequence[Event]
+    """The events that the report shows."""
+    answers: Sequence[Answer]
+    """One answer for each Service and each event, for acceptance, baselines and report files."""
+    notes: Sequence[str]
+    """The warnings and assumptions."""
+    not_drilled: int = 0
+    """The number of applications that lack answers after an interruption."""
+    is_interrupted: bool = False
+    """Whether Ctrl-C came before all placements and fixes were tried."""
+    drawn: int = 0
+    """The number of random placements that were tried."""
+    shortage: str = ""
+    """A sentence about the pods that find no room when a worker is lost; empty if there are none."""
+    request: Request | None = None
+    written: Sequence[WrittenObject] = ()
+    """All objects as in their files."""
+    pauses: Sequence[MissingPause] = ()
+    """The workloads whose pods stop before every proxy has dropped them."""
+    coverage: Coverage = Factory(Coverage)
+    first_notes: Sequence[str] = ()
+    """The notes that may explain the answers, and are shown before them."""
+    dependencies: Sequence[Dependency] = ()
+    """The Services that each workload needs, certainly or by a guess."""
+    is_strict: bool = False
+    """Whether the run fails if something was not drilled."""
+    played: Sequence[Event] = ()
+    """All events that were played, including the further events that are not shown."""
+    with_all_cells: Mapping[str, ServiceResult] = Factory(dict)
+    """The rows with a cell for every played event, by name. It is empty if no event could be hidden."""
+
+    @property
+    def rows(self) -> list[ServiceResult]:
+        """The answers for each Service."""
+        return [row for one in self.drilled for row in one.rows]
+
+    @property
+    def entry_points(self) -> list[ServiceResult]:
+        """The answers for each address. Addresses that are named after an object come last."""
+        rows = (row for one in self.drilled for row in one.entry_points)
+        return sorted(rows, key=lambda row: row.name[:1].isupper())
+
+    @property
+    def outages(self) -> list[tuple[str, str]]:
+        """(Service, event) of the outages that the user does not accept."""
+        return [(finding.about, finding.name) for finding in findings(self.answers)]
+
+    @property
+    def exit_code(self) -> int:
+        """2 if Kubernetes would refuse an object or no event can happen, 1 for an outage, 3 if answers are missing."""
+        states = {answer.state for answer in self.answers}
+        if self.coverage.refused or states == {"not checked"}:
+            return WRONG_INPUT
+        if self.outages:
+            return OUTAGE
+        is_missing = self.is_interrupted or "no answer" in states or (self.is_strict and self.coverage.omitted)
+        return NO_ANSWER if is_missing else 0

@@ -1,0 +1,119 @@
+"""The scripts that drain workers, to reboot them or to replace them by new machines."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from functools import partial
+
+import attrs
+
+from clusterproof.checker.drill.model.script import EventStep, Script, Site
+from clusterproof.checker.inputs.clusters.node_pools import Pools, Replacement
+from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.models.kubernetes.api import NodeSpec
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
+from clusterproof.models.kubernetes.components import faults, kubectl, kubectl_nodes, node_objects
+from clusterproof.models.kubernetes.state import Cluster, DrainState
+from clusterproof.models.kubernetes.state.names import NodeId, PodId
+
+REBOOT_SECONDS = 120
+"""The duration of a reboot, and of the start of a new machine."""
+
+REBOOT = EventStep(action=faults.reboot_node, says="{0} reboots")
+START = EventStep(action=faults.start_node, after_seconds=REBOOT_SECONDS, says="{0} is back")
+_DRAIN = EventStep(action=kubectl.drain, says="{0} is drained", says_of_many="{n} workers are drained")
+_EXCLUDE = EventStep(
+    action=kubectl_nodes.exclude_from_balancers,
+    says="{0} is taken out of load balancers",
+    says_of_many="the old workers are taken out of load balancers",
+)
+
+
+def upgrade(site: Site) -> Script:
+    """Each worker is drained, rebooted, and uncordoned when it is ready."""
+    return tuple(
+        step
+        for n in workers_of(site.nodes)
+        for step in (
+            _DRAIN.on(n),
+            _once_drained(REBOOT.on(n), [n]),
+            START.on(n),
+            EventStep(action=kubectl.uncordon, arguments=(n,), when=partial(node_objects.is_ready, n=n)),
+        )
+    )
+
+
+def _once_drained(step: EventStep, nodes: Collection[NodeId]) -> EventStep:
+    def awaited(c: Cluster) -> list[PodId]:
+        return [p for p, pod in c.pods.items() if pod.node in nodes and pod.awaited]
+
+    return attrs.evolve(step, when=lambda c: all(c.drains[n] is DrainState.DONE for n in nodes), blocked_by=awaited)
+
+
+def new_nodes(nodes: Sequence[NodeSpec], pools: Pools) -> list[NodeSpec]:
+    """The machines that replace the workers. They differ only in name, so they have no images and no local volumes."""
+    return [
+        attrs.evolve(old, name=_new(old.name), labels={**old.labels, HOSTNAME: _new(old.name)}, unschedulable=False)
+        for old in nodes
+        if old.name in pools
+    ]
+
+
+def _new(name: str) -> NodeId:
+    return NodeId(f"new-{name}")
+
+
+def without_machine(n: NodeId) -> Script:
+    """The script that removes a node, so that a later step can start it as a new one."""
+    return REBOOT.on(n), EventStep(action=kubectl_nodes.delete_node, arguments=(n,))
+
+
+def replacement(site: Site) -> Script:
+    """The script that replaces the workers, pool by pool."""
+    pools: dict[tuple[str, Replacement], list[NodeId]] = {}
+    for node in site.nodes:
+        if node.name in site.pools:
+            pools.setdefault(site.pools[node.name], []).append(NodeId(node.name))
+    return tuple(step for (_, how), nodes in pools.items() for step in _of_pool(nodes, how))
+
+
+def _of_pool(nodes: Sequence[NodeId], how: Replacement) -> Iterator[EventStep]:
+    """The steps that replace one pool. Only a budget makes them wait for the replacements of evicted pods."""
+    if how.new_nodes_first == "all":
+        yield from _started(nodes)
+        yield from (EventStep(action=kubectl.cordon, arguments=(n,), is_optional=True) for n in nodes)
+        yield from map(_EXCLUDE.on, nodes if how.leaves_load_balancers else ())
+    size = how.at_a_time(len(nodes))
+    for first in range(0, len(nodes), size):
+        batch = nodes[first : first + size]
+        yield from _started(batch) if how.new_nodes_first == "each" else ()
+        yield from _after(how.pause_seconds if first else 0, [*_drained(batch, how)])
+        yield from _started(batch) if how.new_nodes_first == "none" else ()
+
+
+def _drained(nodes: Sequence[NodeId], how: Replacement) -> Iterator[EventStep]:
+    """The steps that drain and remove nodes. All are cordoned first, so that no pod moves between them."""
+    yield from (EventStep(action=kubectl.cordon, arguments=(n,), is_optional=True) for n in nodes)
+    yield from map(_EXCLUDE.on, nodes if how.leaves_load_balancers and how.new_nodes_first != "all" else ())
+    yield from map(_DRAIN.on, nodes)
+    for n in nodes:
+        step = EventStep(action=faults.crash_node, arguments=(n,), says="{0} is shut down")
+        if n == nodes[0]:
+            step = attrs.evolve(
+                _once_drained(step, nodes),
+                limit_seconds=how.drain_limit,
+                forces=how.force_drain,
+                is_impatient=how.force_drain and not how.keeps_grace_period,
+            )
+        yield step
+        yield EventStep(action=kubectl_nodes.delete_node, arguments=(n,))
+
+
+def _started(old: Sequence[NodeId]) -> Iterator[EventStep]:
+    """The steps that start the new machines. A kubelet registers its node at once."""
+    return _after(REBOOT_SECONDS, [EventStep(action=faults.start_node, arguments=(_new(n),)) for n in old])
+
+
+def _after(seconds: int, steps: Sequence[EventStep]) -> Iterator[EventStep]:
+    yield attrs.evolve(steps[0], after_seconds=seconds)
+    yield from steps[1:]

@@ -1,0 +1,168 @@
+"""Drills a cluster: chooses the placements, plays the events, and merges the outcomes for each Service."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+import attrs
+
+from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event, Kind
+from clusterproof.checker.drill.model.outcome import Origin, Outcome, ServiceResult
+from clusterproof.checker.drill.outcomes.excuses import with_excuses
+from clusterproof.checker.drill.outcomes.merging import PlacementResult, row_of
+from clusterproof.checker.drill.outcomes.subjects import Subject, all_subjects
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.drill.simulate.placements import Placement, Source
+from clusterproof.checker.drill.simulate.player import Assignment, Player, earlier_events
+from clusterproof.data_classes import frozen
+
+MAX_DRAWN = 20
+FIRST_DRAWN = 2
+"""The number of random placements at first. More are drawn only if the outcomes differ, or if room is short."""
+MIN_DRAWN = 3
+"""Fewer random placements are too few to estimate a likelihood."""
+DRAWN_SIZE_BUDGET = 600
+"""The limit on pods and nodes, summed over the random placements. The cost of a placement grows with both."""
+SEED_STRIDE = 100_000
+
+_PLACEMENT_INDEPENDENT = frozenset({Kind.CRASH, Kind.CONTROL_PLANE, Kind.BAD_RELEASE})
+"""The outcome of these events does not depend on the placement, unless workloads are coupled."""
+
+
+@frozen(kw_only=True)
+class Sampling:
+    """The choice of placements to try."""
+
+    seed: int = 0
+    placements: int | None = None
+    """The number of random placements. None: it depends on the size of the cluster and on the first outcomes."""
+    reverses: bool = True
+    """Whether the worst placement may also be tried with the nodes in reverse order."""
+    skips_strikes: bool = True
+    """See `Assignment.skips_strikes`."""
+
+
+@frozen(kw_only=True)
+class ClusterResult:
+    """The outcome of every event for each Service."""
+
+    rows: Mapping[str, ServiceResult]
+    drawn: int = 0
+    """The number of random placements that were tried."""
+
+
+def drill_cluster(
+    cluster: DrilledCluster | Player, events: Sequence[Event], sampling: Sampling, runner: Runner
+) -> ClusterResult:
+    """Drill a cluster, reusing the simulators of a player. Raises KeyboardInterrupt if Ctrl-C precedes all results."""
+    player = cluster if isinstance(cluster, Player) else Player(cluster)
+    drill = _Drill(player, events, sampling, runner)
+    chosen, first, max_drawn = _placements(player.cluster, drill.subjects, sampling)
+    drawn = [Placement(Source.RANDOM, sampling.seed * SEED_STRIDE + number) for number in range(max_drawn)]
+    player.prepare(chosen[0])
+    drill.play([*chosen, *drawn[:first]])
+    if runner.interrupted and not drill.found:
+        raise KeyboardInterrupt
+    rows = drill.rows()
+    disagree = any(each.likelihood for row in rows.values() for each in row.outcomes.values())
+    if drawn[first:] and (disagree or not player.cluster.has_ample_room):
+        drill.play(drawn[first:])
+        rows = drill.rows()
+    count = sum(each.source is Source.RANDOM for each in drill.found)
+    return ClusterResult(rows=rows, drawn=count)
+
+
+def _placements(
+    cluster: DrilledCluster, subjects: Sequence[Subject], sampling: Sampling
+) -> tuple[list[Placement], int, int]:
+    """Return the placements that are not random, the first number of random ones, and their maximum number."""
+    varies = cluster.is_coupled or any(each.pods not in (1, None) for each in subjects)
+    affordable = _affordable(cluster) if varies else 0
+    chosen = [*([Placement(Source.REAL)] if cluster.running_on else []), Placement(Source.WORST)]
+    if cluster.is_coupled or (sampling.reverses and affordable):
+        chosen.append(Placement(Source.WORST, 1))
+    if sampling.placements is not None:
+        return chosen, sampling.placements, sampling.placements
+    return chosen, min(FIRST_DRAWN, affordable), affordable
+
+
+def _affordable(cluster: DrilledCluster) -> int:
+    """The number of random placements that fit into the budget."""
+    size = (cluster.pods + len(cluster.topology.nodes)) * (2 if cluster.is_coupled else 1)  # no strike is skipped
+    return min(DRAWN_SIZE_BUDGET // size, MAX_DRAWN) if DRAWN_SIZE_BUDGET // size >= MIN_DRAWN else 0
+
+
+def is_large(cluster: DrilledCluster) -> bool:
+    """Whether a cluster gets no random placement by default."""
+    return not _affordable(cluster)
+
+
+class _Drill:
+    """The results of the placements that were played so far."""
+
+    def __init__(self, player: Player, events: Sequence[Event], sampling: Sampling, runner: Runner) -> None:
+        self.player, self.sampling, self.runner = player, sampling, runner
+        self.names = [event.name for event in events]
+        self.subjects = all_subjects(player.cluster.applications)
+        self.found: dict[Placement, PlacementResult] = {}
+        self.missing: set[str] = set()
+
+    def play(self, placements: Sequence[Placement]) -> None:
+        """Play the events in some more placements."""
+        assignments = [each for placement in placements for each in self._assignments(placement)]
+        results = self.runner.results(self.player.play, assignments, "simulations")
+        for number, assignment in enumerate(assignments):
+            if number in results:
+                self.found.setdefault(assignment.placement, PlacementResult(assignment.placement)).add(results[number])
+            else:
+                self.missing |= assignment.wanted
+
+    def rows(self) -> dict[str, ServiceResult]:
+        """The row of each subject."""
+        found = list(self.found.values())
+        return {each.name: with_excuses(row_of(each, self.names, found, self.missing)) for each in self.subjects}
+
+    def _assignments(self, placement: Placement) -> list[Assignment]:
+        """Divide a placement into tasks: one for each first event if every strike is played, otherwise a single one."""
+        is_first = placement in (Placement(Source.REAL), Placement(Source.WORST))
+        is_coupled = self.player.cluster.is_coupled
+        is_all = is_first or is_coupled or not self.sampling.skips_strikes
+        wanted = [name for name in self.names if is_all or not BY_NAME[name].kinds <= _PLACEMENT_INDEPENDENT]
+        wanted = [name for name in wanted if is_first or not BY_NAME[name].compared_with]
+        served = {
+            event.name: frozenset(name for name in wanted if event.name in (name, *earlier_events(BY_NAME[name])))
+            for event in EVENTS
+            if not event.after
+        }
+        first = [name for name in served if served[name]]
+        first.sort(key=lambda name: bool(BY_NAME[name].also_after))  # the longest come first
+        parts = [[name] for name in first] if is_first else [first]
+        return [
+            Assignment(
+                placement=placement,
+                first=tuple(part),
+                wanted=frozenset().union(*(served[name] for name in part)),
+                every_strike=is_first,
+                skips_strikes=self.sampling.skips_strikes,
+            )
+            for part in parts
+            if part
+        ]
+
+
+def with_scenes(player: Player, rows: Mapping[str, ServiceResult], runner: Runner) -> dict[str, ServiceResult]:
+    """Add pictures to every outcome in which requests fail or the event does not end."""
+    runs: dict[Origin, dict[str, Outcome]] = {}
+    for row in rows.values():
+        for outcome in row.outcomes.values() if row.broken is None else ():
+            if outcome.origin is not None:
+                runs.setdefault(outcome.origin, {})[row.name] = outcome
+    tasks = sorted(runs.items(), key=lambda each: repr(each[0]))
+    found = dict(rows)
+    for number, scenes in runner.results(player.scenes, tasks, "pictures").items():
+        event = tasks[number][0].path[-1][0]
+        for name, own in scenes.items():
+            outcome = attrs.evolve(found[name].outcomes[event], scenes=own)
+            found[name] = attrs.evolve(found[name], outcomes={**found[name].outcomes, event: outcome})
+    return found

@@ -1,0 +1,179 @@
+"""The coverage of a drill: which of the deployed workloads it includes, and which it leaves out."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.inputs.clusters.workloads import workloads_of
+from clusterproof.checker.inputs.repository.deployed import Deployed
+from clusterproof.checker.inputs.repository.units import listed
+from clusterproof.checker.inputs.targets.omissions import choices, fixtures, sentence, summary
+from clusterproof.checker.reports.words import counted
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.api.operators import makes_pods
+
+MAX_DETAILS = 3
+WITHOUT_PODS = {
+    "ConfigMap",
+    "HorizontalPodAutoscaler",
+    "Job",
+    "CronJob",
+    "LimitRange",
+    "Namespace",
+    "Secret",
+    "Service",
+}
+WITHOUT_PODS |= {"PersistentVolume", "PersistentVolumeClaim", "PodDisruptionBudget", "PriorityClass", "ResourceQuota"}
+WITHOUT_PODS |= {"MutatingWebhookConfiguration", "StorageClass", "ValidatingWebhookConfiguration"}
+"""A missing object of these kinds is no missing workload."""
+
+
+@frozen(kw_only=True)
+class Coverage:
+    """The workloads that were drilled, and those that were not."""
+
+    drilled: int = 0
+    """The number of drilled workloads."""
+    omitted: Sequence[Omission] = ()
+    """The objects that should have been drilled."""
+    unknown_kinds: Sequence[str] = ()
+    """The kinds of objects that may make pods."""
+    jobs: int = 0
+    """The number of Jobs, CronJobs and pods that run to completion. No drill includes them."""
+    idle: int = 0
+    """The number of load generators and workloads without replicas. No drill includes them."""
+    folders: Sequence[Deployed] = ()
+    """The contents of the folders that the user named."""
+    has_undrilled_risk: bool = False
+    """Whether a warning names an outage that no event simulates."""
+
+    @property
+    def workloads(self) -> int:
+        """The number of all workloads. A chart or base that was not rendered counts as one."""
+        return self.drilled + sum(bool(each.name) and each.kind not in WITHOUT_PODS for each in self.omitted)
+
+    @property
+    def refused(self) -> list[Omission]:
+        """The objects that Kubernetes would refuse."""
+        return [each for each in self.omitted if each.reason is Reason.REFUSED]
+
+    @property
+    def is_partial(self) -> bool:
+        """Whether there may be pods or outages that the answers say nothing about."""
+        return bool(self.omitted or self.unknown_kinds or self.jobs or self.idle or self.has_undrilled_risk)
+
+    def without(self, left: Sequence[Application]) -> Coverage:
+        """The coverage if an interruption left some applications without answers."""
+        workloads = [each for application in left for each in application.workloads]
+        missing = [Omission(kind="workload", name=each.metadata.name, reason=Reason.INTERRUPTED) for each in workloads]
+        return attrs.evolve(self, drilled=self.drilled - len(missing), omitted=(*self.omitted, *missing))
+
+    @property
+    def text(self) -> str:
+        """The numbers, in a few sentences."""
+        parts = [f"Drilled {self.drilled} of {counted(self.workloads, 'workload')}."]
+        parts += [f"Not drilled: {summary(self.omitted)}."] if self.omitted else []
+        parts += [f"Objects of unknown kinds may make pods, too: {listed(self.unknown_kinds)}."] * bool(
+            self.unknown_kinds
+        )
+        others = [counted(self.jobs, "Job")] * bool(self.jobs)
+        others += [f"{counted(self.idle, 'workload')} without replicas or for load tests"] * bool(self.idle)
+        return " ".join([*parts, *([f"A drill leaves out {' and '.join(others)}."] if others else [])])
+
+    def first_lines(self, *, verbose: bool) -> Iterator[str]:
+        """The numbers, the refused objects, and the choices that were made in folders."""
+        yield self.text
+        yield from _some([f"Refused: {sentence(each)}" for each in self.refused], verbose=verbose)
+        yield from filter(None, (" ".join(choices(each)) for each in self.folders))
+
+    def notes(self, *, verbose: bool) -> Iterator[str]:
+        """The names of what was not drilled, and the reasons that the numbers do not give."""
+        plain = {
+            Reason.OPERATOR: "a controller that is not simulated makes the pods",
+            Reason.REMOTE: "nothing is downloaded without --fetch",
+        }
+        said = (Reason.REFUSED, Reason.INTERRUPTED, Reason.NO_PROGRAM, Reason.NOT_ALLOWED, Reason.FORBIDDEN, *plain)
+        own = [
+            each for each in self.omitted if (verbose and each.reason is not Reason.REFUSED) or each.reason not in said
+        ]
+        yield from _some([f"Not drilled: {sentence(each)}" for each in own], verbose=verbose)
+        for reason, why in () if verbose else plain.items():
+            names = [
+                f"{o.kind}/{o.name}" if o.kind[0].isupper() else o.name for o in self.omitted if o.reason is reason
+            ]
+            yield from [f"Not drilled: {listed(sorted(names, key=len))}, because {why}."] if names else ()
+        yield from fixtures(self.folders)
+
+    def to_json(self) -> dict[str, Any]:
+        """Plain values; docs/drill-rules.md has the schema."""
+        return {
+            "text": self.text,
+            "drilled": self.drilled,
+            "workloads": self.workloads,
+            "complete": not self.omitted,
+            "not_drilled": [
+                {
+                    "kind": each.kind,
+                    "name": each.name,
+                    "reason": each.reason.value,
+                    "text": sentence(each),
+                    "file": each.source and each.source.file,
+                    "line": each.source and each.source.line,
+                }
+                for each in self.omitted
+            ],
+            "unknown_kinds": [*self.unknown_kinds],
+            "environment": next((each.environment for each in self.folders if each.environment), None),
+            "environments": [name for each in self.folders for name in each.environments],
+            "units": [row for each in self.folders for row in unit_rows(each)],
+        }
+
+
+def coverage_of(manifests: Manifests, applications: Sequence[Application]) -> Coverage:
+    """The coverage of a drill of some applications."""
+    stored = {each.key for each in manifests.written if each.is_stored}
+    omitted, unknown = [*manifests.omitted], list[str]()
+    makers = {(by.kind, by.metadata.namespace, by.metadata.name) for by in manifests.made.values()}
+    for each in (
+        one for one in manifests.others if (one.kind, one.metadata.namespace, one.metadata.name) not in makers
+    ):
+        group, name = each.api_version.rpartition("/")[0], each.metadata.name
+        has_pods = makes_pods(group, each.kind, is_stored=(group, each.kind, each.metadata.namespace, name) in stored)
+        if has_pods:
+            omitted.append(Omission(kind=each.kind, name=name, reason=Reason.OPERATOR, source=each.source))
+        elif has_pods is None:
+            unknown.append(each.kind)
+    drilled = sum(len(each.workloads) for each in applications)
+    once = sum(each.spec.restart_policy != "Always" for each in manifests.pods)
+    return Coverage(
+        drilled=drilled,
+        omitted=omitted,
+        unknown_kinds=[*dict.fromkeys(unknown)],
+        jobs=len(manifests.jobs) + len(manifests.cron_jobs) + once,
+        idle=len([*workloads_of(manifests)]) - drilled - once,
+        folders=manifests.folders,
+    )
+
+
+def unit_rows(deployed: Deployed) -> list[dict[str, str]]:
+    """The kind, name and status of each unit in a folder."""
+    rows: list[tuple[Any, str]] = []
+    for each in deployed.units:
+        failed = each.omitted and not each.resources
+        partly = f", without {summary(each.omitted)}" if each.omitted else ""
+        rows.append((each.unit, f"not read: {each.omitted[0].advice}" if failed else f"read{partly}"))
+    rows += ((unit, f"not read: {why.value}") for unit, why in deployed.skipped.items())
+    return [{"kind": unit.kind, "name": unit.name, "status": status} for unit, status in rows]
+
+
+def _some(lines: Sequence[str], *, verbose: bool) -> Iterator[str]:
+    shown = lines if verbose or len(lines) <= MAX_DETAILS + 1 else lines[:MAX_DETAILS]
+    yield from shown
+    if len(shown) < len(lines):
+        yield f"and {len(lines) - len(shown)} more; -v shows all"

@@ -1,0 +1,249 @@
+"""Divides manifests into applications: workloads with a common Service or budget, or with pods that interact."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Any
+
+import attrs
+from attrs import Factory
+
+from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
+from clusterproof.checker.drill.plan.leaders import failover_seconds
+from clusterproof.checker.drill.plan.load_generators import is_load_generator
+from clusterproof.checker.drill.plan.quorums import quorum_of
+from clusterproof.checker.drill.plan.quotas import RemainingQuotas, remaining_quotas, tight_quotas
+from clusterproof.checker.drill.plan.related_objects import RelatedObjects, claims_of
+from clusterproof.checker.drill.plan.scalers import Scaler, scalers
+from clusterproof.checker.drill.plan.selecting import (
+    Selecting,
+    selected,
+    selects,
+    services_by_workload,
+    services_of_members,
+    services_of_peers,
+)
+from clusterproof.checker.drill.plan.sidecars import without_probes_of_sidecars
+from clusterproof.checker.drill.plan.simplifying import Simplifier
+from clusterproof.checker.drill.plan.undeclared_ports import with_undeclared_ports, without_idle_side_ports
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.checker.inputs.clusters.workloads import (
+    FIELDS,
+    Workload,
+    full_name,
+    replicas_of,
+    workloads_of,
+)
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.operators import Maker
+from clusterproof.models.kubernetes.api.traffic import Backend
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
+from clusterproof.models.kubernetes.state.names import qualified
+
+
+@frozen(kw_only=True, eq=False)
+class Application:
+    """Workloads that get their fixes together, with their Services and budgets."""
+
+    manifests: objects.Manifests
+    """These objects, without the fields that make no difference to a drill."""
+    as_written: objects.Manifests
+    """The same objects, unchanged."""
+    scalers: Mapping[str, Scaler] = Factory(dict)
+    """By the name of the workload that they scale."""
+    only_once: frozenset[str] = frozenset()
+    """The workloads that must not get a second pod."""
+    nodes: Sequence[objects.NodeSpec] = ()
+    """The nodes of the cluster; empty if nobody has described them."""
+    may_run_twice: frozenset[str] = frozenset()
+    """The workloads that may get a second pod, as the user says."""
+    addresses: tuple[Address, ...] = ()
+    makers: Mapping[str, Maker] = Factory(dict)
+    """The custom object behind each workload that an operator makes, by the workload's full name."""
+    shared_namespaces: frozenset[str] = frozenset()
+    """The namespaces of the cluster that have several applications."""
+    budget_names: frozenset[str] = frozenset()
+    """The names of all PodDisruptionBudgets of the cluster, with their namespaces."""
+
+    @property
+    def backends(self) -> tuple[Backend, ...]:
+        """The routes from its addresses to their Services."""
+        return tuple(backend for each in self.addresses for backend in each.backends)
+
+    @property
+    def workloads(self) -> tuple[Workload, ...]:
+        """Its workloads."""
+        return tuple(workloads_of(self.manifests))
+
+    @property
+    def is_webhook(self) -> bool:
+        """Whether one of its Services answers an admission webhook."""
+        return bool(self.manifests.webhook_configurations)
+
+    def quorum(self, workload: Workload) -> int:
+        """The number of pods of a workload that have to run for any of them to answer."""
+        return quorum_of(self.written(workload), self.as_written.pod_disruption_budgets)
+
+    def failover(self, service: objects.Service) -> int | None:
+        """The seconds for which a Service has no pod after its leader is lost; None if it leads to all pods."""
+        return failover_seconds(service, (each for each in self.workloads if selects(service, each)))
+
+    def workload(self, name: str) -> Workload:
+        """The workload with a full name."""
+        return next(each for each in self.workloads if full_name(each) == name)
+
+    def written(self, workload: Workload) -> Workload:
+        """A workload as it is in the manifests."""
+        return next(each for each in workloads_of(self.as_written) if full_name(each) == full_name(workload))
+
+
+def applications(
+    manifests: objects.Manifests,
+    only_once: Collection[str] = (),
+    nodes: Sequence[objects.NodeSpec] = (),
+    twice: Collection[str] = (),
+) -> list[Application]:
+    """Group the workloads of manifests into applications, in their order.
+
+    Workloads that run to completion, have no pods, or only generate load belong to no application.
+
+    only_once: the full names of the workloads that must not get a second pod.
+    nodes: see `Application.nodes`.
+    twice: the full names of the workloads that may get a second pod.
+    """
+    scaled = scalers(manifests)
+    written = with_limit_ranges(_with_min_replicas(manifests, scaled), ranges_of([manifests]))
+    served = services_by_workload(written)
+    running = [each for each in workloads_of(written) if replicas_of(each) != 0 and _runs_permanently(each)]
+    index = WorkloadIndex(each for each in running if served[full_name(each)] or not is_load_generator(each))
+    left_out = {*services_of_members(written), *services_of_peers(written)}
+    services = [each for each in written.services if f"Service/{name_of(each)}" not in left_out]
+    selecting: list[Selecting] = [*services, *written.pod_disruption_budgets]
+    chosen = [(by, found) for by in selecting if (found := selected(by, index))]
+    group_of = _groups(index, [found for _, found in chosen])
+    groups: dict[str, tuple[list[Workload], list[Selecting]]] = {}
+    for workload in index.workloads:
+        groups.setdefault(group_of[full_name(workload)], ([], []))[0].append(workload)
+    for by, found in chosen:
+        groups[group_of[full_name(found[0])]][1].append(by)
+    cluster = _Cluster(RelatedObjects(written), Simplifier(written), remaining_quotas(written, nodes), nodes)
+    once, allowed = frozenset(only_once), frozenset(twice)
+    makers = {f"{kind}/{qualified(namespace, name)}": by for (kind, namespace, name), by in manifests.made.items()}
+    users = Counter(name for own, _ in groups.values() for name in {each.metadata.namespace for each in own})
+    shared = frozenset(name for name, count in users.items() if count > 1)
+    taken = frozenset(map(name_of, written.pod_disruption_budgets))
+    plain = (cluster.application(*group) for group in groups.values())
+    named = (attrs.evolve(each, shared_namespaces=shared, budget_names=taken) for each in plain)
+    return [attrs.evolve(each, makers=makers, scalers=scaled, only_once=once, may_run_twice=allowed) for each in named]
+
+
+def with_addresses(found: Sequence[Application], backends: Iterable[Backend]) -> list[Application]:
+    """The applications, each with the addresses whose first Service it has."""
+
+    def names(application: Application) -> dict[str, objects.Service]:
+        return {f"Service/{name_of(each)}": each for each in application.manifests.services}
+
+    behind = {
+        name: [full_name(each) for each in application.workloads if selects(service, each)]
+        for application in found
+        for name, service in names(application).items()
+    }
+    own = addresses_by_service(backends, behind)
+    return [attrs.evolve(each, addresses=tuple(a for name in names(each) for a in own.get(name, ()))) for each in found]
+
+
+def parts_of(application: Application, ignored: Collection[str]) -> list[Application]:
+    """Split an application as if some of its Services joined no workloads. ignored: their full names."""
+    manifests, index = application.manifests, WorkloadIndex(application.workloads)
+    if manifests.resource_quotas or manifests.webhook_configurations:
+        return [application]
+    services = [each for each in manifests.services if f"Service/{name_of(each)}" not in ignored]
+    selecting: list[Selecting] = [*services, *manifests.pod_disruption_budgets]
+    chosen = [selected(by, index) for by in selecting]
+    chosen += [[w for w in index.workloads if full_name(w) in each.workloads] for each in application.addresses]
+    group_of = _groups(index, filter(None, chosen))
+
+    def part(group: str) -> Application:
+        own: dict[str, Any] = {
+            field: tuple(each for each in getattr(manifests, field) if group_of[full_name(each)] == group)
+            for field in FIELDS
+        }
+        workloads = [each for found in own.values() for each in found]
+        for field in ("services", "pod_disruption_budgets"):
+            own[field] = tuple(by for by in getattr(manifests, field) if any(selects(by, w) for w in workloads))
+        addresses = tuple(a for a in application.addresses if group in map(group_of.get, a.workloads))
+        return attrs.evolve(application, manifests=attrs.evolve(manifests, **own), addresses=addresses)
+
+    return [part(group) for group in dict.fromkeys(group_of.values())]
+
+
+def _groups(index: WorkloadIndex, selected_together: Iterable[Sequence[Workload]]) -> dict[str, str]:
+    """Map each workload to the representative of its connected component, by full names."""
+    names = list(map(full_name, index.workloads))
+    sharing: dict[tuple[str, str], list[str]] = {}
+    for name, workload in zip(names, index.workloads, strict=True):
+        for claim in claims_of(workload):
+            sharing.setdefault(claim, []).append(name)
+    near = ([names[number] for number in (own, *others)] for own, others in enumerate(index.neighbours()))
+    together = {name: [name] for name in names}
+    for first, *others in (*(map(full_name, each) for each in selected_together), *near, *sharing.values()):
+        for other in others:
+            smaller, larger = sorted((together[first], together[other]), key=len)
+            if smaller is not larger:
+                larger += smaller
+                together |= dict.fromkeys(smaller, larger)
+    return {name: group[0] for name, group in together.items()}
+
+
+def _with_min_replicas(manifests: objects.Manifests, scaled: Mapping[str, Scaler]) -> objects.Manifests:
+    """Set each scaled workload to the minimum of its scaler, but to at least one pod if a Service selects it."""
+    services = services_by_workload(manifests)
+
+    def sized(workload: Any) -> Any:
+        scaler = scaled.get(full_name(workload))
+        if scaler is None or (
+            scaler.kind == "HorizontalPodAutoscaler" and scaler.min_replicas and replicas_of(workload) == 0
+        ):
+            return workload  # an autoscaler leaves a workload alone that was scaled to zero by hand
+        needed = int(bool(services[full_name(workload)]))
+        return attrs.evolve(workload, replicas=max(scaler.min_replicas, needed))
+
+    smaller: dict[str, Any] = {field: tuple(map(sized, getattr(manifests, field))) for field in FIELDS}
+    return attrs.evolve(manifests, autoscalers=(), **smaller)
+
+
+def _runs_permanently(workload: Workload) -> bool:
+    return not isinstance(workload, objects.Pod) or workload.spec.restart_policy == "Always"
+
+
+@frozen
+class _Cluster:
+    """The data that is computed once for all applications."""
+
+    around: RelatedObjects
+    simplifier: Simplifier
+    quotas: RemainingQuotas
+    nodes: Sequence[objects.NodeSpec]
+
+    def application(self, workloads: Sequence[Workload], selecting: Sequence[Selecting]) -> Application:
+        kept: dict[str, Any] = {
+            field: tuple(each for each in workloads if isinstance(each, getattr(objects, kind)))
+            for field, kind in FIELDS.items()
+        }
+        kept["services"] = tuple(each for each in selecting if isinstance(each, objects.Service))
+        kept["pod_disruption_budgets"] = tuple(each for each in selecting if not isinstance(each, objects.Service))
+        around = self.around.common(workloads)
+        as_written = objects.Manifests(**kept, **around, **self.around.limits(workloads))
+        if any(map(self.simplifier.needs_settings, workloads)):
+            around |= self.around.settings(workloads)
+        around["persistent_volume_claims"] = self.around.claims(workloads)
+        around["webhook_configurations"] = self.around.webhooks(kept["services"])
+        around["resource_quotas"] = tuple(tight_quotas(self.quotas, workloads, self.nodes))
+        kept["services"] = tuple(without_idle_side_ports(each, workloads) for each in kept["services"])
+        for field in FIELDS:
+            listening = (with_undeclared_ports(kept["services"], each, workloads) for each in kept[field])
+            kept[field] = tuple(self.simplifier.simplified(without_probes_of_sidecars(each)) for each in listening)
+        return Application(manifests=objects.Manifests(**kept, **around), as_written=as_written, nodes=self.nodes)

@@ -1,0 +1,229 @@
+"""Plans a drill from a request: reads the inputs, and chooses the applications, the nodes and the events."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import attrs
+
+from clusterproof.checker.drill.fixes.application_drill import (
+    Setting,
+)
+from clusterproof.checker.drill.model.events import EVENTS, Event, with_zone_count
+from clusterproof.checker.drill.outcomes.cluster_drill import Sampling
+from clusterproof.checker.drill.outcomes.entry_points import dead_ends
+from clusterproof.checker.drill.plan.annotations import annotation_warnings
+from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
+from clusterproof.checker.drill.plan.coverage import Coverage, coverage_of
+from clusterproof.checker.drill.plan.dependencies import drilled_dependencies, simulated_needs
+from clusterproof.checker.drill.plan.grouping import Application, applications, with_addresses
+from clusterproof.checker.drill.plan.leaders import with_leaders
+from clusterproof.checker.drill.plan.second_pods import ALL
+from clusterproof.checker.drill.report.places import MAX_WORKLOADS
+from clusterproof.checker.drill.rules.dependencies import dependency_notes, severe_warnings
+from clusterproof.checker.drill.rules.further_events import reset_replicas
+from clusterproof.checker.drill.rules.guesses import (
+    operator_notes,
+    port_notes,
+    quorum_notes,
+    sidecar_notes,
+    wide_selectors,
+)
+from clusterproof.checker.drill.rules.network_policies import assumed_policies
+from clusterproof.checker.drill.rules.notes import (
+    assumed_volumes,
+    not_drilled,
+    rules_without_effect,
+)
+from clusterproof.checker.drill.rules.placement import together_now
+from clusterproof.checker.drill.rules.resources import assumed_disks, assumed_scale
+from clusterproof.checker.drill.rules.wrong_selectors import never_answering
+from clusterproof.checker.drill.run import DrillPlan
+from clusterproof.checker.drill.simulate.building import drilled_cluster, running_on
+from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
+from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
+from clusterproof.checker.inputs.clusters.node_pools import pools_of
+from clusterproof.checker.inputs.clusters.parameters import SIZES
+from clusterproof.checker.inputs.clusters.room import shortage
+from clusterproof.checker.inputs.clusters.traffic import traffic_of
+from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_of
+from clusterproof.checker.inputs.targets.builtins import built_in_request
+from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.object_names import the_object
+from clusterproof.checker.inputs.targets.omissions import sentence, summary
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
+from clusterproof.checker.inputs.targets.resolving import is_cluster
+from clusterproof.checker.inputs.targets.startup import DEFAULT as DEFAULT_STARTUP
+from clusterproof.checker.inputs.targets.startup import startup_seconds
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.reports.acceptance import accepted_by
+from clusterproof.checker.reports.findings import listed
+from clusterproof.checker.reports.words import counted
+from clusterproof.checker.stages import stage
+from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
+
+EXAMPLE = "shop"
+"""The built-in application that is drilled by default."""
+
+NODES = {"control_plane": "managed", "workers": "4", "zones": "2"}
+"""The default cluster."""
+
+MAX_FIRST_NOTES = 2
+
+
+def planned_drill(request: Request) -> DrillPlan:
+    """The drill for an expanded request. Raises UsageError and ManifestError, each with one line."""
+    choice = request.drill or DrillChoice()
+    events = _events(request, choice.events)
+    text = request.settings.get("startup", DEFAULT_STARTUP)
+    startup = startup_seconds(text, request.place("scope", "startup") or f"--startup {text}")
+    inputs = drilled_inputs(request)
+    manifests = inputs.applied[0]
+    stage("planning")
+    ignored = [*annotation_warnings(manifests)]
+    written, traffic = manifests.written, traffic_of(request, inputs.applied[:1], default_on=True)
+    backends = traffic.backends if traffic else ()
+    applications = with_addresses(_applications(request, inputs, choice), backends)
+    addresses = [address for each in applications for address in each.addresses]
+    coverage = coverage_of(manifests, applications)
+    if not applications:
+        raise _nothing_to_drill(coverage)
+    idle = rules_without_effect(manifests, has_all_pods=not coverage.omitted)
+    input_warnings = [*(f"Warning: {line}" for line in (*manifests.warnings, *idle)), *ignored]
+    labels_known = bool(request.nodes or request.cluster)
+    sizes = None if request.nodes else [resource for key, resource in SIZES.items() if key in request.settings]
+    dependencies = drilled_dependencies(manifests, request, applications)
+    cluster = drilled_cluster(
+        manifests, applications, inputs.topology, startup_seconds=startup, labels_known=labels_known, sizes=sizes
+    )
+    wide = [*wide_selectors(manifests)]
+    warnings = [*(f"Warning: {line}" for line in manifests.misspelt), *wide]
+    severe = severe_warnings(manifests, dependencies, inputs.topology.nodes, backends)
+    cluster = attrs.evolve(
+        cluster,
+        needs=simulated_needs(manifests, dependencies, applications),
+        traffic=traffic,
+        pools=pools_of(request, inputs.topology.nodes, written, is_asked="node-replacement" in choice.events),
+    )
+    events = tuple(event for event in events if choice.events or event.may_add_harm(cluster.site))
+    wrong, unserved = dead_ends(never_answering(manifests, [each.name for each in events]), backends, addresses)
+    return DrillPlan(
+        are_named=bool(choice.events),
+        applications=applications,
+        cluster=cluster,
+        dependencies=dependencies.edges,
+        sampling=Sampling(seed=choice.seed or 0, placements=choice.placements),
+        coverage=attrs.evolve(coverage, has_undrilled_risk=bool(severe or wide)),
+        events=with_zone_count(inputs.topology.nodes, events),
+        wrong_selectors=wrong,
+        accepted=accepted_by(request, written),
+        setting=Setting(
+            topology=inputs.topology,
+            labels_known=labels_known,
+            sizes_known=sizes != [],
+            startup_seconds=startup,
+            startup_given="startup" in request.settings,
+        ),
+        notes=[
+            *input_warnings,
+            *severe,
+            *reset_replicas(cluster.site),
+            *_notes(manifests, dependencies, applications),
+        ],
+        first_notes=[
+            *together_now(applications, running_on(manifests), inputs.topology.nodes),
+            *severe[:MAX_FIRST_NOTES],
+            *[*ignored, *warnings][:MAX_FIRST_NOTES],
+        ],
+        shortage="" if sizes == [] else _shortage(inputs),
+        written=written,
+        request=request,
+        addresses=[*addresses, *unserved],
+    )
+
+
+def _notes(manifests: Manifests, dependencies: Dependencies, applications: Sequence[Application]) -> list[str]:
+    return [
+        *port_notes(manifests),
+        *sidecar_notes(applications),
+        *quorum_notes(applications),
+        *operator_notes(applications),
+        *dependency_notes(manifests, dependencies, applications),
+        *assumed_volumes(manifests),
+        *map(printable, (*assumed_disks(manifests), *assumed_scale(manifests), *assumed_policies(manifests))),
+        *not_drilled(manifests),
+    ]
+
+
+def drilled_inputs(request: Request) -> Inputs:
+    """Read the manifests and nodes. Assumed nodes are numerous enough for pods that must not share one."""
+    complete = _with_default_cluster(request)
+    inputs = read_inputs(
+        complete, ROLLOUTS, keep_going=True, operator_kinds=table_of(complete.drill.kinds if complete.drill else ())
+    )
+    inputs = attrs.evolve(inputs, applied=tuple(with_leaders(without_namesakes(each)) for each in inputs.applied))
+    if complete.nodes or complete.cluster:
+        return inputs
+    wanted = dict(zip(("workers", "zones"), workers_and_zones(inputs.applied[0]), strict=True))
+    size = {key: int(complete.settings[key]) for key in wanted}
+    larger = {key: max(size[key], count) for key, count in wanted.items() if key not in request.settings}
+    size |= larger
+    size["zones"] = min(size["zones"], size["workers"])
+    settings = {**complete.settings, **{key: str(number) for key, number in size.items()}}
+    return attrs.evolve(inputs, topology=read_topology(attrs.evolve(complete, settings=settings)))
+
+
+def _shortage(inputs: Inputs) -> str:
+    """Describe the pods that find no room when a worker is lost. The size of the nodes must be known."""
+    found = shortage(inputs.applied[0], inputs.topology.nodes)
+    if found is None:
+        return ""
+    each = [f"{counted(count, 'pod')} of {name.rpartition('/')[2]}" for name, count in found.pods.items()]
+    pods = listed(each, MAX_WORKLOADS)
+    when = f"Without {found.lost} there is no room for" if found.lost else "There is no room for"
+    others = " It may be others with the same priority, if they are scheduled last." if found.others else ""
+    return f"{when} {pods} ({found.why}).{others}"
+
+
+def _with_default_cluster(request: Request) -> Request:
+    """Complete a request with the default nodes and the built-in example, where it names none."""
+    if not is_cluster(request):
+        raise UsageError(f"{request.target}: only a cluster can be drilled; write a folder of manifests, or -f FILE")
+    if not (request.nodes or request.cluster):
+        zones = {"zones": "1"} if request.settings.get("workers") == "1" else {}
+        request = attrs.evolve(request, settings={**NODES, **zones, **request.settings})
+    if request.target or not request.manifests:
+        return built_in_request(dashed(request.target) or EXAMPLE, request)
+    return request
+
+
+def _applications(request: Request, inputs: Inputs, choice: DrillChoice) -> Sequence[Application]:
+    there = {full_name(each) for each in workloads_of(inputs.applied[0])}
+    once = [the_object("workload", name, there, request.place("drill", "once") or "--once") for name in choice.once]
+    where = request.place("drill", "twice") or "--twice"
+    twice = [name if name == ALL else the_object("workload", name, there, where) for name in choice.twice]
+    described = request.nodes or request.cluster or "workers" in request.settings
+    return applications(
+        inputs.applied[0], only_once=once, nodes=inputs.topology.nodes if described else (), twice=twice
+    )
+
+
+def _nothing_to_drill(coverage: Coverage) -> UsageError:
+    """The error for manifests without a workload to drill. It says why workloads were left out, if any were."""
+    if coverage.refused:
+        return UsageError(sentence(coverage.refused[0]))
+    if len(coverage.omitted) == 1:
+        return UsageError(f"there is nothing to drill: {sentence(coverage.omitted[0])}")
+    if coverage.omitted:
+        return UsageError(f"there is nothing to drill but {summary(coverage.omitted)}; {sentence(coverage.omitted[0])}")
+    return UsageError("there is no workload that runs permanently, such as a Deployment, so there is nothing to drill")
+
+
+def _events(request: Request, names: Sequence[str]) -> tuple[Event, ...]:
+    known = {event.name: event for event in EVENTS}
+    for name in names:
+        if name not in known:
+            raise unknown("event", name, known, request.place("drill", "events") or "--event")
+    return tuple(event for event in EVENTS if event.name in names) if names else EVENTS

@@ -1,0 +1,81 @@
+"""Reads the scalers of workloads: HorizontalPodAutoscalers, and ScaledObjects of KEDA.
+
+Source: https://keda.sh/docs/latest/reference/scaledobject-spec/
+"""
+
+from __future__ import annotations
+
+import attrs
+
+from clusterproof.checker.drill.rules.idle_rules import idle_autoscalers
+from clusterproof.checker.inputs.clusters.workloads import full_name
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.state.names import qualified
+
+MAX_PODS = 100
+"""The maxReplicaCount of a ScaledObject that names none."""
+_NOT_SCALABLE = ("DaemonSet", "Pod")
+"""These kinds have no scale subresource. The API server accepts a scaler that names one, and it has no effect."""
+
+
+@frozen(kw_only=True)
+class Scaler:
+    """An object that decides how many pods a workload has."""
+
+    api_version: str
+    kind: str
+    name: str
+    field: str
+    """The field of its spec that holds the minimum."""
+    min_replicas: int
+    max_replicas: int
+    """The maximum. It equals the minimum if the scaler never removes pods."""
+    may_grow: bool
+    """Whether it allows more than one pod."""
+    reset_to: int | None = None
+    """The replicas in the manifest of the workload, which each release sets again; None if there are none."""
+
+
+def scalers(manifests: objects.Manifests) -> dict[str, Scaler]:
+    """The scaler of each scaled workload, by the full name of the workload."""
+    found, written_replicas = {}, _written_replicas(manifests)
+    idle = {id(autoscaler) for autoscaler, _ in idle_autoscalers(manifests)}
+    for each in manifests.autoscalers:
+        shrinks = id(each) not in idle and (each.behavior is None or each.behavior.down.select_policy != "Disabled")
+        target = f"{each.target_kind}/{qualified(each.metadata.namespace, each.target_name)}"
+        found[target] = Scaler(
+            api_version="autoscaling/v2",
+            kind="HorizontalPodAutoscaler",
+            name=each.metadata.name,
+            field="minReplicas",
+            min_replicas=each.min_replicas,
+            max_replicas=each.max_replicas if shrinks else each.min_replicas,
+            may_grow=each.max_replicas > 1,
+        )
+    for written in manifests.written:
+        name = written.value("spec.scaleTargetRef.name")
+        if written.kind == "ScaledObject" and isinstance(name, str):
+            least, most = written.value("spec.minReplicaCount"), written.value("spec.maxReplicaCount")
+            kind = written.value("spec.scaleTargetRef.kind") or "Deployment"
+            found[f"{kind}/{qualified(written.metadata.namespace, name)}"] = Scaler(
+                api_version=written.api_version,
+                kind=written.kind,
+                name=written.metadata.name,
+                field="minReplicaCount",
+                min_replicas=least if isinstance(least, int) else 0,
+                max_replicas=most if isinstance(most, int) else MAX_PODS,
+                may_grow=most not in (0, 1),
+            )
+    return {
+        name: attrs.evolve(each, reset_to=written_replicas.get(name))
+        for name, each in found.items()
+        if name.partition("/")[0] not in _NOT_SCALABLE
+    }
+
+
+def _written_replicas(manifests: objects.Manifests) -> dict[str, int]:
+    """The replicas that manifests give. Those of a dump are left out, because the autoscaler has set them."""
+    stored = {each.source for each in manifests.written if each.is_stored}
+    scalable: tuple[objects.Deployment | objects.StatefulSet, ...] = (*manifests.deployments, *manifests.stateful_sets)
+    return {full_name(each): each.replicas for each in scalable if each.replicas_given and each.source not in stored}

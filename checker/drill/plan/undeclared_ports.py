@@ -1,0 +1,128 @@
+"""Ports that Services lead to and no container declares.
+
+`containerPort` is only informational, so the drill assumes that something listens on such a port, and warns.
+Source: k8s.io/api/core/v1/types.go (Container.Ports)
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from enum import Enum, auto
+
+import attrs
+
+from clusterproof.checker.drill.plan.programs import program_of
+from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, with_template
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE
+from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
+
+
+class PortGuess(Enum):
+    """The likely reason why a port is not declared."""
+
+    FURTHER_PORT = auto()
+    """A Service leads to a declared port, too, or a probe asks this one. Nobody wrote it down."""
+    MISMATCH = auto()
+    """The Service or the declaration is out of date, and nothing says which."""
+    OTHER_APPLICATION = auto()
+    """The Service also selects a workload that declares the port, so its selector is too wide."""
+
+
+@frozen(kw_only=True)
+class UndeclaredPort:
+    """A port of a workload that a Service leads to."""
+
+    service: objects.Service
+    port: int
+    guess: PortGuess
+
+
+def undeclared_ports(
+    services: Iterable[objects.Service], workload: Workload, others: Sequence[Workload]
+) -> Iterator[UndeclaredPort]:
+    """The undeclared ports of a workload. others: the workloads that its Services may select, too."""
+    spec, known = template_of(workload).spec, _declared(workload)
+    if not known:  # such containers listen wherever a Service leads, unless another program declares that port
+        others = [each for each in others if _declared(each) and _programs(each).isdisjoint(_programs(workload))]
+    asked = [(service, _targets(service)) for service in services if selects(service, workload)]
+    is_reached = any(port in known or port in asked_by_probes(spec) for _, ports in asked for port in ports)
+    for service, ports in asked:
+        if known.isdisjoint(ports) and any(selects(service, w) and _declared(w) >= {*ports} for w in others):
+            guess = PortGuess.OTHER_APPLICATION
+        elif not known:
+            continue
+        elif is_reached:
+            guess = PortGuess.FURTHER_PORT
+        elif _has_port_variable(spec):
+            continue  # the model knows where it listens
+        else:
+            guess = PortGuess.MISMATCH
+        missing = (port for port in ports if isinstance(port, int) and port not in known)
+        yield from (UndeclaredPort(service=service, port=port, guess=guess) for port in missing)
+
+
+def _programs(workload: Workload) -> set[str]:
+    return set(map(program_of, template_of(workload).spec.containers))
+
+
+def _targets(service: objects.Service) -> list[int | str]:
+    return [port.port if port.target_port is None else port.target_port for port in service.ports]
+
+
+def _declared(workload: Workload) -> set[int | str]:
+    """The numbers and names of the ports that the containers of a workload declare."""
+    ports = [port for container in template_of(workload).spec.containers for port in container.ports]
+    return {port.container_port for port in ports} | {port.name for port in ports if port.name}
+
+
+def _has_port_variable(spec: objects.PodSpec) -> bool:
+    return all(
+        PORT_VARIABLE in (*each.environment, *(ref.variable for ref in each.config_map_key_refs))
+        for each in spec.containers
+    )
+
+
+def with_undeclared_ports(
+    services: Sequence[objects.Service], workload: Workload, others: Sequence[Workload]
+) -> Workload:
+    """Declare the ports of a workload on which something is assumed to listen."""
+    found = undeclared_ports(services, workload, others)
+    missing = {each.port for each in found if each.guess is not PortGuess.OTHER_APPLICATION}
+    if not missing:
+        return workload
+    ports = dict.fromkeys(
+        objects.ContainerPort(container_port=target, protocol=port.protocol)
+        for service in services
+        for port, target in zip(service.ports, _targets(service), strict=True)
+        if isinstance(target, int) and target in missing
+    )
+    template = template_of(workload)
+    first, *rest = template.spec.containers
+    containers = (attrs.evolve(first, ports=(*first.ports, *ports)), *rest)
+    return with_template(workload, attrs.evolve(template, spec=attrs.evolve(template.spec, containers=containers)))
+
+
+def idle_side_ports(service: objects.Service, workloads: Sequence[Workload]) -> list[objects.ServicePort]:
+    """Ports for metrics and the like whose name no container has, beside ports that work.
+
+    Charts often leave them in the Service when the exporter is switched off. Kubernetes gives them no endpoints.
+    """
+    known = {name for each in workloads if selects(service, each) for name in _declared(each)}
+    named = (port for port in service.ports if isinstance(port.target_port, str) and port.target_port not in known)
+    idle = [port for port in named if is_side_port(port)]
+    return idle if known and len(idle) < len(service.ports) else []
+
+
+def without_idle_side_ports(service: objects.Service, workloads: Sequence[Workload]) -> objects.Service:
+    """The Service with the ports that its clients use."""
+    idle = idle_side_ports(service, workloads)
+    return attrs.evolve(service, ports=tuple(port for port in service.ports if port not in idle)) if idle else service
+
+
+def is_side_port(port: objects.ServicePort) -> bool:
+    """Whether its name says that it is for metrics or debugging, which an application may have switched off."""
+    return re.search("metric|prom|debug|admin|jmx|pprof", f"{port.name} {port.target_port}") is not None

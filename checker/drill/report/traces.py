@@ -1,0 +1,106 @@
+"""The runs of a drill as traces of the model, which `replay`, `kubectl` and `serve` show."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.drill.model.events import BY_NAME
+from clusterproof.checker.drill.model.outcome import Origin
+from clusterproof.checker.drill.model.result import DrillResult
+from clusterproof.checker.drill.plan.planning import planned_drill
+from clusterproof.checker.drill.report.table import short_names, some_names
+from clusterproof.checker.drill.run import DrillPlan
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.drill.simulate.placements import Placement, Source
+from clusterproof.checker.drill.simulate.player import Player
+from clusterproof.checker.drill.simulate.world import why_unanswered
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import expanded
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.itf import TraceFileError, write_trace
+from clusterproof.checker.reports.shared_traces import as_file, with_relative_paths
+from clusterproof.checker.results.trace import DRILL, Trace
+from clusterproof.checker.search.replay.building import build_run, shown_steps
+from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.replay.whole_run import Run
+from clusterproof.checker.search.simulator import LimitError
+
+MAX_SIZE = 60
+"""Pods times nodes. A trace has whole states, which grow with this product."""
+
+
+def refuse_large(cluster: DrilledCluster) -> None:
+    """Raises UsageError if the traces of a cluster would be too large."""
+    nodes = len(cluster.topology.nodes)
+    if cluster.pods * nodes > MAX_SIZE:
+        why = f"a trace has whole states, and {cluster.pods} pods on {nodes} nodes are too many"
+        raise UsageError(f"--out: {why}; drill fewer files or one namespace, or write --html FILE")
+
+
+def write_traces(plan: DrillPlan, result: DrillResult, directory: Path) -> Iterator[str]:
+    """Write a trace of each run in which a Service has its worst outage; a line for each file."""
+    names = short_names(row.name for row in result.rows)
+    runs: dict[Origin, list[str]] = {}
+    for event in result.events:
+        for row in result.rows:
+            outcome = row.outcomes[event.name]
+            if outcome.is_outage and outcome.origin is not None and row.broken is None:
+                runs.setdefault(outcome.origin, []).append(names[row.name])
+    assert plan.request is not None
+    player, request, events = Player(plan.cluster), with_relative_paths(plan.request).to_json(), list[str]()
+    directory.mkdir(parents=True, exist_ok=True)
+    for origin, who in runs.items():
+        events.append(origin.path[-1][0])
+        path = directory / f"{events[-1]}-{events.count(events[-1])}.itf.json"
+        trace, _ = _traced(player, origin)
+        fields = {**trace.run, "request": request}
+        write_trace(as_file(attrs.evolve(trace, run=fields), directory), path)
+        yield printable(f"wrote {path}: {some_names(who)}")
+
+
+def played_again(recorded: Trace, request: Request) -> tuple[Trace, Run]:
+    """Play a recorded drill on the current manifests; return its trace and states. Raises ReplayError if it differs."""
+    origin, plan = _from_json(recorded.run[DRILL]), planned_drill(expanded(request))
+    refuse_large(plan.cluster)
+    try:
+        trace, run = _traced(Player(plan.cluster), origin)
+    except IndexError:
+        raise ReplayError("the cluster no longer has what this trace strikes; drill it again") from None
+    if [*map(str, trace.steps)] != [*map(str, recorded.steps)]:
+        raise ReplayError("the cluster now takes other steps, probably because the manifests have changed")
+    return trace, run
+
+
+def _traced(player: Player, origin: Origin) -> tuple[Trace, Run]:
+    """Play a run again, as a trace. Raises ReplayError if it reaches a limit of the simulator."""
+    try:
+        world, script = player.before(origin)
+        compiled, path = world.on_rows(BY_NAME[origin.path[-1][0]], script)
+    except LimitError as error:
+        raise ReplayError(f"the run cannot be simulated to its end: {why_unanswered(error)}") from None
+    shown = [0, *shown_steps(compiled, path.steps, None)]
+    run = Run(compiled=compiled, steps=path.steps, rows=path.rows, shown=shown)
+    trace = build_run(compiled, path, is_replayed=False)
+    says = f"when {BY_NAME[origin.path[-1][0]].says}"
+    return attrs.evolve(trace, says=says, run={**trace.run, DRILL: _to_json(origin)}), run
+
+
+def _to_json(origin: Origin) -> dict[str, object]:
+    placement = origin.placement
+    return {"placement": placement.source.value, "number": placement.number, "events": [*map(list, origin.path)]}
+
+
+def _from_json(data: Mapping[str, Any]) -> Origin:
+    """Raises TraceFileError for anything that `_to_json` does not write."""
+    try:
+        path = tuple((BY_NAME[name].name, int(number)) for name, number in data["events"])
+        if 0 < len(path) <= len(BY_NAME):
+            return Origin(Placement(Source(data["placement"]), int(data["number"])), path)
+    except (KeyError, TypeError, ValueError):
+        pass
+    raise TraceFileError("'drill' does not name a placement and events; write the trace again with drill --out DIR")

@@ -1,0 +1,74 @@
+"""Notes on what pods use while they run. The drill simulates only what they request."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+
+from clusterproof.checker.drill.plan.scalers import scalers
+from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.drill.report.table import some_names
+from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.dependencies.infrastructure import DNS_SERVICES
+from clusterproof.checker.inputs.clusters.workloads import full_name, template_of, workloads_of
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.manifests.quantity import memory_bytes
+from clusterproof.models.kubernetes.manifests.written import at, items_of
+
+DISK = "ephemeral-storage"
+MIN_LIMIT = 2**12
+"""One page of memory or block of a disk, in bytes. A lower limit comes from a missing unit, or from m for Mi."""
+LARGE_VOLUME = 2**30
+
+
+def tiny_limits(manifests: objects.Manifests) -> Iterator[str]:
+    """Warn of limits within which no pod runs. A limit of 0 means none for memory, but not for the disk.
+
+    Source: pkg/kubelet/eviction/eviction_manager.go (podEphemeralStorageLimitEviction)
+    """
+    for workload in workloads_of(manifests):
+        limits = [each.limits for each in template_of(workload).spec.containers]
+        disk = [each[DISK] for each in limits if DISK in each]
+        found = [("memory", each["memory"], "killed") for each in limits if each.get("memory")]
+        for resource, limit, fate in (*found, *([(DISK, sum(disk), "evicted")] if disk else ())):
+            if limit < MIN_LIMIT:
+                yield (
+                    f"Warning: {workload.source}: the pods of {workload.metadata.name} are {fate} again and again, "
+                    f"because their limit of {resource} is {limit} B. Write an amount such as 512Mi."
+                )
+                break
+
+
+def assumed_disks(manifests: objects.Manifests) -> Iterator[str]:
+    """Name the workloads that expect a large emptyDir on the node's disk, and do not request it."""
+    written = {each.source: each for each in manifests.written}
+    names = []
+    for workload in workloads_of(manifests):
+        requested = sum(each.requests.get(DISK, 0) for each in template_of(workload).spec.containers)
+        path = "spec.volumes" if isinstance(workload, objects.Pod) else "spec.template.spec.volumes"
+        for volume in items_of(written[workload.source].value(path) if workload.source in written else None):
+            size, medium = at(volume, "emptyDir", "sizeLimit"), at(volume, "emptyDir", "medium")
+            with suppress(ValueError):
+                if size and not medium and memory_bytes(str(size)) > max(requested, LARGE_VOLUME):
+                    names.append(workload.metadata.name)
+    if names:
+        yield (
+            f"Assumed: no disk fills up. The emptyDir of {some_names([*dict.fromkeys(names)])} may outgrow the request "
+            f"for {DISK}; sizeLimit reserves nothing, and a full worker evicts pods."
+        )
+
+
+def assumed_scale(manifests: objects.Manifests) -> Iterator[str]:
+    """Name the workloads whose further pods would preempt others. DNS usually grows with the number of nodes."""
+    specs = {full_name(each): (each, template_of(each).spec) for each in workloads_of(manifests)}
+    dns = [each for each in manifests.services if service_name(each) in DNS_SERVICES]
+    scaled = {name for name, each in scalers(manifests).items() if each.max_replicas > each.min_replicas}
+    scaled |= {full_name(each) for each in manifests.deployments if any(selects(service, each) for service in dns)}
+    growing = [specs[name] for name in specs if name in scaled and specs[name][1].preemption_policy != "Never"]
+    if growing:
+        first, its = max(growing, key=lambda each: each[1].priority)
+        if lower := [each.metadata.name for each, spec in specs.values() if spec.priority < its.priority]:
+            yield (
+                f"Assumed: {first.metadata.name} is not scaled up. On full workers, its new pods would preempt those "
+                f"with a lower priority: {some_names(lower)}."
+            )

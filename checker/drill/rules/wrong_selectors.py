@@ -1,0 +1,59 @@
+"""Services that select no pod because of a wrong label, and so never answer."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.plan.selecting import services_by_workload, services_without_workload
+from clusterproof.checker.drill.simulate.timeline import FOREVER
+from clusterproof.checker.inputs.clusters.workloads import (
+    Workload,
+    full_name,
+    replicas_of,
+    selector_of,
+    template_of,
+    workloads_of,
+)
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.decisions.selectors import selects_a_leader
+from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.system import Diagnosis
+
+
+def wrong_selectors(manifests: objects.Manifests) -> Iterator[tuple[objects.Service, Workload]]:
+    """The Services that select no workload by mistake, each with the workload of the same name.
+
+    It counts as a mistake if that workload has no Service, or has another value for a label of the selector. Other
+    Services without a workload may lead to pods that something else makes.
+    """
+    idle, services = set(services_without_workload(manifests)), services_by_workload(manifests)
+    workloads = {name_of(workload): workload for workload in workloads_of(manifests)}
+    for service in manifests.services:
+        workload = workloads.get(name_of(service))
+        if workload is None or f"Service/{name_of(service)}" not in idle or selects_a_leader(service.selector or ()):
+            continue
+        labels, wanted = template_of(workload).labels, service.selector or {}
+        if not services[full_name(workload)] or any(labels.get(key, value) != value for key, value in wanted.items()):
+            yield service, workload
+
+
+def never_answering(manifests: objects.Manifests, events: Iterable[str]) -> list[ApplicationResult]:
+    """The results for Services with a wrong selector, which are down in every event."""
+    outcome = Outcome(grade=Grade.NEVER, seconds=FOREVER, partly_seconds=FOREVER, action="correct its selector")
+    outcomes = dict.fromkeys(events, outcome)
+    found = []
+    for service, workload in wrong_selectors(manifests):
+        name = f"Service/{name_of(service)}"
+        labels = ", ".join(f"{key}={value}" for key, value in (service.selector or {}).items())
+        broken = Diagnosis(
+            happened=(f"it selects no pod, because {full_name(workload)} does not have the labels {labels}",),
+            change=(change(service.source, name, selector_advice(selector_of(workload).match_labels)),),
+        )
+        pods = replicas_of(workload)
+        row = ServiceResult(name=name, workloads=(full_name(workload),), pods=pods, outcomes=outcomes, broken=broken)
+        found.append(ApplicationResult(rows=(row,), fixed_rows=(row,), sources={full_name(workload): workload.source}))
+    return found

@@ -1,0 +1,261 @@
+"""The simulated cluster: all applications on all nodes, and everything else that takes room there."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from functools import cached_property
+from graphlib import CycleError, TopologicalSorter
+from typing import Any
+
+import attrs
+from attrs import Factory
+
+from clusterproof.checker.drill.model.events import EVENTS, Release
+from clusterproof.checker.drill.model.script import Site
+from clusterproof.checker.drill.model.scripts.workloads import released_replicas, sizes
+from clusterproof.checker.drill.plan.fewer_pods import with_fewer_pods
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.related_objects import disk_users
+from clusterproof.checker.drill.plan.scalers import Scaler
+from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.drill.simulate.room import has_ample_room
+from clusterproof.checker.inputs.clusters.assumed_labels import without_labels
+from clusterproof.checker.inputs.clusters.dependencies.modelled import with_needs
+from clusterproof.checker.inputs.clusters.node_pools import Pools
+from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.checker.inputs.clusters.workloads import (
+    FIELDS,
+    Workload,
+    full_name,
+    replicas_of,
+    template_of,
+    with_template,
+)
+from clusterproof.checker.search.cluster_simulator.simulated_cluster import FixedPod
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
+from clusterproof.models.kubernetes.api.needs import Need
+from clusterproof.models.kubernetes.api.traffic import Traffic
+from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE, REPLACED_TWICE
+from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.models.kubernetes.state.names import ServiceId
+
+RELEASED = "clusterproof/release"
+"""The annotation that makes a template a new one."""
+
+
+@frozen(kw_only=True, eq=False, slots=False)
+class DrilledCluster:
+    """The input of a simulation. It is sent to other processes."""
+
+    applications: tuple[Application, ...]
+    topology: objects.Topology
+    startup_seconds: int = 10
+    """The time from the start of a container until it listens."""
+    rest: objects.Manifests = Factory(objects.Manifests)
+    """Objects without a row that take room or limit others: load generators, running Jobs, quotas and LimitRanges."""
+    background: tuple[FixedPod, ...] = ()
+    """The pods of other applications, which never move."""
+    running_on: Mapping[str, tuple[str, ...]] = Factory(dict)
+    """The node of each pod in the real cluster, by workload; empty unless a dump has pods."""
+    unknown_labels: frozenset[str] = frozenset()
+    """The node labels whose values are unknown. Every worker is assumed to have the value that a pod asks for."""
+    needs: Mapping[str, tuple[Need, ...]] = Factory(dict)
+    """The needs of each workload's probes and start. A Service that is not in the cluster is assumed to answer."""
+    traffic: Traffic | None = None
+    """The delays of proxies and load balancers. The addresses come from the applications."""
+    pools: Pools = Factory(dict)
+    """The workers whose way of replacement is known."""
+
+    def with_applications(self, applications: Iterable[Application]) -> DrilledCluster:
+        """The same cluster with changed applications."""
+        return attrs.evolve(self, applications=tuple(applications))
+
+    @cached_property
+    def has_ample_room(self) -> bool:
+        """Whether the nodes are so large that no pod ever waits for room."""
+        is_limited = any(node.allocatable for node in self.topology.nodes)
+        if self.background and is_limited:
+            return False
+        return not is_limited or has_ample_room(self._merged(self.applications), self.topology.nodes)
+
+    @cached_property
+    def simulated(self) -> tuple[Application, ...]:
+        """The applications, with fewer pods where their number changes nothing."""
+        return tuple(map(with_fewer_pods, self.applications)) if self.has_ample_room else self.applications
+
+    @cached_property
+    def manifests(self) -> objects.Manifests:
+        """All objects that are simulated."""
+        return with_needs(self._merged(self.simulated), self.needs)
+
+    @cached_property
+    def site(self) -> Site:
+        """The facts that scripts depend on."""
+        return Site(
+            nodes=self.topology.nodes,
+            pools=self.pools,
+            workloads=[each for application in self.simulated for each in application.workloads],
+            scalers={name: each for one in self.simulated for name, each in _own_scalers(one)},
+            may_deadlock=bool(self.manifests.webhook_configurations) or _has_cycle(self.needs, self.applications),
+        )
+
+    @cached_property
+    def competes_for_room(self) -> bool:
+        """Whether the nodes or a quota may be too small for some pod."""
+        return not self.has_ample_room or any(each.manifests.resource_quotas for each in self.applications)
+
+    @cached_property
+    def is_coupled(self) -> bool:
+        """Whether a workload can go down although it keeps a pod, or stay down because of where others are."""
+        workloads = [each for application in self.applications for each in application.workloads]
+        services = {ServiceId(name_of(each)): each for each in self.manifests.services}
+        configurations = self.manifests.webhook_configurations
+        return (
+            self.competes_for_room
+            or bool(self.background)
+            or any(sum(replicas_of(each) or 2 for each in users) > 1 for users in disk_users(workloads, self.manifests))
+            or any(can_refuse(webhook, services) for each in configurations for webhook in each.webhooks)
+            or any(near - {number} for number, near in enumerate(WorkloadIndex(workloads).neighbours()))
+        )
+
+    @cached_property
+    def spread_as_written(self) -> Mapping[str, Collection[str]]:
+        """The topology keys of each workload's hard constraints that no fix has changed. Real pods may violate them."""
+
+        def spreads(workload: Workload) -> set[tuple[str, tuple[str, ...]]]:
+            return {(each.topology_key, each.match_label_keys) for each in hard_constraints(template_of(workload).spec)}
+
+        return {
+            full_name(each): {key for key, _ in spreads(each) & spreads(one.written(each))}
+            for one in self.applications
+            for each in one.workloads
+            if spreads(each)
+        }
+
+    @cached_property
+    def pods(self) -> int:
+        """The approximate number of simulated pods."""
+        sizes = (replicas_of(each) for application in self.simulated for each in application.workloads)
+        return sum(len(self.topology.nodes) if size is None else size for size in sizes)
+
+    def batches(self) -> tuple[list[objects.Manifests], dict[Release, objects.Manifests]]:
+        """Return the batches of manifests that deploy the cluster, in order, and the releases that events may apply."""
+        everything = self.manifests
+        first = objects.Manifests(resource_quotas=everything.resource_quotas)
+        last = objects.Manifests(webhook_configurations=everything.webhook_configurations)  # once their pods answer
+        between = attrs.evolve(everything, resource_quotas=(), webhook_configurations=())
+        deployed = [each for each in (first, between, last) if each != objects.Manifests()]
+        own = {name for one in self.applications for name in map(full_name, one.workloads) if name not in one.makers}
+        site = attrs.evolve(self.site, workloads=[each for each in self.site.workloads if full_name(each) in own])
+        return deployed, {"good": _released(everything, site, "good"), "bad": _released(everything, site, "bad")}
+
+    def _merged(self, applications: Sequence[Application]) -> objects.Manifests:
+        parts = [*(each.manifests for each in applications), self.rest]
+        found: dict[str, Any] = {}
+        for name in attrs.fields_dict(objects.Manifests):
+            if isinstance(getattr(self.rest, name), tuple):
+                found[name] = tuple({id(each): each for part in parts for each in getattr(part, name)}.values())
+        found["webhook_configurations"] = _joined(found["webhook_configurations"])
+        if self.rest.resource_quotas:
+            found["resource_quotas"] = tuple(_raised(quota, applications) for quota in self.rest.resource_quotas)
+        return without_labels(objects.Manifests(**found), self.unknown_labels)
+
+
+def _has_cycle(needs: Mapping[str, tuple[Need, ...]], applications: Sequence[Application]) -> bool:
+    """Whether a workload needs itself, directly or through others. Otherwise all start, one after the other."""
+    graph = {name: [need.target for need in own] for name, own in needs.items()}
+    for one in applications if needs else ():
+        for service in one.manifests.services:
+            graph[f"Service/{name_of(service)}"] = [full_name(each) for each in one.workloads if selects(service, each)]
+    try:
+        TopologicalSorter(graph).prepare()
+    except CycleError:
+        return True
+    return False
+
+
+def _own_scalers(application: Application) -> Iterable[tuple[str, Scaler]]:
+    names = map(full_name, application.workloads)
+    return ((name, application.scalers[name]) for name in names if name in application.scalers)
+
+
+def _pods_per_replica(cluster: DrilledCluster) -> int:
+    """How many pod names a Deployment gets for each replica. More names slow the simulation down.
+
+    A rollout that waits for a disk keeps an old and a new pod, and a lost zone replaces both.
+    """
+    users = (each for same in disk_users(cluster.site.workloads, cluster.manifests) for each in same)
+    may_wait = any(isinstance(each, objects.Deployment) and each.strategy != "Recreate" for each in users)
+    return REPLACED_TWICE if may_wait else REPLACED_ONCE
+
+
+def _joined(parts: Iterable[WebhookConfiguration]) -> tuple[WebhookConfiguration, ...]:
+    """Merge the parts of each webhook configuration, because an application has only the webhooks that it serves."""
+    found: dict[tuple[str, str], WebhookConfiguration] = {}
+    for part in parts:
+        earlier = found.get((part.kind, part.metadata.name))
+        webhooks = (*(earlier.webhooks if earlier else ()), *part.webhooks)
+        found[part.kind, part.metadata.name] = attrs.evolve(part, webhooks=webhooks)
+    return tuple(found.values())
+
+
+def _raised(quota: ResourceQuota, applications: Sequence[Application]) -> ResourceQuota:
+    """Raise a quota by the amounts that the fixes of all applications add to it."""
+    own = [each for one in applications for each in one.as_written.resource_quotas if each.metadata == quota.metadata]
+    hard = {name: amount + sum(each.hard[name] - amount for each in own) for name, amount in quota.hard.items()}
+    return attrs.evolve(quota, hard=hard)
+
+
+def _released(manifests: objects.Manifests, site: Site, release: Release) -> objects.Manifests:
+    """A new release of the workloads of a site, except for those that Argo Rollouts releases."""
+    names = set(map(full_name, site.workloads))
+
+    def released(workload: Any) -> Any:
+        if (replicas := released_replicas(site, workload)) is not None:
+            workload = attrs.evolve(workload, replicas=replicas)
+        template = template_of(workload)
+        annotations = {**template.annotations, RELEASED: release}
+        spec = attrs.evolve(template.spec, listens=release == "good")
+        return with_template(workload, attrs.evolve(template, annotations=annotations, spec=spec))
+
+    def is_released(workload: Any) -> bool:
+        return full_name(workload) in names and not isinstance(workload, objects.Rollout | objects.Pod)
+
+    changed: dict[str, Any] = {f: tuple(map(released, filter(is_released, getattr(manifests, f)))) for f in FIELDS}
+    return objects.Manifests(**changed)
+
+
+def scope_of(cluster: DrilledCluster, new_nodes: Sequence[objects.NodeSpec] = ()) -> Scope:
+    """The scope that allows exactly the faults and user actions which the scripts of all events need.
+
+    new_nodes: the machines that replace workers, if the simulation has them.
+    """
+    nodes = cluster.topology.nodes
+    steps = (step for event in EVENTS for script in event.scripts(cluster.site) for step in script)
+    names = dict.fromkeys(step.action.name.replace("_", "-") for step in steps)
+    replaced = tuple(node.name for node in (*nodes, *new_nodes)) if new_nodes else ()
+    targets = {"delete_node": replaced, "exclude_from_balancers": replaced}
+    # The cells of a proxy are copied to its addresses afterwards, so that the fixes of applications need no proxy.
+    backends = tuple(attrs.evolve(b, controller="") for each in cluster.applications for b in each.backends)
+    return Scope(
+        traffic=cluster.traffic and attrs.evolve(cluster.traffic, backends=backends),
+        start="apply",
+        scheduler="highest-score",
+        startup_seconds=cluster.startup_seconds,
+        default_faults=False,
+        faults={name: FaultBudget() for name in names if name in FAULTS},
+        actions={name: 1 for name in names if name in USER_ACTIONS},
+        user_actions=UserActions(
+            drains=tuple(workers_of(nodes)),
+            scales=sizes(cluster.site),
+            targets=targets,
+            pods_per_replica=_pods_per_replica(cluster),
+        ),
+    )

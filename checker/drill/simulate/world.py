@@ -1,0 +1,351 @@
+"""A simulated cluster that a drill deploys, strikes, and takes back to an earlier moment."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from functools import cached_property
+from itertools import pairwise, starmap
+from typing import Any
+
+import attrs
+from attrs import Factory
+
+from clusterproof import Action
+from clusterproof.checker.drill.model.events import Event, Release
+from clusterproof.checker.drill.model.script import EventStep, Script
+from clusterproof.checker.drill.model.scripts.nodes import new_nodes, without_machine
+from clusterproof.checker.drill.outcomes.obstacles import why_drained_for_ever
+from clusterproof.checker.drill.outcomes.subjects import Subject, all_subjects
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster, scope_of
+from clusterproof.checker.drill.simulate.failover import with_failovers
+from clusterproof.checker.drill.simulate.needs import NeededServices
+from clusterproof.checker.drill.simulate.part import part_of
+from clusterproof.checker.drill.simulate.placements import Colocation, Placement, Source, real_nodes
+from clusterproof.checker.drill.simulate.room import with_unlimited_room
+from clusterproof.checker.drill.simulate.timeline import Timeline
+from clusterproof.checker.inputs.clusters.workloads import full_name, pods_of
+from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.simulator.simulator import LimitError, Mark, OutOfIdsError, StepLimitError, Taken
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.components import kubectl
+from clusterproof.models.kubernetes.components.endpoints import Availability
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import NodeId, PodId
+from clusterproof.runtime.compiled import Compiled
+
+STEPS_PER_POD, MIN_STEPS = 2_000, 100_000
+"""A run that takes more steps gets no answer. A rollout takes about 30 for each pod."""
+
+LOOP_SECONDS = 1800
+"""The interval at which a busy run is tested for a crash loop. It ends if the pods are where they were at a test."""
+LOOP_INSTANTS = 3
+
+
+def why_unanswered(error: LimitError) -> str:
+    """The reason that a report gives for a run that reached a limit of the simulator."""
+    if isinstance(error, OutOfIdsError):
+        return "a workload needs more pods at once than the model has names for"
+    return "the cluster does not come to rest"
+
+
+@frozen
+class Stuck:
+    """The second at which the pods of a workload kept an event from going on, and the reason."""
+
+    seconds: int
+    why: str
+
+
+@define(kw_only=True, eq=False, slots=False)
+class Run:
+    """The record of one played script."""
+
+    event: Event
+    script: Script
+    began: int
+    """The time on the clock of the simulator."""
+    done: int = 0
+    """The number of steps of the script that were taken."""
+    stuck: dict[str, Stuck] = Factory(dict)
+    """By workload."""
+    forced: set[str] = Factory(set)
+    """The workloads whose pods a drain has deleted after its time limit."""
+    limit: LimitError | None = None
+    """The limit at which the run was given up; None if it ended."""
+    timelines: Mapping[str, Timeline] = Factory(dict)
+    """By subject. A subject is missing if it always answered and its number of running pods never changed."""
+    fewer_pods: Collection[str] = ()
+    """The subjects with fewer running pods at the end than before."""
+    pod_nodes: Mapping[PodId, NodeId | None] = Factory(dict)
+    """The node of each pod before the run."""
+    history: Sequence[Taken] = ()
+
+    def require_end(self) -> None:
+        """Raise LimitError if the run was given up."""
+        if self.limit is not None:
+            raise self.limit
+
+    def timeline(self, subject: Subject) -> Timeline:
+        """The timeline of a subject. It ends where the event got stuck on its pods and they were deleted by force."""
+        stuck = [self.stuck[name].seconds - 1 for name in subject.workloads if name in self.stuck]
+        timeline = self.timelines[subject.name]
+        return timeline.until(min(stuck)) if stuck else timeline
+
+    @cached_property
+    def steps_about(self) -> Mapping[object, list[int]]:
+        """For each argument, the positions of its steps in the history. Steps without arguments are under None."""
+        found: dict[object, list[int]] = {}
+        for number, step in enumerate(self.history):
+            for argument in step.arguments or (None,):
+                found.setdefault(argument, []).append(number)
+        return found
+
+
+class World:
+    """The simulator of a cluster, with every subject watched. Building it may raise LimitError.
+
+    unlimited: the nodes have room for everything, so that no score depends on how full they are.
+    has_new_nodes: the workers of the pools can be replaced. The new ones do not exist until a script starts them.
+    """
+
+    def __init__(self, cluster: DrilledCluster, *, unlimited: bool = False, has_new_nodes: bool = False) -> None:
+        deployed, releases = cluster.batches()
+        topology = with_unlimited_room(cluster.topology, cluster.manifests) if unlimited else cluster.topology
+        new = new_nodes(topology.nodes, cluster.pools) if has_new_nodes else []
+        topology, scope = attrs.evolve(topology, nodes=(*topology.nodes, *new)), scope_of(cluster, new)
+        applied = [*deployed, *releases.values()]
+        self.cluster, self._batches = cluster, len(deployed)
+        self.sim = SimulatedCluster(applied, topology, scope, background=cluster.background, eager=())
+        self.sim.max_steps = MIN_STEPS + STEPS_PER_POD * cluster.pods
+        ranges = starmap(range, pairwise(self.sim.scope.batches[len(deployed) - 1 :]))
+        self.documents: dict[Release, range] = dict(zip(releases, ranges, strict=True))
+        """The positions of the documents of each release."""
+        workloads = [each for application in cluster.simulated for each in application.workloads]
+        self.pods_of = {full_name(each): pods_of(self.sim.scope, each) for each in workloads}
+        self.workload_of = {p: name for name, pods in self.pods_of.items() for p in pods}
+        self.subjects: Mapping[str, Subject] = {each.name: each for each in all_subjects(cluster.simulated)}
+        self.needs = NeededServices(cluster.manifests, {name: each.workloads for name, each in self.subjects.items()})
+        for name, subject in self.subjects.items():
+            self.sim.watch((name, "availability"), subject.availability)
+            self.sim.watch((name, "running"), subject.running)
+            if subject.leader is not None:
+                self.sim.watch((name, "candidates"), subject.leader.candidates)
+        self._together: Colocation | None = None
+        self._choice: object = None
+        self._restarts_history = False
+        self._follow(deque(step for node in new for step in without_machine(NodeId(node.name))), lambda _: False)
+        self.sim.recording, self.sim.prefer = True, self._option
+        self._empty = self.sim.mark()
+        self._deployed: tuple[Placement, Mark] | None = None
+
+    @property
+    def state(self) -> Cluster:
+        """The cluster now."""
+        return self.sim.state
+
+    def pods_behind(self, subject: Subject) -> list[PodId]:
+        """The names that the pods of a subject's workloads may have."""
+        return [p for name in subject.workloads for p in self.pods_of.get(name, ())]
+
+    def part(self, workloads: Collection[str]) -> Cluster:
+        """The cluster now, in which only the objects of some workloads are listed."""
+        return part_of(self.state, {p for name in workloads for p in self.pods_of.get(name, ())})
+
+    # ---------------------------------------------------------------- deploying
+    def deploy(self, placement: Placement) -> None:
+        """Make the cluster quiet, with its pods placed. Raises LimitError."""
+        if self._deployed is not None and self._deployed[0] == placement:
+            self.sim.undo(self._deployed[1])
+            return
+        sim, self._deployed = self.sim, None
+        sim.undo(self._empty)
+        is_worst = placement.source is Source.WORST
+        together = self._together = Colocation(sim, self.pods_of, reverse=bool(placement.number)) if is_worst else None
+        sim.seed = placement.number
+        sim.arrival = together.arrival if together else None
+        sim.taint_order = together.tainted if together else None
+        sim.place = self._as_in_reality() if placement.source is Source.REAL else None
+        for _ in range(self._batches):
+            self._follow(deque([EventStep(action=kubectl.apply)]), lambda _: False)
+        sim.place = None
+        if together is not None:
+            together.separates_volumes = True
+        self._deployed = placement, sim.mark()
+
+    def _as_in_reality(self) -> Callable[[PodId, Sequence[NodeId]], NodeId | None]:
+        nodes = self.sim.scope.nodes
+        wanted = {name: real_nodes(on, nodes) for name, on in self.cluster.running_on.items() if name in self.pods_of}
+        self.sim.allow_skew(
+            {p: keys for name, keys in self.cluster.spread_as_written.items() for p in self.pods_of[name]}
+        )
+
+        def place(p: PodId, feasible: Sequence[NodeId]) -> NodeId | None:
+            name = self.workload_of.get(p, "")
+            left = list(wanted.get(name, ()))
+            for q in self.pods_of[name] if left else ():
+                other = self.state.pods.get(q)
+                if other is not None and other.node in left:
+                    left.remove(other.node)
+            return next((n for n in left if n in feasible), None)
+
+        return place
+
+    def _option(self, action: Action[Any], arguments: tuple[Any, ...], options: Sequence[Any]) -> Any:
+        if self._choice is not None and self._choice in options:
+            return self._choice
+        return self._together and self._together.option(action, arguments, options)
+
+    # ---------------------------------------------------------------- events
+    @contextmanager
+    def undone(self) -> Iterator[None]:
+        """Take back everything that happens in a block."""
+        mark = self.sim.mark()
+        yield
+        self.sim.undo(mark)
+
+    def pod_nodes(self) -> dict[PodId, NodeId | None]:
+        """The node of each pod now."""
+        return {p: pod.node for p, pod in self.state.pods.items()}
+
+    def play(
+        self,
+        event: Event,
+        script: Script,
+        pod_nodes: Mapping[PodId, NodeId | None],
+        observe: Callable[[int], None] | None = None,
+    ) -> Run:
+        """Follow a script until the cluster is quiet, and leave it so.
+
+        pod_nodes: the current node of each pod.
+        observe: a callback for the end of each instant, which gets the seconds since the beginning.
+        """
+        sim = self.sim
+        run = Run(event=event, script=script, began=sim.now, pod_nodes=pod_nodes)
+        at_start = {name: sim.watched((name, "availability")) for name in self.subjects}
+        running = {name: sim.watched((name, "running")) for name in self.subjects}
+        leaders = {name: each.leader for name, each in self.subjects.items() if each.leader is not None}
+        candidates = {name: [(0, sim.watched((name, "candidates")))] for name in leaders}
+        changes, history, todo = len(sim.changes), len(sim.history), deque(script)
+        if event.release != "none":
+            self._send(*[self.documents[event.release].start] * 2)  # so that the next apply sends this release
+        arrival = sim.arrival
+        try:
+            self._follow(todo, lambda step: self._unblock(step, run), observe)
+        except LimitError as error:
+            run.limit = error
+        sim.arrival = arrival
+        run.done, run.history = len(script) - len(todo), sim.history[history:]
+        found = {name: [(0, first)] for name, first in at_start.items() if first is not Availability.ANSWERED}
+        for time, (name, what), value in sim.changes[changes:]:
+            own = found.setdefault(name, [(0, at_start[name])])
+            own += [(time - run.began, value)] if what == "availability" else []
+            if what == "candidates":
+                candidates[name].append((time - run.began, value))
+        timelines = {name: Timeline.of(own) for name, own in found.items()}
+        for name in leaders.keys() & timelines.keys():
+            timelines[name] = with_failovers(timelines[name], candidates[name], leaders[name].failover_seconds)
+        run.timelines = self.needs.with_endless_loops(timelines)
+        run.fewer_pods = {name for name in found if sim.watched((name, "running")) < running[name]}
+        return run
+
+    def on_rows(self, event: Event, script: Script) -> tuple[Compiled, Path]:
+        """Play a script, and return its steps as a check takes them. They begin once kubectl knows what to send."""
+        self._restarts_history = True
+        self._restart_history()
+        run = self.play(event, script, {})
+        self._restarts_history = False
+        run.require_end()
+        return self.sim.path()
+
+    def _restart_history(self) -> None:
+        if self._restarts_history:
+            self.sim.recording = False
+            self.sim.recording = True
+
+    def _send(self, first: int, until: int) -> None:
+        """Make kubectl send the documents from `first` up to, but not including, `until`."""
+
+        def skip(c: Cluster) -> None:
+            c.kubectl.applied, c.kubectl.to_apply = first, until
+
+        self.sim.edit(skip)
+        self._restart_history()
+
+    def _follow(
+        self,
+        todo: deque[EventStep],
+        unblock: Callable[[EventStep], bool],
+        observe: Callable[[int], None] | None = None,
+    ) -> None:
+        """Take each step as soon as it is due, and go on until nothing new happens. Raises LimitError."""
+        sim = self.sim
+        began = since = sim.now
+        limit, loop = sim.steps + sim.max_steps, _Loop(sim)
+        while sim.steps <= limit:
+            sim.settle()
+            step = todo[0] if todo else None
+            due = since + step.after_seconds if step else sim.now
+            if step and due <= sim.now and self._take(step):
+                todo.popleft()
+                since, loop = sim.now, _Loop(sim)
+                continue
+            if step and step.limit_seconds is not None and (due := since + step.limit_seconds) <= sim.now:
+                unblock(step)
+                todo[0] = attrs.evolve(step, limit_seconds=None, when=None if step.is_impatient else step.when)
+                continue
+            if observe is not None:
+                observe(sim.now - began)
+            if sim.advance(due) if due > sim.now else not loop.is_closed() and sim.advance():
+                continue
+            if step and step.when_quiet:
+                todo[0] = attrs.evolve(step, when_quiet=False)
+            elif not step or not unblock(step):
+                return
+            loop = _Loop(sim)
+        raise StepLimitError
+
+    def _take(self, step: EventStep) -> bool:
+        if step.when_quiet or (step.when is not None and not step.when(self.state)):
+            return False
+        self._choice, self.sim.arrival = step.choice, step.arrival or self.sim.arrival
+        try:
+            is_taken = self.sim.do(step.action, *step.arguments)
+        finally:
+            self._choice = None
+        if is_taken and step.only is not None:
+            self._send(step.only, step.only + 1)
+        return is_taken or step.is_optional
+
+    def _unblock(self, step: EventStep, run: Run) -> bool:
+        """Record and delete the pods that block a step, as an administrator would. Return whether any was deleted."""
+        pods = step.blocked_by(self.state) if step.blocked_by is not None else ()
+        for name in dict.fromkeys(self.workload_of[p] for p in pods if p in self.workload_of):
+            if step.forces and step.limit_seconds is not None:
+                run.forced.add(name)
+            elif name not in run.stuck:
+                why = why_drained_for_ever(self.part([name])) or f"the pods of {name} never leave their worker"
+                run.stuck[name] = Stuck(self.sim.now - run.began, why)
+        deleted = [self.sim.do(kubectl.delete_pod, p) for p in pods if not self.state.pods[p].deleting]
+        return any(deleted)
+
+
+class _Loop:
+    """Detects a cluster that keeps taking steps without progress, such as a crash loop."""
+
+    def __init__(self, sim: SimulatedCluster) -> None:
+        self._sim, self._since, self._instants = sim, sim.now, 0
+        self._seen: set[object] = set()
+
+    def is_closed(self) -> bool:
+        """Count an instant, and return whether the pods are where they were at an earlier test."""
+        self._instants += 1
+        if self._sim.now < self._since + LOOP_SECONDS or self._instants < LOOP_INSTANTS:
+            return False
+        self._since, self._instants = self._sim.now, 0
+        pods = frozenset((p, pod.owner, pod.node) for p, pod in self._sim.state.pods.items())
+        is_known = pods in self._seen
+        self._seen.add(pods)
+        return is_known
