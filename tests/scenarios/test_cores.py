@@ -14,7 +14,7 @@ from clusterproof.checker.cli import main
 
 PROGRAM = """
 import sys
-from clusterproof.checker import processes
+from clusterproof.checker.search.processes import tasks as processes
 from clusterproof.checker.cli import main
 
 FILES = {"--json": "result.json", "--html": "page.html", "--sarif": "result.sarif", "--junit": "result.xml"}

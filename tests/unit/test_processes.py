@@ -18,7 +18,7 @@ PROGRAM = """
 import os, signal, time
 from multiprocessing import parent_process
 from pathlib import Path
-from clusterproof.checker import processes
+from clusterproof.checker.search.processes import tasks as processes
 from clusterproof.checker.search.processes.tasks import Processes
 
 def square(number):
