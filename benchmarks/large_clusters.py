@@ -20,7 +20,7 @@ SECONDS = 900
 
 PLAN = """
 import sys
-from clusterproof.checker.drill.plan.planning import planned_drill
+from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.inputs.targets.request import Request
 planned_drill(Request(manifests=(sys.argv[1],), nodes=sys.argv[2]))
 """

@@ -19,6 +19,7 @@ from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
 from clusterproof.checker.drill.fixes.shared_quotas import with_room_for_all
 from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.causes import with_remaining_outages
@@ -32,6 +33,7 @@ from clusterproof.checker.drill.plan.addresses import Address
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.report.answers import drill_answers
+from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.rules.further_events import assumed_replacements, two_faults
 from clusterproof.checker.drill.rules.limit_ranges import with_refused_pods
 from clusterproof.checker.drill.rules.notes import (
@@ -41,6 +43,8 @@ from clusterproof.checker.drill.rules.notes import (
     scale_down_notes,
 )
 from clusterproof.checker.drill.rules.placement import crowded_together, fewer_workers
+from clusterproof.checker.drill.rules.rule import Facts
+from clusterproof.checker.drill.rules.table import notes_of
 from clusterproof.checker.drill.rules.traffic import traffic_notes
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -64,6 +68,8 @@ class DrillPlan:
     sampling: Sampling
     accepted: Sequence[Accepted]
     setting: Setting
+    facts: Facts
+    """The inputs of the rules."""
     wrong_selectors: Sequence[ApplicationResult] = ()
     """The results for Services with a wrong selector, which need no simulation."""
     notes: Sequence[str] = ()
@@ -108,7 +114,8 @@ class DrillPlan:
         rows = [with_only(each, plan.events) for each in rows]
 
         def result(results: Sequence[ApplicationResult]) -> DrillResult:
-            return attrs.evolve(plan.result(results, found, runner), played=self.events, with_all_cells=with_all_cells)
+            whole = attrs.evolve(plan.result(results, found, runner), played=self.events, with_all_cells=with_all_cells)
+            return self._with_notes(whole)
 
         if not has_fixes:
             return result(self._without_fixes(rows))
@@ -116,6 +123,19 @@ class DrillPlan:
             before_fixes(result(self._without_fixes(rows)))
         tried = with_fixes(player, rows, plan.events, self.sampling, runner)
         return result(confirmed(self.cluster, tried, plan.events, self.sampling, runner))
+
+    def _with_notes(self, result: DrillResult) -> DrillResult:
+        """Apply the rules to a result, and mark the notes that the user accepts."""
+        rows = result.with_all_cells or {row.name: row for row in (*result.entry_points, *result.rows)}
+        notes = notes_of(attrs.evolve(self.facts, events=self.events, rows=rows))
+        found = [*zip(notes, with_accepted(map(note_answer, notes), self.accepted), strict=True)]
+        return attrs.evolve(
+            result,
+            notes=[
+                attrs.evolve(note, accepted=each.note) if each.state == "accepted" else note for note, each in found
+            ],
+            answers=[*result.answers, *(each for note, each in found if note.severity is Severity.ERROR)],
+        )
 
     def _without_fixes(self, rows: Sequence[tuple[ServiceResult, ...]]) -> list[ApplicationResult]:
         return [application_result(e, own, own, ()) for e, own in zip(self.cluster.applications, rows, strict=True)]
@@ -160,7 +180,7 @@ class DrillPlan:
             not_drilled=len(left),
             is_interrupted=runner.interrupted,
             drawn=found.drawn,
-            notes=[
+            remarks=[
                 *unknown_object_warnings(self.accepted, answers),
                 *more_zones(self.setting, rows),
                 *crowded_together(self.cluster, rows),

@@ -12,7 +12,7 @@ import pytest
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Outcome
 from clusterproof.checker.drill.model.result import DrillResult
-from clusterproof.checker.drill.plan.planning import planned_drill
+from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.words import cell, circumstances, duration
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner

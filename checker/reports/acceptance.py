@@ -1,7 +1,7 @@
 """The findings that the user accepts: `--accept`, `accept:` in a check file, and an annotation in a manifest.
 
-All three have the same syntax: `[OBJECT:]EVENT<=DURATION` or `[OBJECT:]PROPERTY`, optionally followed by `until DATE`
-and `because REASON`.
+All three have the same syntax: `[OBJECT:]EVENT<=DURATION`, `[OBJECT:]RULE` or `[OBJECT:]PROPERTY`, optionally followed
+by `until DATE` and `because REASON`.
 """
 
 from __future__ import annotations
@@ -94,8 +94,8 @@ def _parse(text: str, place: str, own: Collection[str]) -> Accepted:
     about, colon, name = before.rpartition(":")
     about, name = about.strip(), name.strip()
     events = _events()
-    if name not in events and name not in own and name not in _properties():
-        raise unknown("event or property", name, (*events, *own, *_properties()), place)
+    if name not in events and name not in own and name not in _properties() and name not in _rules():
+        raise unknown("event or property", name, (*events, *own, *_properties(), *_rules()), place)
     if (name in events and not length.strip()) or (colon and not about):
         raise UsageError(f"{place}: {text!r} is not EVENT<=DURATION; write for example worker-lost<=60s")
     if sign and name not in events:
@@ -122,6 +122,12 @@ def _events() -> Sequence[str]:
     return (*(event.name for event in EVENTS), ANY)
 
 
+def _rules() -> Collection[str]:
+    from clusterproof.checker.drill.rules.table import RULES
+
+    return RULES.keys()
+
+
 def _properties() -> Collection[str]:
     from clusterproof.properties.catalogue import CATALOGUE
 
@@ -132,7 +138,7 @@ def with_accepted(answers: Iterable[Answer], accepted: Sequence[Accepted]) -> It
     """Mark the findings that are accepted today, and add a note to those whose acceptance has expired."""
     today = date.today()  # noqa: DTZ011  (the user's local date)
     for answer in answers:
-        found = [each for each in accepted if each.covers(answer)] if answer.state == "finding" else []
+        found = [each for each in accepted if each.covers(answer)] if _can_be_accepted(answer) else []
         valid = next((each for each in found if each.until is None or each.until >= today), None)
         if valid:
             yield evolve(answer, state="accepted", note=str(valid))
@@ -140,6 +146,11 @@ def with_accepted(answers: Iterable[Answer], accepted: Sequence[Accepted]) -> It
             yield evolve(answer, note=f"was {found[0]}")
         else:
             yield answer
+
+
+def _can_be_accepted(answer: Answer) -> bool:
+    is_note = answer.name == answer.rule and answer.state == "not checked"
+    return is_note or answer.state in ("finding", "warning", "question")
 
 
 def accepted_lines(answers: Iterable[Answer]) -> Iterator[str]:

@@ -8,8 +8,8 @@ from typing import Any, Literal
 
 from clusterproof.data_classes import frozen
 
-State = Literal["holds", "finding", "accepted", "known", "no answer", "not checked"]
-"""A finding is `accepted` if the user accepts it, and `known` if it is in the baseline. Neither fails a run."""
+State = Literal["holds", "finding", "accepted", "known", "no answer", "not checked", "warning", "question"]
+"""Only a `finding` fails a run. It is `accepted` if the user accepts it, and `known` if it is in the baseline."""
 
 
 @frozen(kw_only=True)

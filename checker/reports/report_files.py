@@ -30,6 +30,8 @@ class Report:
     """The report for the terminal."""
     data: Callable[[], Mapping[str, Any]] = dict
     """Returns the keys of the JSON that only this command has."""
+    warnings: Sequence[Answer] = ()
+    """The notes of a drill as answers. SARIF shows the warnings and questions among them."""
     gaps: Sequence[Gap] = ()
     inputs: Sequence[Path] = ()
     """The files and folders that the user named."""

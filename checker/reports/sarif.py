@@ -13,7 +13,7 @@ from functools import cache, partial
 from typing import Any
 
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.answers import Answer, alerts
+from clusterproof.checker.reports.answers import Alert, Answer, alerts
 from clusterproof.checker.reports.gaps import Gap
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.repository import as_uri, lines_of
@@ -28,6 +28,8 @@ _GAP_HELP = {
     "refused": "Kubernetes would refuse this object, so the result says nothing about it.",
 }
 """The help for each kind of gap that has a place in a file."""
+
+_LEVELS = {"warning": "warning", "question": "note"}
 
 Lines = Callable[[str], Sequence[str]]
 """Returns the lines of a file of the repository."""
@@ -61,6 +63,9 @@ def _results(report: Report) -> Iterator[tuple[Answer, str, str]]:
     """Each finding with its message and its level. Gaps are among them, because few people read notifications."""
     for alert in alerts(report.answers):
         yield alert.first, alert.text, "error"
+    for each in report.warnings:
+        if each.state in _LEVELS:
+            yield each, Alert(findings=(each,)).text, _LEVELS[each.state]
     for gap in report.gaps:
         if gap.file:
             finding = Answer(

@@ -16,9 +16,10 @@ from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.plan.coverage import unit_rows
-from clusterproof.checker.drill.plan.planning import planned_drill
+from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.gaps import gaps_of
 from clusterproof.checker.drill.report.json_report import json_report
+from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.report.service_map import service_map
 from clusterproof.checker.drill.report.traces import refuse_large, write_traces
@@ -77,6 +78,7 @@ def run(options: argparse.Namespace) -> int:
         text=since + Screen(result=result, terminal=terminal, verbose=options.verbose).text(),
         data=partial(json_report, result),
         diagram=lambda: map_markdown(service_map(result)),
+        warnings=[*map(note_answer, result.notes)],
         gaps=gaps,
         inputs=inputs_of(request),
     )

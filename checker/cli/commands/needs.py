@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 
 from clusterproof.checker.cli.input_options import input_fields
-from clusterproof.checker.drill.plan.planning import drilled_inputs
+from clusterproof.checker.drill.planning import drilled_inputs
 from clusterproof.checker.inputs.clusters.dependencies.proposal import proposal
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import expanded

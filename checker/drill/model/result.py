@@ -11,6 +11,7 @@ from clusterproof.checker.drill.fixes.application_drill import (
 )
 from clusterproof.checker.drill.fixes.pause_fixes import MissingPause
 from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
@@ -33,8 +34,10 @@ class DrillResult:
     """The events that the report shows."""
     answers: Sequence[Answer]
     """One answer for each Service and each event, for acceptance, baselines and report files."""
-    notes: Sequence[str]
-    """The warnings and assumptions."""
+    notes: Sequence[Note] = ()
+    """The notes of all rules, the most severe first. Errors are among the answers, too."""
+    remarks: Sequence[str] = ()
+    """The warnings and assumptions that have no rule."""
     not_drilled: int = 0
     """The number of applications that lack answers after an interruption."""
     is_interrupted: bool = False

@@ -11,6 +11,7 @@ from clusterproof.checker.drill.fixes.pause_fixes import MissingPause
 from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, ServiceResult
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
+from clusterproof.checker.drill.report.notes import note_json, sentences
 from clusterproof.checker.drill.report.places import places_of_fix
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.reports.answers import all_findings
@@ -33,7 +34,8 @@ def json_report(result: DrillResult) -> dict[str, Any]:
         "not_drilled": result.not_drilled,
         "placements": result.drawn,
         "coverage": result.coverage.to_json(),
-        "notes": [*result.coverage.notes(verbose=False), *result.notes],
+        "notes": [*result.coverage.notes(verbose=False), *result.remarks, *map(sentences, result.notes)],
+        "warnings": [*map(note_json, result.notes)],
         "shortage": result.shortage,
         "findings": [finding.to_json() for finding in all_findings(result.answers)],
         "entry_points": [_entry_point(rows[row.name], unaccepted, rows) for row in result.entry_points],

@@ -11,6 +11,7 @@ from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.report.causes import cause_lines
 from clusterproof.checker.drill.report.headline import headline
 from clusterproof.checker.drill.report.needs import dependency_lines
+from clusterproof.checker.drill.report.notes import joined, sentences
 from clusterproof.checker.drill.report.pauses import pause_lines
 from clusterproof.checker.drill.report.remaining_outages import remaining_hints, remaining_outages
 from clusterproof.checker.drill.report.table import harmful, names_of, some_names, table_lines
@@ -44,7 +45,8 @@ class Screen:
         left = remaining_outages(self.result.drilled, columns, names, self.terminal, verbose=self.verbose)
         coverage = self._coverage()
         is_short = not self.result.coverage.omitted and len(coverage) == 1
-        notes = [*map(printable, self.result.coverage.notes(verbose=self.verbose)), *self.result.notes]
+        notes = [*map(printable, self.result.coverage.notes(verbose=self.verbose)), *self.result.remarks]
+        notes += [sentences(*group) for group in joined(self.result.notes) if not group[0].accepted]
         first = self.result.first_notes
         sections = [
             [] if is_short else coverage,

@@ -11,7 +11,7 @@ import attrs
 from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import Origin
 from clusterproof.checker.drill.model.result import DrillResult
-from clusterproof.checker.drill.plan.planning import planned_drill
+from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.table import short_names, some_names
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster

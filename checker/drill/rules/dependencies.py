@@ -13,7 +13,6 @@ from clusterproof.checker.drill.rules.cold_starts import (
     vital_webhooks,
 )
 from clusterproof.checker.drill.rules.network_policies import blocked_addresses
-from clusterproof.checker.drill.rules.resources import tiny_limits
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin, service_name
 from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.clusters.workloads import bare_name
@@ -31,7 +30,6 @@ def severe_warnings(
     """Warn of outages that may last for good although the table shows none. These come before the table."""
     found = [
         *blocked_addresses(manifests, backends),
-        *tiny_limits(manifests),
         *vital_webhooks(manifests),
         *registry_cycles(dependencies),
         *dns_without_place(manifests, nodes),

@@ -5,9 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 
+from clusterproof.checker.drill.model.notes import Note, Severity
+from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.scalers import scalers
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.report.table import some_names
+from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import DNS_SERVICES
 from clusterproof.checker.inputs.clusters.workloads import full_name, template_of, workloads_of
@@ -21,21 +24,28 @@ MIN_LIMIT = 2**12
 LARGE_VOLUME = 2**30
 
 
-def tiny_limits(manifests: objects.Manifests) -> Iterator[str]:
-    """Warn of limits within which no pod runs. A limit of 0 means none for memory, but not for the disk.
+@rule(
+    "tiny-limit",
+    Severity.MISTAKE,
+    "A limit within which no pod runs",
+    {
+        "memory": "The pods of {0} are killed again and again, because their limit of memory is {limit} B.",
+        DISK: "The pods of {0} are evicted again and again, because their limit of ephemeral-storage is {limit} B.",
+    },
+    "Write an amount such as 512Mi.",
+)
+def tiny_limits(facts: Facts) -> Iterator[Note]:
+    """A limit of 0 means none for memory, but not for the disk.
 
     Source: pkg/kubelet/eviction/eviction_manager.go (podEphemeralStorageLimitEviction)
     """
-    for workload in workloads_of(manifests):
+    for workload in workloads_of(facts.manifests):
         limits = [each.limits for each in template_of(workload).spec.containers]
         disk = [each[DISK] for each in limits if DISK in each]
-        found = [("memory", each["memory"], "killed") for each in limits if each.get("memory")]
-        for resource, limit, fate in (*found, *([(DISK, sum(disk), "evicted")] if disk else ())):
+        found = [("memory", each["memory"]) for each in limits if each.get("memory")]
+        for resource, limit in (*found, *([(DISK, sum(disk))] if disk else ())):
             if limit < MIN_LIMIT:
-                yield (
-                    f"Warning: {workload.source}: the pods of {workload.metadata.name} are {fate} again and again, "
-                    f"because their limit of {resource} is {limit} B. Write an amount such as 512Mi."
-                )
+                yield Note(objects=(Ref.to(workload),), source=workload.source, case=resource, data={"limit": limit})
                 break
 
 

@@ -12,7 +12,7 @@ from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResu
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.outcomes.dependents import with_dependencies
-from clusterproof.checker.drill.plan.planning import planned_drill
+from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.rules.dependencies import severe_warnings

@@ -11,7 +11,7 @@ import yaml
 from support.kubernetes.clusters import deployment, ingress, load_balancer, namespace, service
 
 from clusterproof.checker.drill.model.result import DrillResult
-from clusterproof.checker.drill.plan.planning import planned_drill
+from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.kustomize import Kustomization, component_files
 from clusterproof.checker.drill.report.screen import Screen

@@ -15,7 +15,7 @@ from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.model.script import EventStep
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.outcomes.excuses import shown_events
-from clusterproof.checker.drill.plan.planning import planned_drill
+from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.table import table_lines
 from clusterproof.checker.drill.run import DrillPlan

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
-from clusterproof.checker.drill.plan.planning import planned_drill
+from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 

@@ -6,8 +6,9 @@ import pytest
 from support.kubernetes.clusters import webhook
 from support.kubernetes.dependencies import app
 
-from clusterproof.checker.drill.plan.planning import planned_drill
+from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.screen import Screen
+from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
@@ -103,7 +104,7 @@ def test_a_webhook_that_blocks_what_it_needs(resources: str, exempt: str, warned
 )
 def test_limits_within_which_nothing_runs(limits: dict[str, str], is_tiny: bool) -> None:
     """A limit of 0 is no limit for memory, but evicts for the disk."""
-    assert bool(planned(app("web", {"resources": {"limits": limits}})).first_notes) == is_tiny
+    assert bool(RULES["tiny-limit"].notes(planned(app("web", {"resources": {"limits": limits}})).facts)) == is_tiny
 
 
 @pytest.mark.parametrize(
@@ -140,4 +141,4 @@ def test_an_upgrade_without_a_budget_rests_on_its_pace(budgets: list[str]) -> No
     """The assumption is printed only for pods that no budget protects."""
     result = planned(app("web", replicas=2), *budgets, event="upgrade").run(Runner(cores=1), has_fixes=False)
 
-    assert any("one drain at a time" in each for each in result.notes) == (not budgets)
+    assert any("one drain at a time" in each for each in result.remarks) == (not budgets)

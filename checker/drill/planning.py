@@ -37,6 +37,7 @@ from clusterproof.checker.drill.rules.notes import (
 )
 from clusterproof.checker.drill.rules.placement import together_now
 from clusterproof.checker.drill.rules.resources import assumed_disks, assumed_scale
+from clusterproof.checker.drill.rules.rule import Facts
 from clusterproof.checker.drill.rules.wrong_selectors import never_answering
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.building import drilled_cluster, running_on
@@ -109,6 +110,13 @@ def planned_drill(request: Request) -> DrillPlan:
     )
     events = tuple(event for event in events if choice.events or event.may_add_harm(cluster.site))
     wrong, unserved = dead_ends(never_answering(manifests, [each.name for each in events]), backends, addresses)
+    setting = Setting(
+        topology=inputs.topology,
+        labels_known=labels_known,
+        sizes_known=sizes != [],
+        startup_seconds=startup,
+        startup_given="startup" in request.settings,
+    )
     return DrillPlan(
         are_named=bool(choice.events),
         applications=applications,
@@ -119,12 +127,15 @@ def planned_drill(request: Request) -> DrillPlan:
         events=with_zone_count(inputs.topology.nodes, events),
         wrong_selectors=wrong,
         accepted=accepted_by(request, written),
-        setting=Setting(
-            topology=inputs.topology,
-            labels_known=labels_known,
-            sizes_known=sizes != [],
-            startup_seconds=startup,
-            startup_given="startup" in request.settings,
+        setting=setting,
+        facts=Facts(
+            request=request,
+            manifests=manifests,
+            applications=applications,
+            cluster=cluster,
+            setting=setting,
+            dependencies=dependencies,
+            coverage=coverage,
         ),
         notes=[
             *input_warnings,

@@ -1,0 +1,62 @@
+"""Notes: what a drill found besides the cells of its table. A note holds facts; the report makes the sentence."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from enum import Enum
+from typing import Any
+
+from attrs import Factory
+
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Source
+
+
+class Severity(Enum):
+    """How much a note matters, the most first."""
+
+    ERROR = "error"
+    """Certain harm. It fails the run like an outage."""
+    MISTAKE = "mistake"
+    """Certainly not what the author meant. It fails a run only if it is new since a baseline."""
+    WARNING = "warning"
+    """A risk that the table does not show."""
+    QUESTION = "question"
+    """A risk that depends on something that only the user knows."""
+    ASSUMPTION = "assumption"
+    """A fact that the answers rely on. Only the full report shows it."""
+    UNCHECKED = "unchecked"
+    """Something that the answers say nothing about."""
+
+
+class Basis(Enum):
+    """The origin of a fact."""
+
+    READ = "read"
+    """It is in the manifests, in the cluster, or in the table of operator kinds."""
+    DECLARED = "declared"
+    """The user gave it in an option, a check file or an annotation."""
+    ASSUMED = "assumed"
+    """The drill invented it for this input."""
+
+
+@frozen(kw_only=True)
+class Note:
+    """One finding of one rule, about one subject. The report joins notes that differ only in their subject."""
+
+    objects: tuple[Ref, ...] = ()
+    """Its subject, and then the other objects. Together with the rule, they identify the note in a later run."""
+    source: Source | None = None
+    """The place to look at."""
+    data: Mapping[str, Any] = Factory(dict)
+    """Further facts: numbers, names, references, and tuples of them."""
+    case: str = ""
+    """Selects the wording, if the rule has several."""
+    origin: Basis = Basis.READ
+    """The weakest origin among its facts. An assumed error or mistake becomes a question."""
+    rule: str = ""
+    """The name of its rule, which sets this field and the next."""
+    severity: Severity = Severity.WARNING
+    accepted: str = ""
+    """Why the user accepts it; empty if not."""

@@ -1,0 +1,75 @@
+"""A rule, and the facts that it may look at."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+
+import attrs
+from attrs import Factory
+
+from clusterproof.checker.drill.fixes.application_drill import Setting
+from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.notes import Basis, Note, Severity
+from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.plan.coverage import Coverage
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Manifests
+
+Wording = str | Mapping[str, str]
+"""A template that `report/notes.py` fills, or one for each `Note.case`."""
+
+
+@frozen(kw_only=True)
+class Facts:
+    """Everything that rules look at. Planning sets the inputs, and the run adds the results."""
+
+    request: Request
+    manifests: Manifests
+    applications: Sequence[Application]
+    cluster: DrilledCluster
+    setting: Setting
+    dependencies: Dependencies
+    coverage: Coverage
+    events: Sequence[Event] = ()
+    """The events that were played, including the conditional ones that the table leaves out."""
+    rows: Mapping[str, ServiceResult] = Factory(dict)
+    """The rows of all addresses, Services and workloads by name, with a cell for each of `events`."""
+
+
+@frozen(kw_only=True)
+class Rule:
+    """A kind of note. docs/drill-rules.md has an entry for each."""
+
+    name: str
+    """Its name in JSON, in SARIF and for `--accept`. It never changes."""
+    severity: Severity
+    title: str
+    """A few words without fields. For `Severity.UNCHECKED`, they are the item in the line "Not checked"."""
+    says: Wording
+    """What is the case, in whole sentences."""
+    fix: Wording = ""
+    """What to do, in whole sentences."""
+    comes_first: bool = False
+    """Whether its notes stand above the headline, because they say what is wrong now."""
+    find: Callable[[Facts], Iterable[Note]]
+
+    def notes(self, facts: Facts) -> list[Note]:
+        """Its notes, with their rule and severity."""
+        return [attrs.evolve(note, rule=self.name, severity=self._severity(note)) for note in self.find(facts)]
+
+    def _severity(self, note: Note) -> Severity:
+        is_doubtful = note.origin is Basis.ASSUMED and self.severity in (Severity.ERROR, Severity.MISTAKE)
+        return Severity.QUESTION if is_doubtful else self.severity
+
+
+def rule(
+    name: str, severity: Severity, title: str, says: Wording, fix: Wording = "", *, comes_first: bool = False
+) -> Callable[[Callable[[Facts], Iterable[Note]]], Rule]:
+    """Make a rule of a function that finds its notes."""
+    return lambda find: Rule(
+        name=name, severity=severity, title=title, says=says, fix=fix, comes_first=comes_first, find=find
+    )

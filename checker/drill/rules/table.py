@@ -1,0 +1,25 @@
+"""The table of all rules."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from clusterproof.checker.drill.model.notes import Note, Severity
+from clusterproof.checker.drill.rules import resources
+from clusterproof.checker.drill.rules.rule import Facts, Rule
+
+_MODULES = (
+    resources,
+    # Every rule that a module defines is in the table.
+)
+
+RULES: Mapping[str, Rule] = {
+    each.name: each for module in _MODULES for each in vars(module).values() if isinstance(each, Rule)
+}
+"""By name. Among notes of the same severity, those of earlier rules come first."""
+
+
+def notes_of(facts: Facts) -> list[Note]:
+    """The notes of all rules, the most severe first."""
+    notes = (note for each in RULES.values() for note in each.notes(facts))
+    return sorted(notes, key=lambda note: [*Severity].index(note.severity))
