@@ -14,6 +14,7 @@ from clusterproof.checker.drill.fixes.application_drill import (
     application_result,
     with_slow_starts,
 )
+from clusterproof.checker.drill.fixes.causes import with_remaining_outages
 from clusterproof.checker.drill.fixes.confirmation import confirmed
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
 from clusterproof.checker.drill.fixes.shared_quotas import with_room_for_all
@@ -22,13 +23,12 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.result import DrillResult
-from clusterproof.checker.drill.outcomes.causes import with_remaining_outages
 from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Sampling, drill_cluster, with_scenes
 from clusterproof.checker.drill.outcomes.dependents import results_with_dependencies
 from clusterproof.checker.drill.outcomes.entry_points import with_entry_points
 from clusterproof.checker.drill.outcomes.excuses import shown_events, with_excuses, with_only
 from clusterproof.checker.drill.outcomes.merging import INTERRUPTED
-from clusterproof.checker.drill.outcomes.subjects import subjects_of
+from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.addresses import Address
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.plan.grouping import Application
@@ -48,7 +48,7 @@ from clusterproof.checker.drill.rules.table import notes_of
 from clusterproof.checker.drill.rules.traffic import traffic_notes
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.player import Player
+from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.acceptance import Accepted, unknown_object_warnings, with_accepted

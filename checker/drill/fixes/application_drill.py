@@ -10,11 +10,10 @@ from attrs import Factory
 from clusterproof.checker.drill.fixes.fix import Yaml
 from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME, make_fix
 from clusterproof.checker.drill.fixes.search import Effect
-from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.second_pods import Evidence, may_run_twice
 from clusterproof.checker.drill.rules.slow_starts import killed_while_starting
-from clusterproof.checker.drill.simulate.timeline import FOREVER
 from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects

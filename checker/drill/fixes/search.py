@@ -14,10 +14,9 @@ from clusterproof.checker.drill.fixes.probe_fixes import add_readiness_probe
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule
 from clusterproof.checker.drill.fixes.webhook_fixes import leave_out_own_namespace
 from clusterproof.checker.drill.model.events import EVENTS, Event
-from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.second_pods import may_run_twice
-from clusterproof.checker.drill.simulate.timeline import FOREVER
 from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.data_classes import frozen
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.checker.drill.fixes.fix import Fix, changed_spec, changed_template, with_changed
+from clusterproof.checker.drill.model.scripts.releases import SYNC_OPTIONS, recreated_by
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.drill.plan.releases import SYNC_OPTIONS, recreated_by
 from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
 from clusterproof.models.kubernetes import api as objects
 

@@ -13,19 +13,18 @@ import attrs
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, application_result
 from clusterproof.checker.drill.fixes.search import Effect, applicable_fixes_key, find_fixes
 from clusterproof.checker.drill.model.events import BY_NAME, Event
-from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
-from clusterproof.checker.drill.outcomes.subjects import subjects_of
+from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application, parts_of
 from clusterproof.checker.drill.plan.renaming import Renaming
 from clusterproof.checker.drill.plan.shape import shape_of
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.placements import Placement, Source
-from clusterproof.checker.drill.simulate.player import Player
 from clusterproof.checker.drill.simulate.room import with_unlimited_room
-from clusterproof.checker.drill.simulate.timeline import FOREVER
+from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen

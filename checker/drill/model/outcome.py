@@ -7,12 +7,13 @@ from enum import Enum
 
 from attrs import Factory
 
-from clusterproof.checker.drill.simulate.placements import Placement
-from clusterproof.checker.drill.simulate.timeline import FOREVER
+from clusterproof.checker.drill.model.placement import Placement
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.explain.picture import Picture
 from clusterproof.system import Diagnosis
 
+FOREVER = float("inf")
+"""The length of an outage that does not end by itself."""
 BLIP_SECONDS = 5
 
 

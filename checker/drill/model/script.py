@@ -8,7 +8,6 @@ import attrs
 from attrs import Factory
 
 from clusterproof import Action
-from clusterproof.checker.drill.plan.scalers import Scaler
 from clusterproof.checker.inputs.clusters.node_pools import Pools
 from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
@@ -57,6 +56,24 @@ class EventStep:
 
 
 Script = tuple[EventStep, ...]
+
+
+@frozen(kw_only=True)
+class Scaler:
+    """An object that decides how many pods a workload has."""
+
+    api_version: str
+    kind: str
+    name: str
+    field: str
+    """The field of its spec that holds the minimum."""
+    min_replicas: int
+    max_replicas: int
+    """The maximum. It equals the minimum if the scaler never removes pods."""
+    may_grow: bool
+    """Whether it allows more than one pod."""
+    reset_to: int | None = None
+    """The replicas in the manifest of the workload, which each release sets again; None if there are none."""
 
 
 @frozen(kw_only=True)

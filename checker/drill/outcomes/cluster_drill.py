@@ -8,13 +8,13 @@ import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event, Kind
 from clusterproof.checker.drill.model.outcome import Origin, Outcome, ServiceResult
+from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.outcomes.excuses import with_excuses
 from clusterproof.checker.drill.outcomes.merging import PlacementResult, row_of
-from clusterproof.checker.drill.outcomes.subjects import Subject, all_subjects
+from clusterproof.checker.drill.outcomes.player import Assignment, Player, earlier_events
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.placements import Placement, Source
-from clusterproof.checker.drill.simulate.player import Assignment, Player, earlier_events
+from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
 from clusterproof.data_classes import frozen
 
 MAX_DRAWN = 20

@@ -8,9 +8,9 @@ import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, ServiceResult
+from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.outcomes.rows import NOT_POSSIBLE, Defect
-from clusterproof.checker.drill.outcomes.subjects import Subject
-from clusterproof.checker.drill.simulate.placements import Placement, Source
+from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.data_classes import define
 from clusterproof.system import Diagnosis
 

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from clusterproof.checker.drill.model.outcome import Grade, Outcome
-from clusterproof.checker.drill.outcomes.obstacles import (
+from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome
+from clusterproof.checker.drill.simulate.obstacles import (
     recovery_action,
     why_lacking,
     why_never_answered,
     why_pending,
     workloads_lacking_pods,
 )
-from clusterproof.checker.drill.outcomes.subjects import Subject
-from clusterproof.checker.drill.simulate.timeline import DOWN, FAILING, FOREVER
+from clusterproof.checker.drill.simulate.subjects import Subject
+from clusterproof.checker.drill.simulate.timeline import DOWN, FAILING
 from clusterproof.checker.drill.simulate.world import Run, World, why_unanswered
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen

@@ -10,7 +10,7 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Outcome, Scene
 from clusterproof.checker.drill.model.script import Script
 from clusterproof.checker.drill.outcomes.story import Moment, moments
-from clusterproof.checker.drill.outcomes.subjects import Subject
+from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.models.kubernetes.explain.picture import Picture, picture
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant

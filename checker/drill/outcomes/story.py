@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from clusterproof.checker.drill.model.outcome import Grade, Line, Outcome
-from clusterproof.checker.drill.outcomes.subjects import Subject
-from clusterproof.checker.drill.simulate.timeline import DOWN, FAILING, FOREVER, Span
+from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Line, Outcome
+from clusterproof.checker.drill.simulate.subjects import Subject
+from clusterproof.checker.drill.simulate.timeline import DOWN, FAILING, Span
 from clusterproof.checker.drill.simulate.world import Run, World
 from clusterproof.checker.inputs.clusters.workloads import bare_name, owners_of
 from clusterproof.checker.search.simulator.simulator import Taken

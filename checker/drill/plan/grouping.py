@@ -9,13 +9,14 @@ from typing import Any
 import attrs
 from attrs import Factory
 
+from clusterproof.checker.drill.model.script import Scaler
 from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
 from clusterproof.checker.drill.plan.leaders import failover_seconds
 from clusterproof.checker.drill.plan.load_generators import is_load_generator
 from clusterproof.checker.drill.plan.quorums import quorum_of
 from clusterproof.checker.drill.plan.quotas import RemainingQuotas, remaining_quotas, tight_quotas
 from clusterproof.checker.drill.plan.related_objects import RelatedObjects, claims_of
-from clusterproof.checker.drill.plan.scalers import Scaler, scalers
+from clusterproof.checker.drill.plan.scalers import scalers
 from clusterproof.checker.drill.plan.selecting import (
     Selecting,
     selected,

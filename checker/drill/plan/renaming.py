@@ -10,8 +10,8 @@ from attrs import field
 
 from clusterproof.checker.drill.fixes.search import Effect
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
-from clusterproof.checker.drill.outcomes.subjects import subjects_of
 from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.workloads import bare_name, full_name
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import NodeSpec

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import attrs
 
+from clusterproof.checker.drill.model.script import Scaler
 from clusterproof.checker.drill.rules.idle_rules import idle_autoscalers
 from clusterproof.checker.inputs.clusters.workloads import full_name
-from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.state.names import qualified
 
@@ -17,24 +17,6 @@ MAX_PODS = 100
 """The maxReplicaCount of a ScaledObject that names none."""
 _NOT_SCALABLE = ("DaemonSet", "Pod")
 """These kinds have no scale subresource. The API server accepts a scaler that names one, and it has no effect."""
-
-
-@frozen(kw_only=True)
-class Scaler:
-    """An object that decides how many pods a workload has."""
-
-    api_version: str
-    kind: str
-    name: str
-    field: str
-    """The field of its spec that holds the minimum."""
-    min_replicas: int
-    max_replicas: int
-    """The maximum. It equals the minimum if the scaler never removes pods."""
-    may_grow: bool
-    """Whether it allows more than one pod."""
-    reset_to: int | None = None
-    """The replicas in the manifest of the workload, which each release sets again; None if there are none."""
 
 
 def scalers(manifests: objects.Manifests) -> dict[str, Scaler]:

@@ -7,8 +7,8 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.drill.model.scripts.releases import recreated_by
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.drill.plan.releases import recreated_by
 from clusterproof.checker.inputs.clusters.workloads import full_name, template_of
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import ContainerPort, ServicePort

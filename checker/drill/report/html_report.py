@@ -7,10 +7,10 @@ from collections.abc import Iterator, Mapping, Sequence
 import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.fixes.causes import causes
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.result import NO_ANSWER, DrillResult
-from clusterproof.checker.drill.outcomes.causes import causes
 from clusterproof.checker.drill.report.answers import fix_for, outage_text
 from clusterproof.checker.drill.report.causes import fix_facts, title, to_paste, typical
 from clusterproof.checker.drill.report.headline import headline

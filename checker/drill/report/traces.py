@@ -10,13 +10,13 @@ import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import Origin
+from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.result import DrillResult
+from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.table import short_names, some_names
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.drill.simulate.placements import Placement, Source
-from clusterproof.checker.drill.simulate.player import Player
 from clusterproof.checker.drill.simulate.world import why_unanswered
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.outcomes.subjects import subjects_of
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.report.table import short_names, some_names
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, replicas_of, template_of
 from clusterproof.checker.render.escape import printable

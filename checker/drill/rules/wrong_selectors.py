@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
-from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.plan.selecting import services_by_workload, services_without_workload
-from clusterproof.checker.drill.simulate.timeline import FOREVER
 from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
     full_name,

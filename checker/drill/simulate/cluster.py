@@ -11,12 +11,11 @@ import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.model.events import EVENTS, Release
-from clusterproof.checker.drill.model.script import Site
+from clusterproof.checker.drill.model.script import Scaler, Site
 from clusterproof.checker.drill.model.scripts.workloads import released_replicas, sizes
 from clusterproof.checker.drill.plan.fewer_pods import with_fewer_pods
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.related_objects import disk_users
-from clusterproof.checker.drill.plan.scalers import Scaler
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.simulate.room import has_ample_room
 from clusterproof.checker.inputs.clusters.assumed_labels import without_labels

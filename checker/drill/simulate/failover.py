@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from clusterproof.checker.drill.simulate.timeline import FOREVER, Timeline
+from clusterproof.checker.drill.model.outcome import FOREVER
+from clusterproof.checker.drill.simulate.timeline import Timeline
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components.endpoints import Availability
 from clusterproof.models.kubernetes.state import Cluster

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 
-from clusterproof.checker.drill.simulate.timeline import DOWN, FOREVER, Span, Timeline
+from clusterproof.checker.drill.model.outcome import FOREVER
+from clusterproof.checker.drill.simulate.timeline import DOWN, Span, Timeline
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import needs_of_webhooks
 from clusterproof.checker.inputs.clusters.workloads import full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api as objects

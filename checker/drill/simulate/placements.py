@@ -8,31 +8,12 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from enum import Enum
 from typing import Any
 
 from clusterproof import Action
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
-from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components import replicaset_controller, scheduler
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
-
-
-class Source(Enum):
-    """The source of a placement."""
-
-    REAL = "real"
-    WORST = "worst"
-    RANDOM = "random"
-
-
-@frozen
-class Placement:
-    """One way to decide what Kubernetes leaves open."""
-
-    source: Source
-    number: int = 0
-    """The seed of a random placement. For the worst placement, 0 prefers the last nodes and 1 the first."""
 
 
 class Colocation:

@@ -4,11 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
 
+from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components.endpoints import Availability
-
-FOREVER = float("inf")
-"""The length of an outage that does not end by itself."""
 
 DOWN = (Availability.NONE_ANSWERED,)
 FAILING = (Availability.NONE_ANSWERED, Availability.SOME_FAIL)

@@ -14,16 +14,17 @@ from attrs import Factory
 
 from clusterproof import Action
 from clusterproof.checker.drill.model.events import Event, Release
+from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.script import EventStep, Script
 from clusterproof.checker.drill.model.scripts.nodes import new_nodes, without_machine
-from clusterproof.checker.drill.outcomes.obstacles import why_drained_for_ever
-from clusterproof.checker.drill.outcomes.subjects import Subject, all_subjects
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster, scope_of
 from clusterproof.checker.drill.simulate.failover import with_failovers
 from clusterproof.checker.drill.simulate.needs import NeededServices
+from clusterproof.checker.drill.simulate.obstacles import why_drained_for_ever
 from clusterproof.checker.drill.simulate.part import part_of
-from clusterproof.checker.drill.simulate.placements import Colocation, Placement, Source, real_nodes
+from clusterproof.checker.drill.simulate.placements import Colocation, real_nodes
 from clusterproof.checker.drill.simulate.room import with_unlimited_room
+from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
 from clusterproof.checker.drill.simulate.timeline import Timeline
 from clusterproof.checker.inputs.clusters.workloads import full_name, pods_of
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster

@@ -8,11 +8,11 @@ from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster, with_scenes
-from clusterproof.checker.drill.outcomes.subjects import subjects_of
+from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.player import Player
+from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.models.kubernetes.api import Manifests, Topology
 
 

@@ -13,7 +13,7 @@ from xml.etree import ElementTree as ET
 import pytest
 
 from clusterproof.checker.atomic_files import write_together
-from clusterproof.checker.drill.simulate.player import Player
+from clusterproof.checker.drill.outcomes.player import Player
 
 Command = Callable[..., Any]
 

@@ -11,17 +11,17 @@ from support.kubernetes.group_manifests import budget
 
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.model.script import EventStep
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.outcomes.excuses import shown_events
+from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.table import table_lines
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.placements import Placement, Source
-from clusterproof.checker.drill.simulate.player import Player
 from clusterproof.checker.drill.simulate.strikes import strikes_of
 from clusterproof.checker.inputs.clusters.node_pools import PROVIDERS, pools_of
 from clusterproof.checker.inputs.targets.errors import UsageError

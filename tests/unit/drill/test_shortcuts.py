@@ -10,7 +10,7 @@ from clusterproof.checker.drill.fixes import confirmation
 from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
-from clusterproof.checker.drill.outcomes.subjects import subjects_of
+from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan import fewer_pods
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.independence import are_independent
@@ -18,8 +18,8 @@ from clusterproof.checker.drill.simulate import strikes
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.player import Player
 from clusterproof.checker.drill.simulate.room import has_ample_room
+from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts

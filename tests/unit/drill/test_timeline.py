@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from clusterproof.checker.drill.simulate.timeline import DOWN, FAILING, FOREVER, Span, Timeline
+from clusterproof.checker.drill.model.outcome import FOREVER
+from clusterproof.checker.drill.simulate.timeline import DOWN, FAILING, Span, Timeline
 from clusterproof.models.kubernetes.components.endpoints import Availability
 
 UP, SOME, NONE = Availability

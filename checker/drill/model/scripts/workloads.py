@@ -8,7 +8,7 @@ from itertools import zip_longest
 import attrs
 
 from clusterproof.checker.drill.model.script import EventStep, Script, Site
-from clusterproof.checker.drill.plan.releases import recreated_by
+from clusterproof.checker.drill.model.scripts.releases import recreated_by
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, kind_of, template_of
 from clusterproof.models.kubernetes import api as objects

@@ -9,15 +9,15 @@ import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event
 from clusterproof.checker.drill.model.outcome import Grade, Line, Origin, Outcome, Scene
+from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.script import Script
 from clusterproof.checker.drill.outcomes.merging import SEVERITY, PlacementResult
 from clusterproof.checker.drill.outcomes.rows import defects_of, outcomes_of, unanswered
 from clusterproof.checker.drill.outcomes.scenes import scenes_of
 from clusterproof.checker.drill.outcomes.story import story_of
-from clusterproof.checker.drill.outcomes.subjects import all_subjects
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.drill.simulate.placements import Placement, Source
 from clusterproof.checker.drill.simulate.strikes import Strike, strikes_of
+from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.drill.simulate.world import Run, World
 from clusterproof.checker.search.simulator.simulator import LimitError
 from clusterproof.data_classes import frozen

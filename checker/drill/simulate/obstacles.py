@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import chain
 
 from clusterproof.checker.drill.model.events import Event, Kind
-from clusterproof.checker.drill.outcomes.subjects import Subject
+from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.models.kubernetes.components import images, volumes
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unreachable, services_out_of_reach

@@ -1,0 +1,24 @@
+"""A placement decides what Kubernetes leaves open: the order in which pods are scheduled, and ties between nodes."""
+
+from __future__ import annotations
+
+from enum import Enum
+
+from clusterproof.data_classes import frozen
+
+
+class Source(Enum):
+    """The source of a placement."""
+
+    REAL = "real"
+    WORST = "worst"
+    RANDOM = "random"
+
+
+@frozen
+class Placement:
+    """One way to decide what Kubernetes leaves open."""
+
+    source: Source
+    number: int = 0
+    """The seed of a random placement. For the worst placement, 0 prefers the last nodes and 1 the first."""
