@@ -3,28 +3,34 @@
 from __future__ import annotations
 
 import os
-import re
 import shutil
-import subprocess
 import tempfile
 from collections.abc import Callable, Generator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
 from attrs import Factory, evolve, field
 
+from clusterproof.checker.inputs.repository.isolation.border import Border, repository_of
+from clusterproof.checker.inputs.repository.isolation.processes import (
+    Limits,
+    ProgramError,
+    interrupted_by_signals,
+    run_program,
+)
 from clusterproof.checker.inputs.repository.units import NotRenderedError
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
-from clusterproof.models.kubernetes.manifests.files import read_text
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.files import STANDARD_INPUT, read_text
 from clusterproof.models.kubernetes.manifests.lists import flatten
 from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
-MAX_PROGRAM_SECONDS = 600
-"""The timeout for helm, kustomize and git. A template can loop forever."""
+LIMITS = Limits(memory_bytes=2 * 2**30)
+"""The limits for each call of helm, kustomize and git."""
 
 _INSTALL = {
     "helm": "https://helm.sh/docs/intro/install/",
@@ -70,14 +76,18 @@ class Workspace:
     folder: Path = field(init=False)
     root: Path = field(init=False)
     """The root of the git repository, or the folder itself outside a repository."""
+    border: Border = field(init=False)
     ran_programs: bool = field(init=False, default=False)
     downloads: dict[tuple[str, ...], Path] = field(init=False, factory=dict)
     _resources: dict[Path, list[Resource]] = field(init=False, factory=dict)
     _scratch: Path | None = field(init=False, default=None)
+    _at_close: ExitStack = field(init=False, factory=ExitStack)
 
     def __attrs_post_init__(self) -> None:
         self.folder = self.given_path.resolve()
-        self.root = next((p for p in (self.folder, *self.folder.parents) if (p / ".git").exists()), self.folder)
+        self.root = repository_of(self.folder) or self.folder
+        typed = (*map(Path, self.settings.values), *self.settings.components.values())
+        self.border = Border(self.root, [each.resolve() for each in typed])
 
     def shown(self, path: Path) -> str:
         """A path as the user would type it."""
@@ -90,24 +100,32 @@ class Workspace:
         return self._scratch is not None and path.is_relative_to(self._scratch)
 
     def inside(self, path: Path) -> Path:
-        """Resolve a path that a file references. Raises NotRenderedError if it leaves the repository."""
-        found = path.resolve()
-        if not (found.is_relative_to(self.root) or self.is_downloaded(found)):
-            raise NotRenderedError(Reason.FAILED, f"{self.shown(found)} is outside of {self.shown(self.root)}")
-        return found
+        """A path that the repository names, without links. Raises OutsideError, a ManifestError, if it leads out."""
+        return self.border.inside(path, self.shown(Path(os.path.normpath(path))))
+
+    def text(self, path: Path) -> str:
+        """The text of a file. Raises ManifestError, also if it is outside the repository."""
+        self.inside(path)
+        return read_text(path if (shown := Path(self.shown(path))) == STANDARD_INPUT else shown)
+
+    def text_or_nothing(self, path: Path) -> str:
+        """The text of a file; empty if it cannot or may not be read."""
+        with suppress(ManifestError):
+            return self.text(path)
+        return ""
 
     def resources(self, path: Path, text: str | None = None) -> list[Resource]:
         """The objects of a file. text: if it was read already. Raises ManifestError."""
         if path not in self._resources:
             file = self.shown(path)
-            documents = parse_manifests(read_text(Path(file)) if text is None else text, file, self.allowance)
+            documents = parse_manifests(self.text(path) if text is None else text, file, self.allowance)
             self._resources[path] = [Resource(node, file) for each in documents for node in flatten(each, file)]
         return self._resources[path]
 
     def document(self, path: Path) -> Resource:
         """The whole first document of a file of settings, null if it is empty. Raises ManifestError."""
         file = self.shown(path)
-        documents = parse_documents(read_text(Path(file)), file)
+        documents = parse_documents(self.text(path), file)
         return Resource(documents[0], file) if documents else Resource.empty(file)
 
     @contextmanager
@@ -121,13 +139,16 @@ class Workspace:
 
     def new_folder(self) -> Path:
         """An empty folder that `close` removes."""
-        self._scratch = self._scratch or Path(tempfile.mkdtemp(prefix="clusterproof-")).resolve()
+        if self._scratch is None:
+            self._at_close.enter_context(interrupted_by_signals())
+            self._scratch = Path(tempfile.mkdtemp(prefix="clusterproof-")).resolve()
+            self._at_close.callback(shutil.rmtree, self._scratch, ignore_errors=True)
+            self.border.admitted.append(self._scratch)
         return Path(tempfile.mkdtemp(dir=self._scratch))
 
     def close(self) -> None:
         """Remove all scratch folders."""
-        if self._scratch is not None:
-            shutil.rmtree(self._scratch, ignore_errors=True)
+        self._at_close.close()
 
     def command(self, *choices: Sequence[str]) -> list[str]:
         """The first command whose program is installed. Raises NotRenderedError if none may or can run."""
@@ -141,28 +162,10 @@ class Workspace:
 
     def run(self, words: Sequence[str], folder: Path, *, network: bool = False) -> str:
         """The output of a command that runs in a scratch folder. Raises NotRenderedError if it fails."""
-        self.ran_programs, program = True, Path(words[0]).name
+        self.ran_programs = True
         plugins = {"HELM_PLUGINS": str(folder / "no-plugins")}
         environment = {**os.environ, **plugins, **(_NETWORK if network else _NO_NETWORK)}
         try:
-            ran = subprocess.run(
-                words,
-                cwd=folder,
-                env=environment,
-                stdin=subprocess.DEVNULL,
-                capture_output=True,
-                timeout=MAX_PROGRAM_SECONDS,
-                check=False,
-            )
-        except subprocess.TimeoutExpired:
-            raise NotRenderedError(Reason.FAILED, f"{program} did not end in {MAX_PROGRAM_SECONDS} s") from None
-        if ran.returncode:
-            message = _last_error(ran.stderr.decode(errors="replace")).replace(str(folder), "")
-            raise NotRenderedError(Reason.FAILED, f"{program}: {message or f'exit code {ran.returncode}'}")
-        return ran.stdout.decode(errors="replace")
-
-
-def _last_error(text: str) -> str:
-    """A program's output after `Error:`, without earlier warnings and without Helm's hint about --debug."""
-    error = re.split(r"^[Ee]rror: ", text, flags=re.MULTILINE)[-1]
-    return " ".join(error.partition("Use --debug flag")[0].split())
+            return run_program(words, folder, limits=LIMITS, environment=environment)
+        except ProgramError as error:
+            raise NotRenderedError(error.reason, error.detail.replace(str(folder), "")) from None

@@ -1,0 +1,62 @@
+"""The one check for the paths that a repository names, including the targets of its links."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+from attrs import Factory
+
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+
+GIT = ".git"
+"""This folder counts as outside, because CI keeps its token there."""
+
+
+class OutsideError(ManifestError):
+    """A path leads outside the repository."""
+
+
+def repository_of(folder: Path) -> Path | None:
+    """The root of the git repository that has a folder, if there is one."""
+    return next((each for each in (folder, *folder.parents) if (each / GIT).exists()), None)
+
+
+@define(eq=False)
+class Border:
+    """The files that may be read."""
+
+    root: Path
+    admitted: list[Path] = Factory(list)
+    """Further files and folders, without links: those that the user typed, and those that clusterproof made."""
+
+    def holds(self, path: Path) -> bool:
+        """Whether a path may be read. It need not exist."""
+        return self._has(_without_links(path))
+
+    def inside(self, path: Path, shown: str) -> Path:
+        """A path without links. Raises OutsideError, whether or not the path exists. shown: its name for the user."""
+        found = _without_links(path)
+        if self._has(found):
+            return found
+        what = "is a link to a place" if self._has(Path(os.path.normpath(path))) else "is"
+        if (self.root / GIT).exists():
+            message = f"{what} outside of the repository, so it is not read; copy it into the repository"
+        else:
+            message = f"{what} outside of the given folder, so it is not read; run git init in a folder that has both"
+        raise OutsideError(shown, 1, "file", message)
+
+    def _has(self, path: Path) -> bool:
+        tops = (each for each in (self.root, *self.admitted) if path.is_relative_to(each))
+        return any(GIT not in map(str.casefold, path.parts[len(top.parts) :]) for top in tops)
+
+
+def _without_links(path: Path) -> Path:
+    """The target of a path. A path that leads nowhere, such as a loop of links, gives one that is always outside."""
+    try:
+        found = Path(os.path.realpath(path))
+        # At a loop, realpath leaves the remaining links unresolved.
+        return found if found == Path(os.path.realpath(found)) else Path(GIT)
+    except (OSError, ValueError, RecursionError):  # ValueError: a NUL in the name
+        return Path(GIT)
