@@ -6,12 +6,10 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType
+from typing import TYPE_CHECKING
 
 from attrs import Factory, evolve
 
-from clusterproof.checker.inputs.repository.deployed import Deployed, read_folder
-from clusterproof.checker.inputs.repository.kustomizations import NAMES as KUSTOMIZATIONS
-from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import (
     ConfigMap,
@@ -58,6 +56,9 @@ from clusterproof.models.kubernetes.manifests.stored import StoredObjects
 from clusterproof.models.kubernetes.manifests.written import WrittenObject, canonical, plain
 from clusterproof.models.kubernetes.manifests.yaml_tree import Node
 
+if TYPE_CHECKING:
+    from clusterproof.checker.inputs.repository.deployed import Deployed
+
 KIND_CONFIG = ("kind.x-k8s.io", "Cluster")
 _VARIABLE = re.compile(
     r"\$[{(A-Z]|{{|\(\(\w+\)\)|__[A-Z]\w*__|%[A-Z_]+%"
@@ -94,19 +95,23 @@ def load_manifests(
     keep_going: whether to omit an invalid object instead of raising.
     operator_kinds: the custom kinds for which to add the objects that their operators would create.
     """
+    # The reader of repositories imports this package.
+    from clusterproof.checker.inputs.repository import deployed as repository  # noqa: PLC0415
+    from clusterproof.checker.inputs.repository import kustomizations, workspace  # noqa: PLC0415
+
     allowance, loader, seen = Allowance(), _Loader(custom, namespace, keep_going=keep_going), set[Path]()
-    read_before, folders = {Path(name): text for name, text in texts.items()}, list[Deployed]()
+    read_before, folders = {Path(name): text for name, text in texts.items()}, list["Deployed"]()
     for name in paths:
         path, deployed = Path(name), rendered.get(str(name))
         if resolved(path) in seen:
             continue
         seen.add(resolved(path))
         if deployed is None and path not in read_before and is_directory(path):
-            deployed = read_folder(path, Settings(namespace=namespace))
+            deployed = repository.read_folder(path, workspace.Settings(namespace=namespace))
         if deployed is not None:
             folders.append(deployed)
             loader.add_deployed(deployed)
-        elif path.name in KUSTOMIZATIONS:
+        elif path.name in kustomizations.NAMES:
             raise ManifestError(str(path), 1, "file", f"is a kustomization; write -k {path.parent}")
         else:
             text = read_before[path] if path in read_before else read_text(path)
