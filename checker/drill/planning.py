@@ -88,7 +88,7 @@ def planned_drill(request: Request) -> DrillPlan:
     backends = traffic.backends if traffic else ()
     applications = with_addresses(_applications(request, inputs, choice), backends)
     addresses = [address for each in applications for address in each.addresses]
-    coverage = coverage_of(manifests, applications)
+    coverage = coverage_of(manifests, applications, inputs.folders)
     if not applications:
         raise _nothing_to_drill(coverage)
     idle = rules_without_effect(manifests, has_all_pods=not coverage.omitted)

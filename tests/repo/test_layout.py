@@ -27,6 +27,7 @@ MAY_IMPORT_LAZILY = {
     "spec/__main__.py": {"checker"},  # for python -m clusterproof
     "spec/conformance.py": {"checker"},  # a short name for checker/conformance
     "spec/operators.py": {"models"},  # a short name for models/operators
+    "models/kubernetes/manifests/__init__.py": {"checker"},  # programs may give it a folder to search
     "checker/cli": {"models", "properties"},
     "checker/reports": {"models", "properties"},
     "checker/running": {"models"},
@@ -38,8 +39,6 @@ ABOUT_CLUSTERS = (
     "checker/inputs/repository/",
     "checker/search/cluster_simulator/",
     "checker/drill/",
-    "models/kubernetes/api/manifests.py",  # this and the next still call the reader of repositories
-    "models/kubernetes/manifests/load.py",
 )
 # Folders from bottom to top: each folder or file in them imports only from the lines before it.
 LAYERS = {

@@ -135,7 +135,7 @@ class Coverage:
         }
 
 
-def coverage_of(manifests: Manifests, applications: Sequence[Application]) -> Coverage:
+def coverage_of(manifests: Manifests, applications: Sequence[Application], folders: Sequence[Deployed]) -> Coverage:
     """The coverage of a drill of some applications."""
     stored = {each.key for each in manifests.written if each.is_stored}
     omitted, unknown = [*manifests.omitted], list[str]()
@@ -157,7 +157,7 @@ def coverage_of(manifests: Manifests, applications: Sequence[Application]) -> Co
         unknown_kinds=[*dict.fromkeys(unknown)],
         jobs=len(manifests.jobs) + len(manifests.cron_jobs) + once,
         idle=len([*workloads_of(manifests)]) - drilled - once,
-        folders=manifests.folders,
+        folders=folders,
     )
 
 

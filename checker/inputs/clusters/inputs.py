@@ -21,6 +21,7 @@ from clusterproof.checker.inputs.clusters.parameters import (
     with_workers,
     with_zones,
 )
+from clusterproof.checker.inputs.repository.deployed import Deployed, folders_among
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.omissions import choices, sentence
 from clusterproof.checker.inputs.targets.programs import STANDARD_INPUT
@@ -30,7 +31,7 @@ from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, Topology
 from clusterproof.models.kubernetes.api.versions import known_version
-from clusterproof.models.kubernetes.manifests.load import load_manifests
+from clusterproof.models.kubernetes.manifests.load import load_objects
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 from clusterproof.models.kubernetes.manifests.node_list import load_nodes, read_nodes
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
@@ -52,6 +53,8 @@ class Inputs:
     topology: Topology
     assumed: tuple[str, ...] = ()
     """The assumptions about nodes and dependencies, as lines for the report."""
+    folders: tuple[Deployed, ...] = ()
+    """The units from which the manifests were rendered."""
 
 
 def read_inputs(
@@ -71,17 +74,21 @@ def read_inputs(
     later = [choice for choice in request.actions if choice.action == "apply"]
     if len(later) > 1:
         raise UsageError(f"{later[1].place}: one apply per check; put the manifests into one file or directory")
+    batches = [request.manifests, *([choice.object_name] for choice in later)]
+    unread = (each for paths in batches for each in paths if each not in request.texts and each not in request.rendered)
+    folders = {**request.rendered, **folders_among(unread, request.namespace)}
+    contents = {name: each.contents for name, each in folders.items()}
     applied = [
-        load_manifests(
+        load_objects(
             paths,
             custom=custom,
             namespace=request.namespace,
             texts=request.texts,
-            rendered=request.rendered,
+            folders=contents,
             keep_going=keep_going,
             operator_kinds=operator_kinds,
         )
-        for paths in (request.manifests, *([c.object_name] for c in later))
+        for paths in batches
     ]
     applied = with_parameters(applied, request)
     applied[0] = attrs.evolve(
@@ -92,7 +99,8 @@ def read_inputs(
             f"{other.kind}/{other.metadata.name} ({other.api_version}) is not modelled" for other in applied[0].others
         ]
         raise _nothing_to_check(request, (*map(sentence, applied[0].omitted), *applied[0].warnings, *others))
-    return Inputs(applied=tuple(applied), topology=topology)
+    used = tuple(folders[name] for paths in batches for name in paths if name in folders)
+    return Inputs(applied=tuple(applied), topology=topology, folders=used)
 
 
 def _announce_reading(request: Request) -> None:
@@ -202,7 +210,7 @@ def modelled(manifests: Manifests) -> list[tuple[str, Any]]:
 def file_warnings(inputs: Inputs) -> tuple[str, ...]:
     """Notes on the user's files: skipped parts, choices made while reading, and probable mistakes."""
     missing = (f"not checked: {sentence(each)}" for manifests in inputs.applied for each in manifests.omitted)
-    chosen = (line for manifests in inputs.applied for each in manifests.folders for line in choices(each))
+    chosen = (line for each in inputs.folders for line in choices(each))
     return (
         *missing,
         *chosen,

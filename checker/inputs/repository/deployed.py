@@ -14,7 +14,7 @@ from clusterproof.checker.inputs.repository.candidates import Candidate, Candida
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.environments import Environments, rank
 from clusterproof.checker.inputs.repository.gitops import UnitTree, is_deployer, rendered
-from clusterproof.checker.inputs.repository.kustomizations import Kustomizations, kustomization_in
+from clusterproof.checker.inputs.repository.kustomizations import NAMES, Kustomizations, kustomization_in
 from clusterproof.checker.inputs.repository.kustomize import render_kustomization
 from clusterproof.checker.inputs.repository.other_tools import Tool, tool_of, unit_of
 from clusterproof.checker.inputs.repository.plain_files import PlainFiles
@@ -33,8 +33,9 @@ from clusterproof.checker.inputs.repository.workspace import Settings, Workspace
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.manifests.contents import Contents
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line
-from clusterproof.models.kubernetes.manifests.files import files_in
+from clusterproof.models.kubernetes.manifests.files import files_in, is_directory
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
 
@@ -59,6 +60,29 @@ class Deployed:
         """The objects of all units, except the Flux and Argo CD objects that only deploy others."""
         found = [each for unit in self.units for each in unit.resources if not is_deployer(each)]
         return found if self.ran_programs else sorted(found, key=lambda each: Path(each.file))  # as kubectl applies
+
+    @property
+    def contents(self) -> Contents:
+        """What the loader of manifests needs."""
+        return Contents(
+            resources=self.resources,
+            omitted=[each for unit in self.units for each in unit.omitted],
+            errors=[each for unit in self.units for each in unit.errors],
+            warnings=self.warnings,
+            placeholders={unit.placeholders for unit in self.units},
+        )
+
+
+def folders_among(paths: Iterable[str], namespace: str) -> dict[str, Deployed]:
+    """Read the folders among some paths without any program. Raises ManifestError."""
+    found: dict[str, Deployed] = {}
+    for name in paths:
+        path = Path(name)
+        if is_directory(path):
+            found[name] = read_folder(path, Settings(namespace=namespace))
+        elif path.name in NAMES:
+            raise ManifestError(name, 1, "file", f"is a kustomization; write -k {path.parent}")
+    return found
 
 
 def read_folder(folder: Path, settings: Settings) -> Deployed:

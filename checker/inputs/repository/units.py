@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from enum import Enum
 from pathlib import Path
+from typing import Literal
 
 from attrs import Factory
 
@@ -15,6 +16,16 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
 FILES, KUSTOMIZATION, CHART = "files", "kustomization", "chart"
+Applier = Literal["kubectl", "helm", "flux", "flux-helm", "argocd", "unknown"]
+_APPLIERS: Mapping[str, Applier] = {
+    FILES: "kubectl",
+    KUSTOMIZATION: "kubectl",
+    CHART: "helm",
+    "Kustomization": "flux",
+    "HelmRelease": "flux-helm",
+    "Application": "argocd",
+    "ApplicationSet": "argocd",
+}
 MAX_NAMES = 3
 UNREADABLE = (ManifestError, OSError, ValueError, RuntimeError)
 """The errors that users' files can cause. ValueError: a NUL in a name. RuntimeError: a link loop or deep nesting."""
@@ -35,6 +46,11 @@ class Unit:
     """The folder as the user would type it, or the name of the object."""
     path: Path | None = None
     """The folder or file that it renders; None if that is not in the user's files."""
+
+    @property
+    def applied_by(self) -> Applier:
+        """The tool that applies it. Plain files and kustomizations are assumed to go through `kubectl apply`."""
+        return _APPLIERS.get(self.kind, "unknown")
 
 
 class Skipped(Enum):

@@ -27,7 +27,6 @@ from clusterproof.models.kubernetes.api.storage import (
 )
 
 if TYPE_CHECKING:
-    from clusterproof.checker.inputs.repository.deployed import Deployed
     from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
 from clusterproof.models.kubernetes.api.pods import Pod
@@ -69,8 +68,6 @@ class Manifests:
     """The warnings about misspelt fields that the model would otherwise read."""
     omitted: tuple[Omission, ...] = ()
     """The objects, charts and files that belong to the manifests, but could not be read."""
-    folders: tuple[Deployed, ...] = field(default=(), repr=False, eq=False)
-    """The objects that each of the user's folders deploys."""
     written: tuple[WrittenObject, ...] = field(default=(), repr=False)
     """All objects as they are written in their files."""
     running_on: Mapping[tuple[str, str, str], tuple[str, ...]] = field(factory=dict, repr=False, eq=False)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 from clusterproof.models.kubernetes.api import PodTemplate
+from clusterproof.models.kubernetes.manifests import load_manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.load import load_manifests
 
 
 def load_pod_template(path: str | Path) -> PodTemplate:

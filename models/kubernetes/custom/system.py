@@ -15,9 +15,9 @@ from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.custom import process
 from clusterproof.models.kubernetes.custom.controller import CustomController
 from clusterproof.models.kubernetes.custom.narration import NARRATION
+from clusterproof.models.kubernetes.manifests import load_manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.limits import pool_size, refuse_many_pods
-from clusterproof.models.kubernetes.manifests.load import load_manifests
 from clusterproof.models.kubernetes.manifests.topology import default_topology
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import CustomParts
 from clusterproof.models.kubernetes.setup.constants.documents import document_count, documents_of

@@ -2,14 +2,38 @@
 
     manifests = load_manifests(["deploy/"])
 
-Every mistake raises a `ManifestError`, whose text is one line with file, line and field.
+Every mistake raises a `ManifestError`, whose text is one line with file, line and field. Nothing in this package
+searches a folder or starts a program: the checker does that, and hands over `Contents`.
 """
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from types import MappingProxyType
+
+from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.decisions.ports import listening_port, probe_port
 from clusterproof.models.kubernetes.manifests.admission import default_toleration_seconds
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.load import load_manifests
+from clusterproof.models.kubernetes.manifests.kinds import Readers
+from clusterproof.models.kubernetes.manifests.load import load_objects
 
 __all__ = ["ManifestError", "default_toleration_seconds", "listening_port", "load_manifests", "probe_port"]
+
+
+def load_manifests(
+    paths: Sequence[str | Path],
+    schemas: None = None,  # noqa: ARG001 (callers pass it by position)
+    custom: Readers = MappingProxyType({}),
+    namespace: str = "",
+    texts: Mapping[str, str] = MappingProxyType({}),
+) -> Manifests:
+    """All objects in the files and folders, for programs. It starts neither helm nor kustomize. Raises ManifestError.
+
+    schemas has no effect; `load_objects` explains the other arguments.
+    """
+    from clusterproof.checker.inputs.repository.deployed import folders_among  # noqa: PLC0415  (a higher layer)
+
+    folders = folders_among((each for each in map(str, paths) if each not in texts), namespace)
+    return load_objects(paths, custom, namespace, texts, folders={name: f.contents for name, f in folders.items()})

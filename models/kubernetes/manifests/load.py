@@ -6,7 +6,6 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType
-from typing import TYPE_CHECKING
 
 from attrs import Factory, evolve
 
@@ -38,11 +37,12 @@ from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.other import OtherObject, Secret
 from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
+from clusterproof.models.kubernetes.manifests.contents import Contents
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line
 from clusterproof.models.kubernetes.manifests.fields import Fields
-from clusterproof.models.kubernetes.manifests.files import is_directory, read_text, resolved
+from clusterproof.models.kubernetes.manifests.files import read_text, resolved
 from clusterproof.models.kubernetes.manifests.filled_keys import with_filled_keys
 from clusterproof.models.kubernetes.manifests.kinds import ModelledObject, Readers, read_object
 from clusterproof.models.kubernetes.manifests.lists import flatten, in_namespace
@@ -56,9 +56,6 @@ from clusterproof.models.kubernetes.manifests.stored import StoredObjects
 from clusterproof.models.kubernetes.manifests.written import WrittenObject, canonical, plain
 from clusterproof.models.kubernetes.manifests.yaml_tree import Node
 
-if TYPE_CHECKING:
-    from clusterproof.checker.inputs.repository.deployed import Deployed
-
 KIND_CONFIG = ("kind.x-k8s.io", "Cluster")
 _VARIABLE = re.compile(
     r"\$[{(A-Z]|{{|\(\(\w+\)\)|__[A-Z]\w*__|%[A-Z_]+%"
@@ -71,14 +68,13 @@ Key = tuple[str, str, str, str]
 """The group, kind, namespace and name of an object."""
 
 
-def load_manifests(
+def load_objects(
     paths: Sequence[str | Path],
-    schemas: None = None,  # noqa: ARG001 (callers pass it by position)
     custom: Readers = MappingProxyType({}),
     namespace: str = "",
     texts: Mapping[str, str] = MappingProxyType({}),
     *,
-    rendered: Mapping[str, Deployed] = MappingProxyType({}),
+    folders: Mapping[str, Contents] = MappingProxyType({}),
     keep_going: bool = False,
     operator_kinds: Table = MappingProxyType({}),
 ) -> Manifests:
@@ -87,37 +83,27 @@ def load_manifests(
     Raises ManifestError for the first object that the API server would refuse or that cannot be parsed. A kind
     cluster configuration only gets a note; `load_topology` reads it.
 
-    schemas: has no effect.
     custom: the readers for custom kinds.
     namespace: the only namespace to read, and the default for objects without one; empty for all.
     texts: manifests that are not in files, by their name in paths.
-    rendered: folders that helm or kustomize rendered, by their name in paths; other folders are read without them.
+    folders: the contents of every folder, by its name in paths.
     keep_going: whether to omit an invalid object instead of raising.
     operator_kinds: the custom kinds for which to add the objects that their operators would create.
     """
-    # The reader of repositories imports this package.
-    from clusterproof.checker.inputs.repository import deployed as repository  # noqa: PLC0415
-    from clusterproof.checker.inputs.repository import kustomizations, workspace  # noqa: PLC0415
-
     allowance, loader, seen = Allowance(), _Loader(custom, namespace, keep_going=keep_going), set[Path]()
-    read_before, folders = {Path(name): text for name, text in texts.items()}, list["Deployed"]()
+    read_before = {Path(name): text for name, text in texts.items()}
     for name in paths:
-        path, deployed = Path(name), rendered.get(str(name))
+        path = Path(name)
         if resolved(path) in seen:
             continue
         seen.add(resolved(path))
-        if deployed is None and path not in read_before and is_directory(path):
-            deployed = repository.read_folder(path, workspace.Settings(namespace=namespace))
-        if deployed is not None:
-            folders.append(deployed)
-            loader.add_deployed(deployed)
-        elif path.name in kustomizations.NAMES:
-            raise ManifestError(str(path), 1, "file", f"is a kustomization; write -k {path.parent}")
+        if str(name) in folders:
+            loader.add_contents(folders[str(name)])
         else:
             text = read_before[path] if path in read_before else read_text(path)
             loader.add_documents(parse_manifests(text, str(path), allowance), str(path))
     loader.add_generated(operator_kinds)
-    return evolve(loader.manifests(), folders=tuple(folders))
+    return loader.manifests()
 
 
 def load_document_texts(
@@ -153,19 +139,17 @@ class _Loader:
             for node in flatten(document, file):
                 self.add(Resource(node, file))
 
-    def add_deployed(self, deployed: Deployed) -> None:
-        self.warnings += deployed.warnings
-        for unit in deployed.units:
-            self.omitted += unit.omitted
-            self.placeholders.add(unit.placeholders)
-            for error in unit.errors:
-                self._refuse(error, "file", error.file)
-        resources = deployed.resources
-        if self.omitted and not (resources or self.keep_going):
+    def add_contents(self, contents: Contents) -> None:
+        self.warnings += contents.warnings
+        self.omitted += contents.omitted
+        self.placeholders.update(contents.placeholders)
+        for error in contents.errors:
+            self._refuse(error, "file", error.file)
+        if self.omitted and not (contents.resources or self.keep_going):
             first = self.omitted[0]
             place = first.source or Source(first.name, 1)
             raise ManifestError(place.file, place.line, first.kind, first.advice)
-        for resource in resources:
+        for resource in contents.resources:
             self.add(resource)
 
     def add(self, resource: Resource) -> None:

@@ -12,7 +12,7 @@ from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.leaders import with_leaders
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.live_objects import reduced
-from clusterproof.models.kubernetes.manifests.load import load_manifests
+from clusterproof.models.kubernetes.manifests.load import load_objects
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 
 
@@ -21,7 +21,7 @@ def custom(api_version, kind, spec, name="x", **metadata):
 
 
 def load(*documents):
-    return load_manifests(["a.yaml"], texts={"a.yaml": yaml.safe_dump_all(documents)}, operator_kinds=table_of())
+    return load_objects(["a.yaml"], texts={"a.yaml": yaml.safe_dump_all(documents)}, operator_kinds=table_of())
 
 
 def stateful_set(labels, replicas=3, **metadata):

@@ -9,7 +9,8 @@ from support.kubernetes.group_manifests import AWAY_FROM, autoscaler, budget, da
 
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
-from clusterproof.models.kubernetes.manifests.load import load_document_texts, load_manifests
+from clusterproof.models.kubernetes.manifests import load_manifests
+from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.topology import default_topology
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions

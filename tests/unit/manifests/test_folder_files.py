@@ -128,7 +128,6 @@ def test_of_two_environments_one_is_read(tmp_path):
         f"{folder}/prod/again.yaml",
         f"{folder}/prod/web.yaml",
     ]
-    assert [each.name for each in read.folders[0].skipped] == [f"{folder}/dev"]
     with pytest.raises(ManifestError, match="these look like two environments"):
         load_manifests([*folder.rglob("web.yaml")])
 

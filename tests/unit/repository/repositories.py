@@ -9,10 +9,10 @@ from typing import Any
 
 import pytest
 
-from clusterproof.checker.inputs.repository.deployed import read_folder
+from clusterproof.checker.inputs.repository.deployed import Deployed, read_folder
 from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.models.kubernetes.api import Manifests
-from clusterproof.models.kubernetes.manifests import load_manifests
+from clusterproof.models.kubernetes.manifests.load import load_objects
 
 needs_helm = pytest.mark.skipif(not shutil.which("helm"), reason="needs helm on the PATH")
 needs_kustomize = pytest.mark.skipif(not shutil.which("kustomize"), reason="needs kustomize on the PATH")
@@ -80,11 +80,15 @@ def write(files: dict[str, str]) -> None:
         Path(name).write_text(text)
 
 
+def deployed(**settings: Any) -> Deployed:
+    """Return the units of the current folder."""
+    return read_folder(Path(), Settings(**{"programs": True, **settings}))
+
+
 def read(files: dict[str, str], **settings: Any) -> Manifests:
     """Write files, and return what the current folder deploys."""
     write(files)
-    deployed = read_folder(Path(), Settings(**{"programs": True, **settings}))
-    return load_manifests(["."], rendered={".": deployed}, keep_going=True)
+    return load_objects(["."], folders={".": deployed(**settings).contents}, keep_going=True)
 
 
 def replicas(manifests: Manifests) -> dict[str, int]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from unit.repository.repositories import chart, needs_helm, omitted, read, replicas, workload
+from unit.repository.repositories import chart, deployed, needs_helm, omitted, read, replicas, workload
 
 
 @pytest.mark.parametrize(
@@ -24,7 +24,7 @@ def test_one_environment_is_read(folders, chosen):
     found = read({f"{folder}/app.yaml": workload(f"web{number}") for number, folder in enumerate(folders)})
 
     assert [each.source.file for each in found.deployments] == [f"{chosen}/app.yaml"]
-    assert found.folders[0].environments
+    assert deployed().environments
 
 
 @pytest.mark.parametrize(

@@ -14,6 +14,7 @@ from unit.repository.repositories import (
     SOURCE,
     chart,
     custom,
+    deployed,
     needs_helm,
     needs_kustomize,
     omitted,
@@ -54,7 +55,7 @@ def test_flux_deploys_one_cluster():
         files[f"clusters/{cluster}/flux-system/kustomization.yaml"] = "resources: [sync.yaml]\n"
     found = read(files, programs=False)
 
-    assert (sorted(replicas(found)), found.folders[0].environment) == (["staging", "web"], "prod")
+    assert (sorted(replicas(found)), deployed().environment) == (["staging", "web"], "prod")
     assert [*replicas(read({}, programs=False, environment="dev"))] == ["toy"]
 
 

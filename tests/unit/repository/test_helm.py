@@ -5,7 +5,19 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-from unit.repository.repositories import HELM, SOURCE, chart, custom, needs_helm, omitted, place, read, replicas, write
+from unit.repository.repositories import (
+    HELM,
+    SOURCE,
+    chart,
+    custom,
+    deployed,
+    needs_helm,
+    omitted,
+    place,
+    read,
+    replicas,
+    write,
+)
 
 pytestmark = needs_helm
 
@@ -58,7 +70,7 @@ def test_a_chart_that_needs_values():
     found = read({"ci/full-values.yaml": "password: a"})
 
     assert "set a password; give its values with --values FILE" in missing.advice
-    assert (replicas(found), found.folders[0].units[0].values) == ({"shop-shop": 1}, ["ci/full-values.yaml"])
+    assert (replicas(found), deployed().units[0].values) == ({"shop-shop": 1}, ["ci/full-values.yaml"])
 
 
 def test_charts_that_ask_for_kinds():

@@ -1,0 +1,23 @@
+"""The objects of a folder, as whoever searched and rendered it hands them to the loader."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.omissions import Omission
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.resources import Resource
+
+
+@frozen(kw_only=True)
+class Contents:
+    """The documents of a folder, and what is missing from them."""
+
+    resources: Sequence[Resource]
+    omitted: Sequence[Omission] = ()
+    errors: Sequence[ManifestError] = ()
+    """The errors of the files that cannot be read."""
+    warnings: Sequence[str] = ()
+    placeholders: Collection[str] = ()
+    """The files whose values stand in for real ones, so that a mistake in them only asks for those."""
