@@ -7,10 +7,9 @@ from collections.abc import Iterable, Mapping
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.fixes.fix import Yaml
 from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME, make_fix
-from clusterproof.checker.drill.fixes.search import Effect
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.second_pods import Evidence, may_run_twice
 from clusterproof.checker.drill.rules.slow_starts import killed_while_starting
@@ -32,25 +31,6 @@ class Setting:
     startup_seconds: int = 10
     startup_given: bool = False
     """Whether the user gave `startup_seconds`. Otherwise containers are assumed to start before a probe kills them."""
-
-
-@frozen(kw_only=True)
-class ProposedFix:
-    """A tested fix for one workload. The fields without a description are those of `Fix`."""
-
-    rule: str
-    """The name of its `FixRule`."""
-    cause: str
-    what_to_do: str
-    workload: str
-    """The full name of the workload."""
-    shown: Yaml
-    patches: tuple[Yaml, ...]
-    resources: tuple[Yaml, ...]
-    effects: tuple[Effect, ...]
-    """The outcomes that it changed in the trial."""
-    evidence: str = ""
-    question: str = ""
 
 
 @frozen(kw_only=True)

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 
 import attrs
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, ProposedFix
-from clusterproof.checker.drill.fixes.search import Effect
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.data_classes import frozen
 
 UNTIL_SOMEBODY_ACTS = 3600

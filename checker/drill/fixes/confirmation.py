@@ -6,11 +6,12 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, ProposedFix
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, Reach, make_fix
-from clusterproof.checker.drill.fixes.search import Effect, effects_between, helps, is_worse, loses_answer
+from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
 from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
+from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster, is_large
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.independence import are_independent

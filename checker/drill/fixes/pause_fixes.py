@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
-from clusterproof.checker.drill.fixes.fix import Yaml, changed_template
+from clusterproof.checker.drill.fixes.fix import changed_template
 from clusterproof.checker.drill.model.events import BY_NAME, Kind
 from clusterproof.checker.drill.model.outcome import Grade
+from clusterproof.checker.drill.model.proposals import MissingPause
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -23,23 +24,6 @@ MAX_MARGIN = 15
 """The most seconds by which a pause exceeds the delay. Users have measured up to 35 s for a delay of 20 s."""
 ENOUGH_FOR_SIGTERM = 20
 """A grace period stays unchanged if it leaves this many seconds after the pause."""
-
-
-@frozen(kw_only=True)
-class MissingPause:
-    """A workload whose pods stop listening while requests still come."""
-
-    workload: str
-    source: objects.Source
-    sender: Sender
-    """The sender with the longest delay."""
-    failing_seconds: int
-    pause_seconds: int
-    """The proposed pause."""
-    what_to_do: str
-    shown: Yaml
-    """The YAML to paste. A hook that does more than sleep is not in it."""
-    patches: tuple[Yaml, ...]
 
 
 def missing_pauses(cluster: DrilledCluster, drilled: Sequence[ApplicationResult]) -> list[MissingPause]:

@@ -15,6 +15,7 @@ from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule
 from clusterproof.checker.drill.fixes.webhook_fixes import leave_out_own_namespace
 from clusterproof.checker.drill.model.events import EVENTS, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.proposals import Effect
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.second_pods import may_run_twice
 from clusterproof.checker.inputs.clusters.workloads import full_name
@@ -25,18 +26,6 @@ Drill = Callable[[Application, Iterable[Event]], tuple[ServiceResult, ...]]
 
 MUCH_SHORTER = 0.5
 """An outage is clearly shorter when no more than this part of it is left."""
-
-
-@frozen(kw_only=True)
-class Effect:
-    """The outcome of one event for one Service, without a fix and with it."""
-
-    event: str
-    service: str
-    before: Outcome
-    after: Outcome
-    remains: Outcome | None = None
-    """The outage that remains despite the fix, because a proxy or a needed Service goes down."""
 
 
 @frozen(kw_only=True, eq=False)

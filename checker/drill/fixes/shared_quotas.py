@@ -8,8 +8,9 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, ProposedFix
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.fixes.quota_fixes import as_quantities, listed
+from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.manifests.quantity import resource_amount
 

@@ -11,10 +11,11 @@ from functools import lru_cache
 import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, application_result
-from clusterproof.checker.drill.fixes.search import Effect, applicable_fixes_key, find_fixes
+from clusterproof.checker.drill.fixes.search import applicable_fixes_key, find_fixes
 from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
+from clusterproof.checker.drill.model.proposals import Effect
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes

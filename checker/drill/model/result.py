@@ -9,10 +9,10 @@ from attrs import Factory
 from clusterproof.checker.drill.fixes.application_drill import (
     ApplicationResult,
 )
-from clusterproof.checker.drill.fixes.pause_fixes import MissingPause
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.model.proposals import MissingPause
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.request import Request

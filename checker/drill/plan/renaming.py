@@ -8,8 +8,8 @@ from collections.abc import Mapping, Sequence
 import attrs
 from attrs import field
 
-from clusterproof.checker.drill.fixes.search import Effect
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
+from clusterproof.checker.drill.model.proposals import Effect
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.workloads import bare_name, full_name

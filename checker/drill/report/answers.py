@@ -7,9 +7,10 @@ from math import inf
 
 import attrs
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, ProposedFix
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
 from clusterproof.checker.drill.report.places import places_of_fix
 from clusterproof.checker.drill.report.table import names_of, some_names

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.drill.fixes.application_drill import ProposedFix
 from clusterproof.checker.drill.fixes.causes import Cause, causes
-from clusterproof.checker.drill.fixes.search import Effect
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade
+from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.report.places import places_of
 from clusterproof.checker.drill.report.table import some_names

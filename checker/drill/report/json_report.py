@@ -6,9 +6,9 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from math import inf
 from typing import Any
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, ProposedFix
-from clusterproof.checker.drill.fixes.pause_fixes import MissingPause
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, ServiceResult
+from clusterproof.checker.drill.model.proposals import MissingPause, ProposedFix
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
 from clusterproof.checker.drill.report.notes import note_json, sentences

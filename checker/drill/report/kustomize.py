@@ -8,7 +8,7 @@ from typing import Any
 
 import yaml
 
-from clusterproof.checker.drill.fixes.application_drill import ProposedFix
+from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.render.escape import file_stem
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.files import read_text

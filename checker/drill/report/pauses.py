@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.drill.fixes.pause_fixes import MissingPause
+from clusterproof.checker.drill.model.proposals import MissingPause
 from clusterproof.checker.drill.report.causes import COLUMN
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.report.words import duration

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, ProposedFix
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.reports.answers import name_of
 from clusterproof.models.kubernetes.api import Source

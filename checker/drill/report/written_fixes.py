@@ -13,7 +13,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.atomic_files import write_together
-from clusterproof.checker.drill.fixes.application_drill import ProposedFix
+from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.kustomize import KUSTOMIZATION, Kustomization, component_files

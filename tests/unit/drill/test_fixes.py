@@ -10,8 +10,8 @@ import pytest
 import yaml
 from support.kubernetes.drills import drilled
 
-from clusterproof.checker.drill.fixes.application_drill import ProposedFix
 from clusterproof.checker.drill.fixes.rules import FIX_RULES
+from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.shape import shape_of
 from clusterproof.models.kubernetes.api import Topology

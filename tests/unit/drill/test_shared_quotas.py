@@ -6,8 +6,8 @@ from typing import Any
 
 from support.kubernetes.drills import drilled_together
 
-from clusterproof.checker.drill.fixes.application_drill import ProposedFix
 from clusterproof.checker.drill.fixes.shared_quotas import with_room_for_all
+from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology

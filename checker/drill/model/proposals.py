@@ -1,0 +1,57 @@
+"""The fixes that a drill proposes, each with the outcomes that it changed when it was tried."""
+
+from __future__ import annotations
+
+from clusterproof.checker.drill.model.outcome import Outcome
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.traffic import Sender
+from clusterproof.models.kubernetes.explain.catalogue import Yaml
+
+
+@frozen(kw_only=True)
+class Effect:
+    """The outcome of one event for one Service, without a fix and with it."""
+
+    event: str
+    service: str
+    before: Outcome
+    after: Outcome
+    remains: Outcome | None = None
+    """The outage that remains despite the fix, because a proxy or a needed Service goes down."""
+
+
+@frozen(kw_only=True)
+class ProposedFix:
+    """A tested fix for one workload. The fields without a description are those of `Fix`."""
+
+    rule: str
+    """The name of its `FixRule`."""
+    cause: str
+    what_to_do: str
+    workload: str
+    """The full name of the workload."""
+    shown: Yaml
+    patches: tuple[Yaml, ...]
+    resources: tuple[Yaml, ...]
+    effects: tuple[Effect, ...]
+    """The outcomes that it changed in the trial."""
+    evidence: str = ""
+    question: str = ""
+
+
+@frozen(kw_only=True)
+class MissingPause:
+    """A workload whose pods stop listening while requests still come."""
+
+    workload: str
+    source: objects.Source
+    sender: Sender
+    """The sender with the longest delay."""
+    failing_seconds: int
+    pause_seconds: int
+    """The proposed pause."""
+    what_to_do: str
+    shown: Yaml
+    """The YAML to paste. A hook that does more than sleep is not in it."""
+    patches: tuple[Yaml, ...]
