@@ -12,41 +12,21 @@ from clusterproof.checker.drill.fixes.application_drill import (
 from clusterproof.checker.drill.model.events import EVENTS, Event, with_zone_count
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling
 from clusterproof.checker.drill.outcomes.entry_points import dead_ends
-from clusterproof.checker.drill.plan.annotations import annotation_warnings
+from clusterproof.checker.drill.plan.annotations import check_annotations
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
 from clusterproof.checker.drill.plan.coverage import Coverage, coverage_of
 from clusterproof.checker.drill.plan.dependencies import drilled_dependencies, simulated_needs
 from clusterproof.checker.drill.plan.grouping import Application, applications, with_addresses
 from clusterproof.checker.drill.plan.leaders import with_leaders
 from clusterproof.checker.drill.plan.second_pods import ALL
-from clusterproof.checker.drill.report.places import MAX_WORKLOADS
-from clusterproof.checker.drill.rules.dependencies import dependency_notes, severe_warnings
-from clusterproof.checker.drill.rules.further_events import reset_replicas
-from clusterproof.checker.drill.rules.guesses import (
-    operator_notes,
-    port_notes,
-    quorum_notes,
-    sidecar_notes,
-    wide_selectors,
-)
-from clusterproof.checker.drill.rules.network_policies import assumed_policies
-from clusterproof.checker.drill.rules.notes import (
-    assumed_volumes,
-    not_drilled,
-    rules_without_effect,
-)
-from clusterproof.checker.drill.rules.placement import together_now
-from clusterproof.checker.drill.rules.resources import assumed_disks, assumed_scale
 from clusterproof.checker.drill.rules.rule import Facts
 from clusterproof.checker.drill.rules.wrong_selectors import never_answering
 from clusterproof.checker.drill.run import DrillPlan
-from clusterproof.checker.drill.simulate.building import drilled_cluster, running_on
+from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
-from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES
-from clusterproof.checker.inputs.clusters.room import shortage
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
 from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_of
 from clusterproof.checker.inputs.targets.builtins import built_in_request
@@ -57,12 +37,8 @@ from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import is_cluster
 from clusterproof.checker.inputs.targets.startup import DEFAULT as DEFAULT_STARTUP
 from clusterproof.checker.inputs.targets.startup import startup_seconds
-from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.acceptance import accepted_by
-from clusterproof.checker.reports.findings import listed
-from clusterproof.checker.reports.words import counted
 from clusterproof.checker.stages import stage
-from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 
 EXAMPLE = "shop"
@@ -70,8 +46,6 @@ EXAMPLE = "shop"
 
 NODES = {"control_plane": "managed", "workers": "4", "zones": "2"}
 """The default cluster."""
-
-MAX_FIRST_NOTES = 2
 
 
 def planned_drill(request: Request) -> DrillPlan:
@@ -83,7 +57,7 @@ def planned_drill(request: Request) -> DrillPlan:
     inputs = drilled_inputs(request)
     manifests = inputs.applied[0]
     stage("planning")
-    ignored = [*annotation_warnings(manifests)]
+    check_annotations(manifests)
     written, traffic = manifests.written, traffic_of(request, inputs.applied[:1], default_on=True)
     backends = traffic.backends if traffic else ()
     applications = with_addresses(_applications(request, inputs, choice), backends)
@@ -91,17 +65,12 @@ def planned_drill(request: Request) -> DrillPlan:
     coverage = coverage_of(manifests, applications, inputs.folders)
     if not applications:
         raise _nothing_to_drill(coverage)
-    idle = rules_without_effect(manifests, has_all_pods=not coverage.omitted)
-    input_warnings = [*(f"Warning: {line}" for line in (*manifests.warnings, *idle)), *ignored]
     labels_known = bool(request.nodes or request.cluster)
     sizes = None if request.nodes else [resource for key, resource in SIZES.items() if key in request.settings]
     dependencies = drilled_dependencies(manifests, request, applications)
     cluster = drilled_cluster(
         manifests, applications, inputs.topology, startup_seconds=startup, labels_known=labels_known, sizes=sizes
     )
-    wide = [*wide_selectors(manifests)]
-    warnings = [*(f"Warning: {line}" for line in manifests.misspelt), *wide]
-    severe = severe_warnings(manifests, dependencies, inputs.topology.nodes, backends)
     cluster = attrs.evolve(
         cluster,
         needs=simulated_needs(manifests, dependencies, applications),
@@ -117,16 +86,17 @@ def planned_drill(request: Request) -> DrillPlan:
         startup_seconds=startup,
         startup_given="startup" in request.settings,
     )
+    accepted = accepted_by(request, written)
     return DrillPlan(
         are_named=bool(choice.events),
         applications=applications,
         cluster=cluster,
         dependencies=dependencies.edges,
         sampling=Sampling(seed=choice.seed or 0, placements=choice.placements),
-        coverage=attrs.evolve(coverage, has_undrilled_risk=bool(severe or wide)),
+        coverage=coverage,
         events=with_zone_count(inputs.topology.nodes, events),
         wrong_selectors=wrong,
-        accepted=accepted_by(request, written),
+        accepted=accepted,
         setting=setting,
         facts=Facts(
             request=request,
@@ -136,36 +106,12 @@ def planned_drill(request: Request) -> DrillPlan:
             setting=setting,
             dependencies=dependencies,
             coverage=coverage,
+            accepted=accepted,
         ),
-        notes=[
-            *input_warnings,
-            *severe,
-            *reset_replicas(cluster.site),
-            *_notes(manifests, dependencies, applications),
-        ],
-        first_notes=[
-            *together_now(applications, running_on(manifests), inputs.topology.nodes),
-            *severe[:MAX_FIRST_NOTES],
-            *[*ignored, *warnings][:MAX_FIRST_NOTES],
-        ],
-        shortage="" if sizes == [] else _shortage(inputs),
         written=written,
         request=request,
         addresses=[*addresses, *unserved],
     )
-
-
-def _notes(manifests: Manifests, dependencies: Dependencies, applications: Sequence[Application]) -> list[str]:
-    return [
-        *port_notes(manifests),
-        *sidecar_notes(applications),
-        *quorum_notes(applications),
-        *operator_notes(applications),
-        *dependency_notes(manifests, dependencies, applications),
-        *assumed_volumes(manifests),
-        *map(printable, (*assumed_disks(manifests), *assumed_scale(manifests), *assumed_policies(manifests))),
-        *not_drilled(manifests),
-    ]
 
 
 def drilled_inputs(request: Request) -> Inputs:
@@ -184,18 +130,6 @@ def drilled_inputs(request: Request) -> Inputs:
     size["zones"] = min(size["zones"], size["workers"])
     settings = {**complete.settings, **{key: str(number) for key, number in size.items()}}
     return attrs.evolve(inputs, topology=read_topology(attrs.evolve(complete, settings=settings)))
-
-
-def _shortage(inputs: Inputs) -> str:
-    """Describe the pods that find no room when a worker is lost. The size of the nodes must be known."""
-    found = shortage(inputs.applied[0], inputs.topology.nodes)
-    if found is None:
-        return ""
-    each = [f"{counted(count, 'pod')} of {name.rpartition('/')[2]}" for name, count in found.pods.items()]
-    pods = listed(each, MAX_WORKLOADS)
-    when = f"Without {found.lost} there is no room for" if found.lost else "There is no room for"
-    others = " It may be others with the same priority, if they are scheduled last." if found.others else ""
-    return f"{when} {pods} ({found.why}).{others}"
 
 
 def _with_default_cluster(request: Request) -> Request:

@@ -34,24 +34,15 @@ from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.report.notes import note_answer
-from clusterproof.checker.drill.rules.further_events import assumed_replacements, two_faults
 from clusterproof.checker.drill.rules.limit_ranges import with_refused_pods
-from clusterproof.checker.drill.rules.notes import (
-    assumed,
-    assumed_pace,
-    more_zones,
-    scale_down_notes,
-)
-from clusterproof.checker.drill.rules.placement import crowded_together, fewer_workers
 from clusterproof.checker.drill.rules.rule import Facts
 from clusterproof.checker.drill.rules.table import notes_of
-from clusterproof.checker.drill.rules.traffic import traffic_notes
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.reports.acceptance import Accepted, unknown_object_warnings, with_accepted
+from clusterproof.checker.reports.acceptance import Accepted, with_accepted
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
@@ -72,9 +63,6 @@ class DrillPlan:
     """The inputs of the rules."""
     wrong_selectors: Sequence[ApplicationResult] = ()
     """The results for Services with a wrong selector, which need no simulation."""
-    notes: Sequence[str] = ()
-    first_notes: Sequence[str] = ()
-    shortage: str = ""
     written: Sequence[WrittenObject] = ()
     request: Request | None = None
     addresses: Sequence[Address] = ()
@@ -149,13 +137,11 @@ class DrillPlan:
         drilled = self._completed(self._without_fixes(rows))
         complete = {row.name: row for one in drilled for row in (*one.entry_points, *one.rows)}
         events = shown_events(self.events, complete.values())
-        warnings = [*two_faults(self.events, complete, self.cluster.site)]
         wrong = [
             attrs.evolve(one, rows=with_only(one.rows, events), fixed_rows=with_only(one.fixed_rows, events))
             for one in self.wrong_selectors
         ]
-        notes, first_notes = [*warnings, *self.notes], [*self.first_notes, *warnings]
-        return attrs.evolve(self, events=events, wrong_selectors=wrong, notes=notes, first_notes=first_notes), complete
+        return attrs.evolve(self, events=events, wrong_selectors=wrong), complete
 
     def _completed(self, results: Sequence[ApplicationResult]) -> list[ApplicationResult]:
         """The results of all applications, completed with their dependencies and their addresses."""
@@ -171,7 +157,6 @@ class DrillPlan:
         """The answers, from the results of the applications that were simulated."""
         known, drilled = dict(zip(self.cluster.applications, results, strict=True)), self._completed(results)
         answers = list(drill_answers(drilled, self.events, self.written))
-        rows = [row for one in drilled for row in one.rows]
         left = [each for each, result in known.items() if any(INTERRUPTED in r.outcomes.values() for r in result.rows)]
         return DrillResult(
             drilled=drilled,
@@ -180,20 +165,6 @@ class DrillPlan:
             not_drilled=len(left),
             is_interrupted=runner.interrupted,
             drawn=found.drawn,
-            remarks=[
-                *unknown_object_warnings(self.accepted, answers),
-                *more_zones(self.setting, rows),
-                *crowded_together(self.cluster, rows),
-                *fewer_workers(self.setting.topology, self.cluster.topology),
-                *scale_down_notes(self.setting, self.applications, rows),
-                *self.notes,
-                *assumed_pace([each.as_written for each in self.applications], rows),
-                *traffic_notes(self.applications, self.cluster.traffic),
-                *(assumed_replacements(self.cluster.site) if any(e.replaces_nodes for e in self.events) else ()),
-                assumed(self.setting, self.cluster),
-            ],
-            first_notes=self.first_notes,
-            shortage=self.shortage,
             request=self.request,
             written=self.written,
             pauses=missing_pauses(self.cluster, drilled),

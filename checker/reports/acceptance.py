@@ -43,7 +43,7 @@ class Accepted:
     def covers(self, answer: Answer) -> bool:
         """Whether this entry accepts the finding, apart from its date."""
         is_named = bool(answer.event) if self.name == ANY else self.name == answer.name
-        return is_named and (not self.about or self.about in _names(answer)) and answer.seconds <= self.seconds
+        return is_named and (not self.about or self.about in _names(answer.objects)) and answer.seconds <= self.seconds
 
     def __str__(self) -> str:
         """The note that reports show beside the finding."""
@@ -51,16 +51,15 @@ class Accepted:
         return f"accepted{until}{f': {self.reason}' if self.reason else ''}"
 
 
-def _names(answer: Answer) -> set[str]:
-    """The names of the answer's objects, with and without kind and namespace. The path of an address is not a name."""
-    return {*answer.objects, *(each.rpartition("/")[2] for each in answer.objects if each[:1].isupper())}
+def _names(objects: Collection[str]) -> set[str]:
+    """The names of some objects, with and without kind and namespace. The path of an address is not a name."""
+    return {*objects, *(each.rpartition("/")[2] for each in objects if each[:1].isupper())}
 
 
-def unknown_object_warnings(accepted: Iterable[Accepted], answers: Iterable[Answer]) -> Iterator[str]:
-    """A warning for each accepted finding about an object that does not exist."""
-    known = set[str]().union(*map(_names, answers))
-    for about in dict.fromkeys(each.about for each in accepted if each.about and each.about not in known):
-        yield f"Warning: accepted findings name {about}, and there is no such Service or workload."
+def unknown_objects(accepted: Iterable[Accepted], objects: Collection[str]) -> list[str]:
+    """The names in accepted findings that mean none of some objects."""
+    known = _names(objects)
+    return [*dict.fromkeys(each.about for each in accepted if each.about and each.about not in known)]
 
 
 def accepted_by(request: Request, written: Sequence[Any], own: Collection[str] = ()) -> list[Accepted]:

@@ -68,8 +68,6 @@ class Event:
     """Whether only an outage that does not end counts, because no manifest can prevent the others."""
     suspect: Callable[[Workload], bool] | None = None
     """For an event with two faults: whether a workload is at risk. It gets a warning unless the event is named."""
-    why: str = ""
-    """The reason that this warning gives."""
     replaces_nodes: bool = False
     """Whether its script needs the machines that replace the workers of the pools."""
 
@@ -191,7 +189,6 @@ EVENTS: tuple[Event, ...] = (
         may_add_harm=lambda site: any(map(workloads.has_moving_tag, site.workloads)),
         only_endless=True,
         suspect=workloads.has_moving_tag,
-        why="with the tag latest, or none, a bad release also breaks the pods that replace evicted ones",
         replaces_nodes=True,
     ),
     Event(
@@ -212,7 +209,6 @@ EVENTS: tuple[Event, ...] = (
         compared_with=("container-crash",),
         may_add_harm=lambda site: any(map(workloads.pulls_always, site.workloads)),
         suspect=workloads.pulls_always,
-        why="with imagePullPolicy Always, the default for the tag latest or none, each restart needs the registry",
     ),
     Event(
         name="all-pods-restart",

@@ -60,3 +60,8 @@ class Note:
     severity: Severity = Severity.WARNING
     accepted: str = ""
     """Why the user accepts it; empty if not."""
+
+
+def note_on(subject: Any, *others: Ref, case: str = "", origin: Basis = Basis.READ, **data: Any) -> Note:
+    """A note on an object of the manifests, at its place."""
+    return Note(objects=(Ref.to(subject), *others), source=subject.source, data=data, case=case, origin=origin)

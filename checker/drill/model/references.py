@@ -9,6 +9,8 @@ from clusterproof.models.kubernetes.state.names import qualified
 
 ADDRESS = "address"
 """The kind of a host with a path, under which clients reach a Service."""
+PART = "part"
+"""The kind of a field, a port or a webhook, which tells two notes on the same object apart."""
 
 
 @frozen(order=True)
@@ -39,4 +41,4 @@ class Ref:
         return cls(kind, rest[-1], *rest[:-1])
 
     def __str__(self) -> str:
-        return self.name if self.kind == ADDRESS else f"{self.kind}/{qualified(self.namespace, self.name)}"
+        return self.name if self.kind in (ADDRESS, PART) else f"{self.kind}/{qualified(self.namespace, self.name)}"

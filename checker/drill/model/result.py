@@ -36,24 +36,18 @@ class DrillResult:
     """One answer for each Service and each event, for acceptance, baselines and report files."""
     notes: Sequence[Note] = ()
     """The notes of all rules, the most severe first. Errors are among the answers, too."""
-    remarks: Sequence[str] = ()
-    """The warnings and assumptions that have no rule."""
     not_drilled: int = 0
     """The number of applications that lack answers after an interruption."""
     is_interrupted: bool = False
     """Whether Ctrl-C came before all placements and fixes were tried."""
     drawn: int = 0
     """The number of random placements that were tried."""
-    shortage: str = ""
-    """A sentence about the pods that find no room when a worker is lost; empty if there are none."""
     request: Request | None = None
     written: Sequence[WrittenObject] = ()
     """All objects as in their files."""
     pauses: Sequence[MissingPause] = ()
     """The workloads whose pods stop before every proxy has dropped them."""
     coverage: Coverage = Factory(Coverage)
-    first_notes: Sequence[str] = ()
-    """The notes that may explain the answers, and are shown before them."""
     dependencies: Sequence[Dependency] = ()
     """The Services that each workload needs, certainly or by a guess."""
     is_strict: bool = False

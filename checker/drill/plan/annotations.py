@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from clusterproof.checker.drill.plan import second_pods
 from clusterproof.checker.inputs.clusters.dependencies import declarations
 from clusterproof.checker.inputs.clusters.workloads import FIELDS
-from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.checker.reports import acceptance
 from clusterproof.models.kubernetes import api as objects
@@ -16,9 +16,9 @@ from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFI
 from clusterproof.models.kubernetes.manifests.backends import SENDER
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
-_OWN, _OF_PODS = "metadata.annotations", "spec.template.metadata.annotations"
+_OWN, OF_PODS = "metadata.annotations", "spec.template.metadata.annotations"
 _WORKLOADS = (*FIELDS.values(), "Rollout")
-_KINDS = {
+KINDS = {
     QUORUM: ("StatefulSet",),
     FAILOVER: _WORKLOADS,
     LEADER: ("Service",),
@@ -28,7 +28,7 @@ _KINDS = {
     acceptance.ANNOTATION: (),
 }
 """The kinds on which each annotation is read; empty for any."""
-_ALSO_OF_PODS = (second_pods.ANNOTATION, declarations.ANNOTATION)
+ALSO_OF_PODS = (second_pods.ANNOTATION, declarations.ANNOTATION)
 _YES_OR_NO = re.compile("true|false", re.IGNORECASE), '"true" or "false"'
 _VALUES = {
     QUORUM: (re.compile("majority|none|[0-9]{1,6}"), "majority, none, or a number of pods"),
@@ -38,31 +38,18 @@ _VALUES = {
 """The allowed values of each annotation, as a pattern and in words."""
 
 
-def annotation_warnings(manifests: objects.Manifests) -> Iterator[str]:
-    """Warn of annotations that have no effect. Raises UsageError for a wrong value."""
-    makers = {(each.kind, each.metadata.namespace, each.metadata.name) for each in manifests.made.values()}
+def check_annotations(manifests: objects.Manifests) -> None:
+    """Raises UsageError for a wrong value."""
+    for written, path, key, value in own_annotations(manifests):
+        _check(key, value, f"{written.place(f'{path}.{key}')}: {key}")
+
+
+def own_annotations(manifests: objects.Manifests) -> Iterator[tuple[WrittenObject, str, str, str]]:
+    """The object, path, key and value of each annotation with the prefix of clusterproof."""
     for written in (each for each in manifests.written if not each.made_by):
-        for path, key, value in _annotations(written):
-            source = written.place(f"{path}.{key}")
-            place = f"{source}: {key}"
-            if key not in _KINDS:
-                yield f"Warning: {unknown('annotation', key, _KINDS, str(source))}"
-                continue
-            _check(key, value, place)
-            kinds = _KINDS[key]
-            is_handed_on = written.key[1:] in makers and key != LEADER
-            if kinds and written.kind not in kinds and not is_handed_on:
-                where = "workload" if kinds is _WORKLOADS else kinds[0]
-                yield f"Warning: {place} has no effect on a {written.kind}; it belongs on a {where}."
-            elif path == _OF_PODS and key not in _ALSO_OF_PODS:
-                yield f"Warning: {place} has no effect on pods; move it to the metadata of the {written.kind}."
-
-
-def _annotations(written: WrittenObject) -> Iterator[tuple[str, str, str]]:
-    """The path, key and value of each annotation with the prefix of clusterproof."""
-    for path, found in ((_OWN, written.metadata.annotations), (_OF_PODS, written.value(_OF_PODS))):
-        pairs = found.items() if isinstance(found, Mapping) else ()
-        yield from ((path, str(key), str(value)) for key, value in pairs if str(key).startswith(PREFIX))
+        for path, found in ((_OWN, written.metadata.annotations), (OF_PODS, written.value(OF_PODS))):
+            pairs = found.items() if isinstance(found, Mapping) else ()
+            yield from ((written, path, str(key), str(value)) for key, value in pairs if str(key).startswith(PREFIX))
 
 
 def _check(key: str, value: str, place: str) -> None:

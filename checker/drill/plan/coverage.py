@@ -50,8 +50,6 @@ class Coverage:
     """The number of load generators and workloads without replicas. No drill includes them."""
     folders: Sequence[Deployed] = ()
     """The contents of the folders that the user named."""
-    has_undrilled_risk: bool = False
-    """Whether a warning names an outage that no event simulates."""
 
     @property
     def workloads(self) -> int:
@@ -66,7 +64,7 @@ class Coverage:
     @property
     def is_partial(self) -> bool:
         """Whether there may be pods or outages that the answers say nothing about."""
-        return bool(self.omitted or self.unknown_kinds or self.jobs or self.idle or self.has_undrilled_risk)
+        return bool(self.omitted or self.unknown_kinds or self.jobs or self.idle)
 
     def without(self, left: Sequence[Application]) -> Coverage:
         """The coverage if an interruption left some applications without answers."""

@@ -5,18 +5,34 @@ Source: https://keda.sh/docs/latest/reference/scaledobject-spec/
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 import attrs
 
 from clusterproof.checker.drill.model.script import Scaler
-from clusterproof.checker.drill.rules.idle_rules import idle_autoscalers
-from clusterproof.checker.inputs.clusters.workloads import full_name
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
+from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
+from clusterproof.models.kubernetes.setup.constants.autoscalers import target_of
 from clusterproof.models.kubernetes.state.names import qualified
 
 MAX_PODS = 100
 """The maxReplicaCount of a ScaledObject that names none."""
 _NOT_SCALABLE = ("DaemonSet", "Pod")
 """These kinds have no scale subresource. The API server accepts a scaler that names one, and it has no effect."""
+
+
+def idle_autoscalers(manifests: objects.Manifests) -> Iterator[tuple[HorizontalPodAutoscaler, Workload]]:
+    """Autoscalers that need the CPU requests of a workload that has none, and have no other metric."""
+    workloads = {full_name(each): each for each in workloads_of(manifests)}
+    for autoscaler in manifests.autoscalers:
+        workload = workloads.get("/".join(target_of(autoscaler)))
+        needs_requests = any(metric.average_utilization is not None for metric in autoscaler.metrics)
+        if workload is None or not needs_requests or autoscaler.other_metrics:
+            continue
+        if calculate_pod_requests(template_of(workload).spec) is None:
+            yield autoscaler, workload
 
 
 def scalers(manifests: objects.Manifests) -> dict[str, Scaler]:

@@ -14,7 +14,7 @@ from clusterproof.checker.drill.model.result import NO_ANSWER, DrillResult
 from clusterproof.checker.drill.report.answers import fix_for, outage_text
 from clusterproof.checker.drill.report.causes import fix_facts, title, to_paste, typical
 from clusterproof.checker.drill.report.headline import headline
-from clusterproof.checker.drill.report.notes import sentences
+from clusterproof.checker.drill.report.notes import joined, sentences
 from clusterproof.checker.drill.report.pauses import pause_change, pause_title, why_requests_fail
 from clusterproof.checker.drill.report.remaining_outages import remaining_outages
 from clusterproof.checker.drill.report.screen import Screen
@@ -207,9 +207,7 @@ def _why(outcome: Outcome) -> Facts:
 def _facts(result: DrillResult, names: Mapping[str, str]) -> Iterator[tuple[str, tuple[str, ...]]]:
     yield "Covered", tuple(result.coverage.first_lines(verbose=True))
     yield "Accepted", tuple(accepted_lines(result.answers))
-    if result.shortage:
-        yield "Room", (result.shortage,)
     heading, *left = [*remaining_outages(result.drilled, result.events, names, WIDE, verbose=True)] or [""]
     if left:
         yield heading.removesuffix(":"), tuple(map(str.strip, left))
-    yield "Notes", (*result.coverage.notes(verbose=True), *result.remarks, *map(sentences, result.notes))
+    yield "Notes", (*result.coverage.notes(verbose=True), *(sentences(*group) for group in joined(result.notes)))

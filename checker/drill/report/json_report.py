@@ -11,7 +11,7 @@ from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, Servic
 from clusterproof.checker.drill.model.proposals import MissingPause, ProposedFix
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
-from clusterproof.checker.drill.report.notes import note_json, sentences
+from clusterproof.checker.drill.report.notes import joined, note_json, says, sentences
 from clusterproof.checker.drill.report.places import places_of_fix
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.reports.answers import all_findings
@@ -34,9 +34,9 @@ def json_report(result: DrillResult) -> dict[str, Any]:
         "not_drilled": result.not_drilled,
         "placements": result.drawn,
         "coverage": result.coverage.to_json(),
-        "notes": [*result.coverage.notes(verbose=False), *result.remarks, *map(sentences, result.notes)],
+        "notes": [*result.coverage.notes(verbose=False), *(sentences(*group) for group in joined(result.notes))],
         "warnings": [*map(note_json, result.notes)],
-        "shortage": result.shortage,
+        "shortage": " ".join(says(*group) for group in joined(result.notes) if group[0].rule == "no-capacity"),
         "findings": [finding.to_json() for finding in all_findings(result.answers)],
         "entry_points": [_entry_point(rows[row.name], unaccepted, rows) for row in result.entry_points],
         "services": [_row(rows[row.name], unaccepted, hosts.get(row.name, ())) for row in result.rows],

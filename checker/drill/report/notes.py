@@ -37,6 +37,14 @@ _STATES: Mapping[Severity, State] = {
     Severity.WARNING: "warning",
     Severity.QUESTION: "question",
 }
+_LABELS = {
+    Severity.ERROR: "Error",
+    Severity.MISTAKE: "Mistake",
+    Severity.WARNING: "Warning",
+    Severity.QUESTION: "Question",
+    Severity.ASSUMPTION: "Assumed",
+    Severity.UNCHECKED: "Not checked",
+}
 
 
 def joined(notes: Iterable[Note]) -> list[list[Note]]:
@@ -59,9 +67,16 @@ def fix(*notes: Note) -> str:
 
 
 def sentences(*notes: Note) -> str:
-    """The place, the text and the fix of one note or a group."""
-    place = printable(f"{notes[0].source}: ") if notes[0].source else ""
-    return f"{place}{says(*notes)} {fix(*notes)}".rstrip()
+    """The severity, the place, the text and the fix of one note or a group."""
+    first = notes[0]
+    label = "" if RULES[first.rule].comes_first else f"{_LABELS[first.severity]}: "
+    place = printable(f"{first.source}: ") if first.source and first.severity in _STATES else ""
+    return f"{label}{place}{says(*notes)} {fix(*notes)}".rstrip()
+
+
+def warns(notes: Iterable[Note]) -> bool:
+    """Whether a note names a risk that the table does not show."""
+    return any(_STATES.get(note.severity) in ("finding", "warning") and not note.accepted for note in notes)
 
 
 def _filled(wording: Wording, notes: Sequence[Note]) -> str:

@@ -6,22 +6,23 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.report.causes import cause_lines
 from clusterproof.checker.drill.report.headline import headline
 from clusterproof.checker.drill.report.needs import dependency_lines
-from clusterproof.checker.drill.report.notes import joined, sentences
+from clusterproof.checker.drill.report.notes import joined, sentences, warns
 from clusterproof.checker.drill.report.pauses import pause_lines
 from clusterproof.checker.drill.report.remaining_outages import remaining_hints, remaining_outages
 from clusterproof.checker.drill.report.table import harmful, names_of, some_names, table_lines
 from clusterproof.checker.drill.report.words import duration, how_often
+from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api.operators import QUORUM
 from clusterproof.system import Diagnosis
 
 _DOWN = {True: "every request fails", False: "no pod runs"}
@@ -45,9 +46,9 @@ class Screen:
         left = remaining_outages(self.result.drilled, columns, names, self.terminal, verbose=self.verbose)
         coverage = self._coverage()
         is_short = not self.result.coverage.omitted and len(coverage) == 1
-        notes = [*map(printable, self.result.coverage.notes(verbose=self.verbose)), *self.result.remarks]
-        notes += [sentences(*group) for group in joined(self.result.notes) if not group[0].accepted]
-        first = self.result.first_notes
+        groups = [group for group in joined(self.result.notes) if not group[0].accepted]
+        notes = [*map(printable, self.result.coverage.notes(verbose=self.verbose)), *(sentences(*g) for g in groups)]
+        first = [sentences(*g) for g in groups if RULES[g[0].rule].comes_first or g[0].severity is Severity.MISTAKE]
         sections = [
             [] if is_short else coverage,
             list(self._broken(names)),
@@ -55,7 +56,6 @@ class Screen:
             [line for note in first for line in self.terminal.row("", note, 0)],
             table,
             list(self.legend(columns, names)),
-            self.terminal.row("", printable(self.result.shortage), 0) if self.result.shortage else [],
             list(cause_lines(self.result, self.terminal)),
             [*left, *remaining_hints(self.result.drilled, self.result.outages, self.terminal)],
             list(pause_lines(self.result.pauses, self.terminal, verbose=self.verbose)),
@@ -83,7 +83,12 @@ class Screen:
     def _headline(self, names: Mapping[str, str]) -> list[str]:
         if not self._rows:
             return []
-        text = headline(self._all_rows, self.result.events, names, is_partial=self.result.coverage.is_partial)
+        text = headline(
+            self._all_rows,
+            self.result.events,
+            names,
+            is_partial=self.result.coverage.is_partial or warns(self.result.notes),
+        )
         return self.terminal.row("", self._interrupted() + text, 0)
 
     def _coverage(self) -> list[str]:
@@ -151,9 +156,6 @@ class Screen:
             yield from self.terminal.row("", printable(line), 0)
         for line in dependency_lines(self._all_rows, self.result.dependencies, names, verbose=self.verbose):
             yield from self.terminal.row("", printable(line), 0)
-        for needs, found in self._quorums(names).items() if columns else ():
-            why = f"taken to need a quorum; the annotation {QUORUM} changes that"
-            yield from self.terminal.row("", f"{some_names(found)}: {needs} ({why}).", 0)
         for action, found in self._short_of_pods(names).items():
             lacks = "lacks" if len(found) == 1 else "lack"
             text = f"After a worker is lost, {some_names(found)} {lacks} a pod until you {action}."
@@ -191,14 +193,6 @@ class Screen:
         outcomes = (row.outcomes[event.name] for row in self._rows for event in columns)
         reasons = list(dict.fromkeys(each.action.rstrip(".") for each in outcomes if each.grade is Grade.NO_ANSWER))
         return printable("; ".join(reasons if self.verbose else reasons[:1]))
-
-    def _quorums(self, names: Mapping[str, str]) -> Mapping[str, list[str]]:
-        """The Services that need several pods, by number."""
-        found: dict[str, list[str]] = {}
-        for row in self._rows:
-            if row.needed > 1 and not row.is_address:
-                found.setdefault(f"{row.needed} of {row.pods} pods must run", []).append(names[row.name])
-        return found
 
     def _likelihoods(self, columns: Sequence[Event]) -> Iterator[str]:
         """Explain the marks of outages that do not occur in every placement."""

@@ -1,1 +1,6 @@
-"""Warnings about problems that need no event, and notes on the assumptions of the drill."""
+"""The rules of a drill: warnings, questions and assumptions that the cells of the table cannot show.
+
+A rule looks at `Facts` and yields one `Note` for each subject. It changes no cell and builds no sentence: it only
+declares templates, which the report fills. Its name never changes, and docs/drill-rules.md has an entry for it. A rule
+is an error or a mistake only if what it says is certain.
+"""

@@ -1,4 +1,4 @@
-"""Warns of workloads that run today but cannot start again once they are down, which no single event may show."""
+"""Rules on workloads that run today but cannot start again once they are down, which no single event may show."""
 
 from __future__ import annotations
 
@@ -6,12 +6,14 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from attrs import evolve
 
+from clusterproof.checker.drill.model.notes import Note, Severity, note_on
+from clusterproof.checker.drill.model.references import PART, Ref
 from clusterproof.checker.drill.plan.quorums import quorum_of
+from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
-from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import dns_service
 from clusterproof.checker.inputs.clusters.dependencies.modelled import readiness_needs_quorum
-from clusterproof.checker.inputs.clusters.workloads import bare_name, full_name
+from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.admission import Webhook
 from clusterproof.models.kubernetes.components.prober import probes_of
@@ -23,7 +25,6 @@ from clusterproof.models.kubernetes.decisions.webhooks import (
     should_call_hook,
 )
 
-_NEEDS = {Purpose.START: "to start", Purpose.READINESS: "to be ready", Purpose.REQUESTS: "for requests"}
 _LEASES, _CONFIG_MAPS, _NODES = (
     [AdmissionRequest(operation=operation, group=group, resource=resource) for operation in ("CREATE", "UPDATE")]
     for group, resource in (("coordination.k8s.io", "leases"), ("", "configmaps"), ("", "nodes"))
@@ -36,8 +37,17 @@ _TOLERATED_BY_DNS = ("CriticalAddonsOnly", "node-role.kubernetes.io/control-plan
 _PASSING_TAINTS = ("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/")
 
 
-def registry_cycles(dependencies: Dependencies) -> Iterator[str]:
-    """Warn of registries that need a workload whose image they serve. The event all-pods-restart finds other cycles."""
+@rule(
+    "registry-cycle",
+    Severity.WARNING,
+    "A registry needs an image that it serves",
+    "{1} needs its image from the registry {0}[[, which needs {needed}]] ({evidence}). "
+    "Once all of them are down, they may never start again.",
+    "Pull that image from elsewhere.",
+)
+def registry_cycles(facts: Facts) -> Iterator[Note]:
+    """The event all-pods-restart finds other cycles."""
+    dependencies = facts.dependencies
     edges: dict[str, list[Dependency]] = {}
     for each in dependencies.edges:
         for service in dependencies.services_of[each.workload]:
@@ -47,13 +57,9 @@ def registry_cycles(dependencies: Dependencies) -> Iterator[str]:
         cycle = () if start in reported else _cycle(start, edges)
         reported.update(each.service for each in cycle)
         if cycle:
-            steps = (
-                f"{bare_name(e.workload)} needs {bare_name(e.service)} {_NEEDS[e.purpose]} ({e.why})" for e in cycle
-            )
-            they, are = ("it", "is") if len(cycle) == 1 else ("they", "are all")
-            never = "will never" if all(each.is_certain for each in cycle) else "may never"
-            change = "pull that image from elsewhere"
-            yield f"Warning: {'; '.join(steps)}. Once {they} {are} down, {they} {never} start again: {change}."
+            last = cycle[-1]
+            data = {"needed": tuple(Ref.named(each.service) for each in cycle[:-1]), "evidence": last.evidence}
+            yield Note(objects=(Ref.named(start), Ref.named(last.workload)), source=last.source, data=data)
 
 
 def _blocks(dependency: Dependency) -> bool:
@@ -75,43 +81,59 @@ def _cycle(start: str, edges: Mapping[str, Sequence[Dependency]]) -> Sequence[De
     return ()
 
 
-def ordered_quorums(manifests: objects.Manifests, dependencies: Dependencies) -> Iterator[str]:
-    """Ask about StatefulSets whose first pod may need a quorum to be ready, so that the second is never created.
-
-    If the probe is known to need the quorum, the event all-pods-restart shows the outage.
-    """
+@rule(
+    "ordered-quorum",
+    Severity.QUESTION,
+    "A quorum may never form again",
+    "If the readiness probe of {0} needs the quorum, OrderedReady never creates the second pod after all are gone.",
+    'Say it with the annotation clusterproof/needs: "quorum: readiness" or "quorum: nothing".',
+)
+def ordered_quorums(facts: Facts) -> Iterator[Note]:
+    """If the probe is known to need the quorum, the event all-pods-restart shows the outage."""
+    manifests, dependencies = facts.manifests, facts.dependencies
     for each in manifests.stateful_sets:
         asks = any(probe.handler != "tcpSocket" for probe in probes_of(each.template.spec, "readiness"))
         is_known = readiness_needs_quorum(each, dependencies) or full_name(each) in dependencies.needs_quorum
         is_open = asks and not is_known and each.pod_management_policy == "OrderedReady"
         if is_open and quorum_of(each, manifests.pod_disruption_budgets) > 1:
-            stays = "OrderedReady never creates the second pod after all are gone"
-            answer = 'Say it with the annotation clusterproof/needs: "quorum: readiness" or "quorum: nothing".'
-            yield f"{each.source}: if the readiness probe of {each.metadata.name} needs the quorum, {stays}. {answer}"
+            yield note_on(each)
 
 
-def vital_webhooks(manifests: objects.Manifests) -> Iterator[str]:
+_LEAVE_OUT = "Leave out {namespace} with a namespaceSelector, or set failurePolicy: Ignore."
+
+
+@rule(
+    "vital-webhook",
+    Severity.WARNING,
+    "A webhook blocks what it needs to come back",
+    {
+        "writes": "While the webhook {1} is away, nobody can write {guarded}, so nodes or the control plane may not "
+        "come back.",
+        "own": "While the webhook {1} is away, its own new pods cannot be scheduled (pods/binding), so it may never "
+        "come back.",
+        "add-ons": "While the webhook {1} is away, no new pod of DNS or the network plugin can start, so it may never "
+        "come back.",
+    },
+    {
+        "writes": "Limit its rules to what it checks, leave out kube-system and kube-node-lease, or set "
+        "failurePolicy: Ignore.",
+        "own": _LEAVE_OUT,
+        "add-ons": _LEAVE_OUT,
+    },
+)
+def vital_webhooks(facts: Facts) -> Iterator[Note]:
     """Webhooks that fail closed for the objects without which nodes and the control plane do not come back."""
-    labels = {each.metadata.name: each.metadata.labels for each in manifests.namespaces}
-    for configuration in manifests.webhook_configurations:
+    labels = {each.metadata.name: each.metadata.labels for each in facts.manifests.namespaces}
+    for configuration in facts.manifests.webhook_configurations:
         for webhook in configuration.webhooks:
-            guarded = list(_guarded(webhook, labels))
-            if guarded:
-                yield (
-                    f"Warning: {configuration.source}: while the webhook {webhook.name} is away, nobody can write "
-                    f"{', '.join(guarded)}, so nodes or the control plane may not come back. Limit its rules to what "
-                    "it checks, leave out kube-system and kube-node-lease, or set failurePolicy: Ignore."
-                )
+            if guarded := tuple(_guarded(webhook, labels)):
+                yield note_on(configuration, Ref(PART, webhook.name), case="writes", guarded=guarded)
             elif locked := _locked_out(webhook, labels):
-                namespace, what = locked
-                yield (
-                    f"Warning: {configuration.source}: while the webhook {webhook.name} is away, {what}, so it may "
-                    f"never come back. Leave out {namespace} with a namespaceSelector, or set failurePolicy: Ignore."
-                )
+                yield note_on(configuration, Ref(PART, webhook.name), case=locked[1], namespace=locked[0])
 
 
 def _locked_out(webhook: Webhook, labels: Mapping[str, objects.Labels]) -> tuple[str, str] | None:
-    """A namespace in which a webhook blocks pods that it needs itself, and the effect in words; None if there is none.
+    """A namespace in which a webhook blocks pods that it needs itself, and the case of its note; None if there is none.
 
     The events already show a webhook that blocks the creation of its own pods.
     """
@@ -123,9 +145,9 @@ def _locked_out(webhook: Webhook, labels: Mapping[str, objects.Labels]) -> tuple
 
     own = webhook.service[0]
     if guards(_BINDINGS, own):
-        return own, "its own new pods cannot be scheduled (pods/binding)"
+        return own, "own"
     if not guards(_PODS, own) and (guards(_PODS, "kube-system") or guards(_BINDINGS, "kube-system")):
-        return "kube-system", "no new pod of DNS or the network plugin can start"
+        return "kube-system", "add-ons"
     return None
 
 
@@ -141,28 +163,32 @@ def _guarded(webhook: Webhook, labels: Mapping[str, objects.Labels]) -> Iterator
     """
     if not _fails_closed(webhook):
         return
-    for_nodes = [evolve(rule, scope="*") for rule in webhook.rules if rule.scope != "Namespaced"]
-    if any(rule_matches(rule, request) for rule in for_nodes for request in _NODES):
+    for_nodes = [evolve(each, scope="*") for each in webhook.rules if each.scope != "Namespaced"]
+    if any(rule_matches(each, request) for each in for_nodes for request in _NODES):
         yield "nodes"
     for namespace, requests in _VITAL:
         is_selected = matches(webhook.namespace_selector, namespace_labels(namespace, labels.get(namespace, {})))
-        if is_selected and any(rule_matches(rule, request) for rule in webhook.rules for request in requests):
-            yield f"{requests[0].resource} in {namespace}"
+        if is_selected and any(rule_matches(each, request) for each in webhook.rules for request in requests):
+            yield f"{namespace}/{requests[0].resource}"
 
 
-def dns_without_place(manifests: objects.Manifests, nodes: Sequence[objects.NodeSpec]) -> Iterator[str]:
-    """Warn if every node has a taint that DNS does not usually tolerate, and the manifests do not contain DNS."""
+@rule(
+    "tainted-nodes",
+    Severity.WARNING,
+    "No node may accept the pods of DNS",
+    "Every node has a taint ({keys}). Unless DNS and other add-ons tolerate it, their next pods have no place, and "
+    "every call by name fails.",
+    "Add their manifests to drill that.",
+)
+def dns_without_place(facts: Facts) -> Iterator[Note]:
+    """Every node has a taint that DNS does not usually tolerate, and the manifests do not contain DNS."""
     taints = [
         [
             taint.key
             for taint in node.taints
             if taint.effect != "PreferNoSchedule" and not taint.key.startswith((*_TOLERATED_BY_DNS, *_PASSING_TAINTS))
         ]
-        for node in nodes
+        for node in facts.nodes
     ]
-    if taints and all(taints) and not dns_service(manifests):
-        keys = ", ".join(dict.fromkeys(each[0] for each in taints))
-        yield (
-            f"Warning: every node has a taint ({keys}). Unless DNS and other add-ons tolerate it, their next pods "
-            "have no place, and every call by name fails. Add their manifests to drill that."
-        )
+    if taints and all(taints) and not dns_service(facts.manifests):
+        yield Note(data={"keys": tuple(each[0] for each in taints)})

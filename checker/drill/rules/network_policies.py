@@ -8,12 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 
+from clusterproof.checker.drill.model.notes import Note, Severity, note_on
+from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.plan.selecting import selected
-from clusterproof.checker.drill.report.table import some_names
+from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, workloads_of
 from clusterproof.models.kubernetes import api as objects
-from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.decisions.webhooks import NAME_LABEL, namespace_labels
 from clusterproof.models.kubernetes.manifests.document import Document
@@ -29,14 +30,25 @@ def _policies(manifests: objects.Manifests) -> list[WrittenObject]:
     return [each for each in manifests.written if each.kind.endswith("NetworkPolicy")]
 
 
-def assumed_policies(manifests: objects.Manifests) -> Iterator[str]:
-    """Name the policies that are assumed to block nothing."""
-    if names := [*dict.fromkeys(f"{each.kind}/{each.metadata.name}" for each in _policies(manifests))]:
-        yield f"Not drilled: {some_names(names)}. The table assumes that no policy blocks a request or DNS."
+@rule(
+    "network-policy", Severity.UNCHECKED, "NetworkPolicies", "{0:kind}. No policy is assumed to block a request or DNS."
+)
+def assumed_policies(facts: Facts) -> Iterator[Note]:
+    """The policies that are assumed to block nothing."""
+    return map(note_on, _policies(facts.manifests))
 
 
-def blocked_addresses(manifests: objects.Manifests, backends: Sequence[Backend]) -> Iterator[str]:
-    """Warn of addresses whose pods are isolated by policies, none of which can let the proxy or load balancer in."""
+@rule(
+    "blocked-address",
+    Severity.WARNING,
+    "No NetworkPolicy lets the proxy in",
+    "{0} may never answer: {1:kind} isolates the pods, and no policy in the manifests allows ingress from their proxy "
+    "or load balancer.",
+    "Add an ingress rule for it.",
+)
+def blocked_addresses(facts: Facts) -> Iterator[Note]:
+    """The addresses whose pods are isolated by policies, none of which can let the proxy or load balancer in."""
+    manifests, backends = facts.manifests, facts.cluster.traffic.backends if facts.cluster.traffic else ()
     policies = _policies(manifests)
     if not policies or any(each.api_version != "networking.k8s.io/v1" for each in policies):
         return  # a plugin's own policy may allow more
@@ -50,13 +62,8 @@ def blocked_addresses(manifests: objects.Manifests, backends: Sequence[Backend])
             found = [_blocking(policies, each, proxies, namespaces) for each in behind.get(backend.service, ())]
             if found and all(found):
                 blocked[backend.address] = found[0][0]
-    if blocked:
-        first = next(iter(blocked.values()))
-        yield (
-            f"Warning: {first.source}: {some_names([*blocked])} may never answer: NetworkPolicy/{first.metadata.name} "
-            "isolates the pods, and no policy in the manifests lets their proxy or load balancer in. Add an ingress "
-            "rule for it."
-        )
+    for address, policy in blocked.items():
+        yield Note(objects=(Ref(ADDRESS, address), Ref.to(policy)), source=policy.source)
 
 
 def _blocking(
@@ -73,7 +80,7 @@ def _blocking(
         spec = Fields.of(policy.node, "", Document(policy.source.file)).fields_or_empty("spec")
         selector = read_label_selector(spec, "podSelector") or objects.LabelSelector()
         if "Ingress" in (spec.texts("policyTypes") or ("Ingress",)) and matches(selector, template.labels):
-            for peers in (rule.items("from") for rule in spec.items("ingress")):
+            for peers in (each.items("from") for each in spec.items("ingress")):
                 if not peers or any(_may_admit(peer, own, proxies, namespaces) for peer in peers):
                     return []
             found.append(policy)

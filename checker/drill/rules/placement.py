@@ -1,75 +1,125 @@
-"""Notes on where pods are in the real cluster, and on how many of its workers were simulated."""
+"""Rules on where pods are, and on whether the workers have capacity for them."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
+from math import ceil
 
-from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.drill.report.table import short_names, some_names
-from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.drill.simulate.subjects import subjects_of
+from clusterproof.checker.drill.model.notes import Basis, Note, Severity
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.rules.pods_left import max_left
+from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.simulate.building import running_on
+from clusterproof.checker.inputs.clusters.room import shortage
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, replicas_of, template_of
-from clusterproof.checker.render.escape import printable
+from clusterproof.checker.inputs.clusters.workloads import (
+    Workload,
+    full_name,
+    replicas_of,
+    template_of,
+)
 from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 
-MAX_SENTENCES = 3
+
+@rule(
+    "together-now",
+    Severity.WARNING,
+    "All pods of a Service are in one place right now",
+    {
+        "node": "The {pods} pods of {0} are on one node right now ({place}).",
+        "zone": "The {pods} pods of {0} are in one zone right now ({place}).",
+    },
+    comes_first=True,
+)
+def together_now(facts: Facts) -> Iterator[Note]:
+    """As a dump or the live cluster shows them."""
+    running = running_on(facts.manifests)
+    zone_of = {str(node): zone for zone, workers in zones_of(facts.nodes).items() for node in workers}
+    for row in facts.services:
+        on = [node for name in row.workloads for node in running.get(name, ())]
+        for case, places in (("node", set(on)), ("zone", {zone_of.get(node, "") for node in on})):
+            if len(on) > 1 and len(places) == 1 and "" not in places:
+                yield Note(objects=(Ref.named(row.name),), case=case, data={"pods": len(on), "place": places.pop()})
+                break
 
 
-def together_now(
-    applications: Sequence[Application], running_on: Mapping[str, Sequence[str]], nodes: Sequence[objects.NodeSpec]
-) -> Iterator[str]:
-    """A line for the Services whose pods are all on one node in a dump, and one for those in one zone."""
-    subjects = [subject for each in applications for subject in subjects_of(each)] if running_on else []
-    subjects = [each for each in subjects if not each.services]
-    names = short_names(each.name for each in subjects)
-    zone_of = {str(n): zone for zone, workers in zones_of(nodes).items() for n in workers}
-    found: dict[str, list[tuple[str, int, str]]] = {"on one node": [], "in one zone": []}
-    for subject in subjects:
-        on = [node for name in subject.workloads for node in running_on.get(name, ())]
-        zones = {zone_of.get(node, "") for node in on}
-        if len(on) > 1 and len(set(on)) == 1:
-            found["on one node"].append((names[subject.name], len(on), on[0]))
-        elif len(on) > 1 and len(zones) == 1 and "" not in zones:
-            found["in one zone"].append((names[subject.name], len(on), zones.pop()))
-    for where, together in found.items():
-        sentences = [
-            f"{'Both' if count == 2 else f'All {count}'} pods of {name} are {where} right now ({printable(place)})."
-            for name, count, place in together[:MAX_SENTENCES]
-        ]
-        if others := [name for name, _, _ in together[MAX_SENTENCES:]]:
-            sentences.append(f"So are those of {some_names(others)}.")
-        yield from [" ".join(sentences)] if sentences else ()
+@rule(
+    "no-capacity",
+    Severity.WARNING,
+    "The workers lack capacity for some pods",
+    {
+        "": "There is no capacity for {pods:#pod} of {0} ({why}).",
+        "lost": "Without {lost} there is no capacity for {pods:#pod} of {0} ({why}).",
+    },
+    "[[It may be others with the same priority as {peers}, if they are scheduled last.]]",
+)
+def no_capacity(facts: Facts) -> Iterator[Note]:
+    """The pods that do not fit after the worst loss of one worker."""
+    if facts.setting.sizes_known and (found := shortage(facts.manifests, facts.nodes)):
+        names = tuple(map(Ref.named, found.pods))
+        data = {"pods": sum(found.pods.values()), "lost": found.lost, "why": found.why, "peers": names * found.others}
+        yield from (Note(objects=(name,), case="lost" if found.lost else "", data=data) for name in names)
 
 
-def fewer_workers(given: objects.Topology, simulated: objects.Topology) -> Iterator[str]:
-    """Says that outages after the loss of a zone last longer in a cluster than on the workers that were simulated."""
-    there, used = len(workers_of(given.nodes)), len(workers_of(simulated.nodes))
-    if used < there:
-        why = "Kubernetes evicts the pods of one lost worker after the other"
-        yield f"{used} of {there} workers were simulated. An outage after the loss of a zone may last longer: {why}."
+@rule(
+    "more-zones",
+    Severity.QUESTION,
+    "A quorum needs more zones than were assumed",
+    "{0} {0:needs|need} {zones} zones to survive the loss of one.",
+    "If you have them, pass --zones {zones}.",
+)
+def more_zones(facts: Facts) -> Iterator[Note]:
+    """Only for assumed nodes."""
+    there, most = len(zones_of(facts.nodes)), len(workers_of(facts.nodes))
+    for row in () if facts.setting.labels_known else facts.services:
+        found = row.outcomes.get("zone-lost")
+        if row.needed > 1 and row.pods and row.pods > row.needed and found and found.is_outage:
+            zones = ceil(row.pods / (row.pods - row.needed))
+            if 1 < there < zones <= most:
+                yield Note(objects=(Ref.named(row.name),), data={"zones": zones}, origin=Basis.ASSUMED)
 
 
-def crowded_together(cluster: DrilledCluster, rows: Sequence[ServiceResult]) -> Iterator[str]:
-    """Services that survive a lost worker in the placements that were tried, although no rule keeps their pods apart.
+@rule(
+    "scale-down-together",
+    Severity.WARNING,
+    "A scale-down may leave all pods in one place",
+    {
+        HOSTNAME: "After the load has fallen, all pods of {0} may be on one worker, whatever rules spread them.",
+        ZONE: "After the load has fallen, all pods of {0} may be in one zone, whatever rules spread them.",
+    },
+    "[[A minimum of {enough} pods prevents this.]]",
+)
+def together_after_a_scale_down(facts: Facts) -> Iterator[Note]:
+    """The worker that keeps the pods depends on the number of workers, so workers count only if that is known."""
+    reported: set[str] = set()
+    are_known = facts.setting.labels_known
+    for event, key in (*[("worker-lost", HOSTNAME)] * are_known, ("zone-lost", ZONE)):
+        left = {name: count for each in facts.applications for name, count in max_left(each, facts.nodes, key).items()}
+        for row in facts.services:
+            most = left.get(row.workloads[0], 0) if len(row.workloads) == 1 else 0
+            if row.name not in reported and row.survives_with_several_pods(event) and (row.pods or 0) <= most:
+                reported.add(row.name)
+                yield Note(objects=(Ref.named(row.name),), case=key, data={"enough": are_known and most + 1})
 
-    Where room is short, full workers decide where pods go, and the search for bad placements only breaks ties.
-    """
-    if cluster.has_ample_room:
-        return
-    workloads = (each for one in cluster.applications for each in one.workloads)
+
+@rule(
+    "crowded-together",
+    Severity.QUESTION,
+    "Full workers may push all pods onto one",
+    "Capacity is short, so full workers may push all pods of {0} onto one worker, in a placement that was not tried "
+    "(--placements N).",
+    "A required spread prevents that.",
+)
+def crowded_together(facts: Facts) -> Iterator[Note]:
+    """Full workers decide where pods go, and the search for bad placements only breaks ties."""
+    cluster = facts.cluster
+    workloads = (each for one in cluster.applications for each in one.workloads if not cluster.has_ample_room)
     loose = {full_name(each) for each in workloads if _may_share_a_node(each, cluster.topology.nodes)}
-    lucky = [
-        row.name for row in rows if loose.issuperset(row.workloads) and row.survives_with_several_pods("worker-lost")
-    ]
-    if lucky:
-        who = some_names([*short_names(lucky).values()])
-        yield (
-            f"Room is short, so full workers may push all pods of {who} onto one worker, in a placement that was not "
-            "tried (--placements N). A required spread prevents that."
-        )
+    for row in facts.services:
+        if loose.issuperset(row.workloads) and row.survives_with_several_pods("worker-lost"):
+            yield Note(objects=(Ref.named(row.name),))
 
 
 def _may_share_a_node(workload: Workload, nodes: Sequence[objects.NodeSpec]) -> bool:
@@ -78,3 +128,17 @@ def _may_share_a_node(workload: Workload, nodes: Sequence[objects.NodeSpec]) -> 
     wanted = {name: pods * sum(each.requests.get(name, 0) for each in spec.containers) for name in ("cpu", "memory")}
     fits = any(all(amount <= node.allocatable.get(name, amount) for name, amount in wanted.items()) for node in nodes)
     return fits and not (hard_constraints(spec) or spec.required_pod_anti_affinity)
+
+
+@rule(
+    "fewer-workers",
+    Severity.ASSUMPTION,
+    "Only some workers were simulated",
+    "{used} of {there} workers were simulated. An outage after the loss of a zone may last longer, because Kubernetes "
+    "evicts the pods of one lost worker after the other.",
+)
+def fewer_workers(facts: Facts) -> Iterator[Note]:
+    """For very large clusters."""
+    there, used = len(workers_of(facts.nodes)), len(workers_of(facts.cluster.topology.nodes))
+    if used < there:
+        yield Note(data={"used": used, "there": there})

@@ -1,15 +1,14 @@
-"""Notes on what pods use while they run. The drill simulates only what they request."""
+"""Rules on what pods use while they run. The drill simulates only what they request."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
 
-from clusterproof.checker.drill.model.notes import Note, Severity
+from clusterproof.checker.drill.model.notes import Note, Severity, note_on
 from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.scalers import scalers
 from clusterproof.checker.drill.plan.selecting import selects
-from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import DNS_SERVICES
@@ -45,31 +44,39 @@ def tiny_limits(facts: Facts) -> Iterator[Note]:
         found = [("memory", each["memory"]) for each in limits if each.get("memory")]
         for resource, limit in (*found, *([(DISK, sum(disk))] if disk else ())):
             if limit < MIN_LIMIT:
-                yield Note(objects=(Ref.to(workload),), source=workload.source, case=resource, data={"limit": limit})
+                yield note_on(workload, case=resource, limit=limit)
                 break
 
 
-def assumed_disks(manifests: objects.Manifests) -> Iterator[str]:
-    """Name the workloads that expect a large emptyDir on the node's disk, and do not request it."""
-    written = {each.source: each for each in manifests.written}
-    names = []
-    for workload in workloads_of(manifests):
+@rule(
+    "large-empty-dir",
+    Severity.ASSUMPTION,
+    "No disk fills up",
+    "No disk fills up. The emptyDir of {0} may outgrow the request for ephemeral-storage; sizeLimit reserves nothing, "
+    "and a full worker evicts pods.",
+)
+def assumed_disks(facts: Facts) -> Iterator[Note]:
+    """The workloads that expect a large emptyDir on the node's disk, and do not request it."""
+    written = {each.source: each for each in facts.manifests.written}
+    for workload in workloads_of(facts.manifests):
         requested = sum(each.requests.get(DISK, 0) for each in template_of(workload).spec.containers)
         path = "spec.volumes" if isinstance(workload, objects.Pod) else "spec.template.spec.volumes"
         for volume in items_of(written[workload.source].value(path) if workload.source in written else None):
             size, medium = at(volume, "emptyDir", "sizeLimit"), at(volume, "emptyDir", "medium")
             with suppress(ValueError):
                 if size and not medium and memory_bytes(str(size)) > max(requested, LARGE_VOLUME):
-                    names.append(workload.metadata.name)
-    if names:
-        yield (
-            f"Assumed: no disk fills up. The emptyDir of {some_names([*dict.fromkeys(names)])} may outgrow the request "
-            f"for {DISK}; sizeLimit reserves nothing, and a full worker evicts pods."
-        )
+                    yield note_on(workload)
 
 
-def assumed_scale(manifests: objects.Manifests) -> Iterator[str]:
-    """Name the workloads whose further pods would preempt others. DNS usually grows with the number of nodes."""
+@rule(
+    "preempting-scale-up",
+    Severity.ASSUMPTION,
+    "A workload with a high priority is not scaled up",
+    "{0} is not scaled up. On full workers, its new pods would preempt those with a lower priority: {lower}.",
+)
+def assumed_scale(facts: Facts) -> Iterator[Note]:
+    """The workloads whose further pods would preempt others. DNS usually grows with the number of nodes."""
+    manifests = facts.manifests
     specs = {full_name(each): (each, template_of(each).spec) for each in workloads_of(manifests)}
     dns = [each for each in manifests.services if service_name(each) in DNS_SERVICES]
     scaled = {name for name, each in scalers(manifests).items() if each.max_replicas > each.min_replicas}
@@ -77,8 +84,5 @@ def assumed_scale(manifests: objects.Manifests) -> Iterator[str]:
     growing = [specs[name] for name in specs if name in scaled and specs[name][1].preemption_policy != "Never"]
     if growing:
         first, its = max(growing, key=lambda each: each[1].priority)
-        if lower := [each.metadata.name for each, spec in specs.values() if spec.priority < its.priority]:
-            yield (
-                f"Assumed: {first.metadata.name} is not scaled up. On full workers, its new pods would preempt those "
-                f"with a lower priority: {some_names(lower)}."
-            )
+        if lower := tuple(Ref.to(each) for each, spec in specs.values() if spec.priority < its.priority):
+            yield note_on(first, lower=lower)

@@ -16,8 +16,9 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.reports.acceptance import Accepted
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api import Manifests, NodeSpec
 
 Wording = str | Mapping[str, str]
 """A template that `report/notes.py` fills, or one for each `Note.case`."""
@@ -34,10 +35,26 @@ class Facts:
     setting: Setting
     dependencies: Dependencies
     coverage: Coverage
+    accepted: Sequence[Accepted] = ()
     events: Sequence[Event] = ()
     """The events that were played, including the conditional ones that the table leaves out."""
     rows: Mapping[str, ServiceResult] = Factory(dict)
     """The rows of all addresses, Services and workloads by name, with a cell for each of `events`."""
+
+    @property
+    def services(self) -> list[ServiceResult]:
+        """The rows of Services and workloads."""
+        return [row for row in self.rows.values() if not row.is_address]
+
+    @property
+    def nodes(self) -> Sequence[NodeSpec]:
+        """The nodes as they were given or assumed, before any shortcut."""
+        return self.setting.topology.nodes
+
+    @property
+    def absence(self) -> Basis:
+        """The origin of the fact that an object does not exist. What was not read or simulated may create it."""
+        return Basis.ASSUMED if self.coverage.omitted or self.coverage.unknown_kinds else Basis.READ
 
 
 @frozen(kw_only=True)

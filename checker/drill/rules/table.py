@@ -5,11 +5,33 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from clusterproof.checker.drill.model.notes import Note, Severity
-from clusterproof.checker.drill.rules import resources
+from clusterproof.checker.drill.rules import (
+    assumptions,
+    cold_starts,
+    events,
+    network_policies,
+    placement,
+    ports,
+    reading,
+    resources,
+    selectors,
+    traffic,
+    unchecked,
+)
 from clusterproof.checker.drill.rules.rule import Facts, Rule
 
 _MODULES = (
     resources,
+    reading,
+    selectors,
+    network_policies,
+    cold_starts,
+    ports,
+    placement,
+    events,
+    unchecked,
+    traffic,
+    assumptions,
     # Every rule that a module defines is in the table.
 )
 

@@ -30,7 +30,9 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, Topology
+from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.api.versions import known_version
+from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.load import load_objects
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 from clusterproof.models.kubernetes.manifests.node_list import load_nodes, read_nodes
@@ -207,6 +209,10 @@ def modelled(manifests: Manifests) -> list[tuple[str, Any]]:
     return [(kind, each) for kind, objects in kinds for each in objects]
 
 
+def _misspelt(manifests: Manifests) -> list[str]:
+    return [one_line(str(each)) for each in manifests.remarks if each.flaw is Flaw.MISSPELT_FIELD]
+
+
 def file_warnings(inputs: Inputs) -> tuple[str, ...]:
     """Notes on the user's files: skipped parts, choices made while reading, and probable mistakes."""
     missing = (f"not checked: {sentence(each)}" for manifests in inputs.applied for each in manifests.omitted)
@@ -214,7 +220,7 @@ def file_warnings(inputs: Inputs) -> tuple[str, ...]:
     return (
         *missing,
         *chosen,
-        *(line for manifests in inputs.applied for line in dict.fromkeys((*manifests.misspelt, *manifests.warnings))),
+        *(line for manifests in inputs.applied for line in dict.fromkeys((*_misspelt(manifests), *manifests.warnings))),
     )
 
 

@@ -20,6 +20,7 @@ from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.other import OtherObject, Secret
+from clusterproof.models.kubernetes.api.remarks import Remark
 from clusterproof.models.kubernetes.api.storage import (
     PersistentVolume,
     PersistentVolumeClaim,
@@ -64,8 +65,8 @@ class Manifests:
     """The fields in the files that the model ignores: one sentence each, with file and line."""
     warnings: tuple[str, ...] = ()
     """Valid fields that are probably mistakes, and skipped files: one sentence each."""
-    misspelt: tuple[str, ...] = field(default=(), repr=False, eq=False)
-    """The warnings about misspelt fields that the model would otherwise read."""
+    remarks: tuple[Remark, ...] = field(default=(), repr=False, eq=False)
+    """The warnings that are about one object, as records."""
     omitted: tuple[Omission, ...] = ()
     """The objects, charts and files that belong to the manifests, but could not be read."""
     written: tuple[WrittenObject, ...] = field(default=(), repr=False)

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from attrs import field
+from attrs import evolve, field
 
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.remarks import Flaw, Remark
 from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
 
 
@@ -24,35 +25,33 @@ class Document:
     """The values of the fields that are not modelled, by their path."""
     read_names: set[str] = field(init=False, factory=set)
     """The names of all fields that the readers asked for, anywhere in the object."""
-    _unknown: list[tuple[str, str]] = field(init=False, factory=list)
     _notes: list[tuple[int, str]] = field(init=False, factory=list)
-    _warnings: list[tuple[int, str]] = field(init=False, factory=list)
+    _remarks: dict[Remark, str] = field(init=False, factory=dict)
+    """Each remark, with the name of the field that was probably meant instead of an unknown one."""
 
     def note(self, line: int, path: str, remark: str) -> None:
         """Record that a field is not modelled, as one sentence with its place."""
-        self._notes.append((line, self._sentence(line, path, remark)))
+        self._notes.append((line, one_line(f"{Source(self.file, line)}: {self._sentence(path, remark)}")))
 
-    def warn(self, line: int, path: str, remark: str) -> None:
+    def warn(self, line: int, path: str, remark: str, flaw: Flaw = Flaw.DOUBTFUL_VALUE, meant: str = "") -> None:
         """Record that a valid field is probably a mistake."""
-        self._warnings.append((line, self._sentence(line, path, remark)))
+        text = one_line(self._sentence(path, remark))
+        self._remarks[Remark(flaw=flaw, part=path, source=Source(self.file, line), text=text)] = meant
 
     def warn_of_unknown(self, line: int, path: str, meant: str, hint: str) -> None:
         """Record a field that Kubernetes drops. meant: the name of the field that the user probably wants."""
-        self.warn(line, path, f"has no effect, because Kubernetes has no such field here{hint}")
-        self._unknown.append((meant, self._warnings[-1][1]))
+        self.warn(
+            line, path, f"has no effect, because Kubernetes has no such field here{hint}", Flaw.UNKNOWN_FIELD, meant
+        )
 
-    def _sentence(self, line: int, path: str, remark: str) -> str:
-        end = "" if remark.endswith("?") else "."
-        return one_line(f"{Source(self.file, line)}: {shortened(self.title)} {shortened(path)} {remark}{end}")
+    def _sentence(self, path: str, remark: str) -> str:
+        return f"{shortened(self.title)} {shortened(path)} {remark}{'' if remark.endswith('?') else '.'}"
 
     def notes(self) -> Iterator[str]:
         """The notes, in the order of the lines."""
         return (text for _, text in sorted(self._notes, key=lambda note: note[0]))
 
-    def warnings(self) -> Iterator[str]:
-        """The warnings, in the order of the lines."""
-        return (text for _, text in sorted(dict.fromkeys(self._warnings), key=lambda note: note[0]))
-
-    def misspelt(self) -> Iterator[str]:
-        """The warnings about unknown fields that the model would read if they were spelt or indented correctly."""
-        return (text for meant, text in self._unknown if meant in self.read_names)
+    def remarks(self, about: tuple[str, str, str]) -> Iterator[Remark]:
+        """The warnings, in the order of the lines. about: the kind, namespace and name of the object."""
+        for each, meant in sorted(self._remarks.items(), key=lambda pair: pair[0].source.line):
+            yield evolve(each, about=about, flaw=Flaw.MISSPELT_FIELD if meant in self.read_names else each.flaw)

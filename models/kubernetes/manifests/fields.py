@@ -18,6 +18,7 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.written import POD_DEFAULTS, SERVICE_DEFAULTS, canonical, plain
@@ -51,7 +52,9 @@ class Fields:
             raise ManifestError(document.file, node.line, path or "document", message)
         fields = cls(document, path, node.line if line is None else line, node)
         if node.overridden is not None and node.overridden[0] in node.entries:
-            fields.warn(node.overridden[0], f"is given twice, so line {node.overridden[1]} has no effect")
+            name, line = node.overridden
+            remark = f"is given twice, so line {line} has no effect"
+            document.warn(fields.line_of(name), fields.place(name), remark, Flaw.REPEATED_FIELD)
         return fields
 
     @property

@@ -35,6 +35,7 @@ from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.other import OtherObject, Secret
+from clusterproof.models.kubernetes.api.remarks import Remark
 from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
 from clusterproof.models.kubernetes.manifests.contents import Contents
@@ -128,7 +129,7 @@ class _Loader:
     stored: StoredObjects = Factory(StoredObjects)
     notes: list[str] = Factory(list)
     warnings: list[str] = Factory(list)
-    misspelt: list[str] = Factory(list)
+    remarks: list[Remark] = Factory(list)
     omitted: list[Omission] = Factory(list)
     placeholders: set[str] = Factory(set)
     node_ports: dict[tuple[int, str], Service] = Factory(dict)
@@ -248,8 +249,9 @@ class _Loader:
             self._refuse_taken_node_port(top, read)
         self.read[written.key] = read, written
         self.notes.extend(document.notes())
-        self.warnings.extend(document.warnings())
-        self.misspelt.extend(document.misspelt())
+        remarks = [*document.remarks(written.key[1:])]
+        self.remarks += remarks
+        self.warnings += (one_line(str(each)) for each in remarks)
 
     def _replaces(self, top: Fields, read: ModelledObject | OtherObject, written: WrittenObject) -> bool:
         """Whether a duplicate replaces the earlier object, as with kubectl. Raises ManifestError unless keep_going."""
@@ -290,6 +292,7 @@ class _Loader:
         objects, written = [each for each, _ in self.read.values()], [each for _, each in self.read.values()]
         services = [each for each in objects if isinstance(each, Service)]
         kept = [(each.kind, each.metadata.name) for each in written]
+        dead_ends = [*missing_backends(written, services)]
         read = Manifests(
             deployments=tuple(each for each in objects if isinstance(each, Deployment)),
             replica_sets=tuple(each for each in objects if isinstance(each, ReplicaSet)),
@@ -314,8 +317,8 @@ class _Loader:
             custom_resources=tuple(each for each in objects if isinstance(each, CustomResource)),
             others=tuple(each for each in objects if isinstance(each, OtherObject)),
             not_modelled=tuple(self.notes),
-            warnings=(*self.warnings, *self.stored.warnings(kept), *map(one_line, missing_backends(written, services))),
-            misspelt=tuple(self.misspelt),
+            warnings=(*self.warnings, *self.stored.warnings(kept), *(one_line(str(each)) for each in dead_ends)),
+            remarks=(*self.remarks, *dead_ends),
             omitted=(*self.omitted, *self.stored.omissions(kept)),
             written=tuple(written),
             made=self.made,

@@ -10,9 +10,11 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Service
+from clusterproof.models.kubernetes.api.remarks import Flaw, Remark
 from clusterproof.models.kubernetes.manifests.written import WrittenObject, at, items_of
 
 ACTION_PORT, ACTION_PREFIX = "use-annotation", "alb.ingress.kubernetes.io/actions."
@@ -82,22 +84,25 @@ def _gateway(parent: object, own: str) -> Key:
     return GATEWAY_API, "Gateway", _text(at(parent, "namespace")) or own, _text(at(parent, "name"))
 
 
-def missing_backends(written: Sequence[WrittenObject], services: Sequence[Service]) -> Iterator[str]:
-    """A sentence for each Service or port that gets requests from outside, and that is not in the manifests."""
+def missing_backends(written: Sequence[WrittenObject], services: Sequence[Service]) -> Iterator[Remark]:
+    """A remark for each Service or port that gets requests from outside, and that is not in the manifests."""
     known = {(each.metadata.namespace, each.metadata.name): each for each in services}
     unique = {(each.by.source, each.namespace, each.service, each.port): each for each in routes(written)}
     for route in unique.values():
         service = known.get((route.namespace, route.service))
-        sends = f"{route.by.source}: {route.by.kind}/{route.by.metadata.name} sends requests to"
+        sends = f"{route.by.kind}/{route.by.metadata.name} sends requests to"
+        remark = partial(Remark, about=route.by.key[1:], part=route.service, source=route.by.source)
         if service is None:
-            yield f"{sends} Service/{route.service}, which is not in these manifests."
+            text = f"{sends} Service/{route.service}, which is not in these manifests."
+            yield remark(flaw=Flaw.MISSING_SERVICE, text=text)
         elif (
             route.port is not None
             and service.ports
             and route.port not in {each.port for each in service.ports} | {each.name for each in service.ports}
         ):
             has = ", ".join(str(each.port) for each in service.ports)
-            yield f"{sends} port {route.port} of Service/{route.service}, which has only {has}."
+            text = f"{sends} port {route.port} of Service/{route.service}, which has only {has}."
+            yield remark(flaw=Flaw.MISSING_PORT, text=text)
 
 
 def _ingress_routes(ingress: WrittenObject) -> Iterator[Route]:

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 import pytest
-from support.kubernetes.clusters import manifests, webhook
+from support.kubernetes.clusters import webhook
 from support.kubernetes.dependencies import app, env, init, probe
+from support.kubernetes.notes import noted
 
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.result import DrillResult
@@ -15,13 +16,11 @@ from clusterproof.checker.drill.outcomes.dependents import with_dependencies
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.screen import Screen
-from clusterproof.checker.drill.rules.dependencies import severe_warnings
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
-from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.models.kubernetes.api import NodeSpec, Source, Taint
+from clusterproof.models.kubernetes.api import Source
 
 OK, DOWN = Outcome(grade=Grade.OK), Outcome(grade=Grade.DOWN, seconds=60, partly_seconds=60)
 TWICE = {"replicas": 2}
@@ -164,20 +163,16 @@ def test_an_ordered_quorum_does_not_come_back(policy: str, grade: Grade) -> None
     assert ("OrderedReady" in screen(result)) == (policy == "OrderedReady")
 
 
-def warnings(*documents: str, nodes: tuple[NodeSpec, ...] = ()) -> str:
-    """Return the warnings about what does not start again."""
-    read = manifests(*documents)
-    return " ".join(severe_warnings(read, find_dependencies(read, Request()), nodes))
-
-
 def test_a_registry_behind_an_ingress_cannot_serve_its_own_image() -> None:
     """The host of the image is that of the Ingress."""
     path = "{path: /v2/, pathType: Prefix, backend: {service: {name: hub, port: {number: 80}}}}"
     spec = f"{{rules: [{{host: hub.example.com, http: {{paths: [{path}]}}}}]}}"
     ingress = f"{{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {{name: hub}}, spec: {spec}}}"
 
-    assert "it may never start again" in warnings(app("hub", {"image": "hub.example.com/registry:2"}), ingress)
-    assert warnings(app("hub"), app("web", {"image": "hub.example.com/web:1"}), ingress) == ""
+    assert "may never start again" in noted(
+        "registry-cycle", app("hub", {"image": "hub.example.com/registry:2"}), ingress
+    )
+    assert noted("registry-cycle", app("hub"), app("web", {"image": "hub.example.com/web:1"}), ingress) == ""
 
 
 def test_only_a_cycle_that_blocks_never_starts_again() -> None:
@@ -186,15 +181,15 @@ def test_only_a_cycle_that_blocks_never_starts_again() -> None:
 
     assert drilled("all-pods-restart", app("a", needs="b: start"), app("b", needs="a")).exit_code == 0
     assert drilled("all-pods-restart", app("a", needs="b: start"), app("b", needs="a: readiness")).exit_code == 1
-    assert "db needs hub to start (image from hub.default.svc, web.yaml:5). Once they" in warnings(*registry)
+    assert "web.yaml:5: db needs its image from the registry hub, which needs db" in noted("registry-cycle", *registry)
 
 
 @pytest.mark.parametrize(
     ("further", "resources", "guarded"),
     [
-        ("", "'*'", "nodes, leases in kube-node-lease, leases in kube-system, configmaps in kube-system"),
+        ("", "'*'", "nodes, kube-node-lease/leases and 2 more"),
         ("namespaceSelector: {matchLabels: {checked: 'yes'}}", "'*'", "nodes"),
-        ("", "configmaps", "configmaps in kube-system"),
+        ("", "configmaps", "kube-system/configmaps"),
         ("", "pods", ""),
         ("failurePolicy: Ignore", "'*'", ""),
         ("objectSelector: {matchLabels: {checked: 'yes'}}", "'*'", ""),
@@ -202,7 +197,7 @@ def test_only_a_cycle_that_blocks_never_starts_again() -> None:
 )
 def test_a_webhook_for_vital_objects_is_warned_of(further: str, resources: str, guarded: str) -> None:
     """The warning names what the webhook really guards; no namespaceSelector leaves out Nodes."""
-    found = warnings(app("web"), webhook(further, resources=resources))
+    found = noted("vital-webhook", app("web"), webhook(further, resources=resources))
 
     assert found.partition("nobody can write ")[2].partition(", so ")[0] == guarded
 
@@ -210,9 +205,10 @@ def test_a_webhook_for_vital_objects_is_warned_of(further: str, resources: str, 
 @pytest.mark.parametrize(("keys", "warned"), [(["pool", "gpu"], True), (["pool", "CriticalAddonsOnly"], False)])
 def test_dns_needs_a_node_that_it_tolerates(keys: list[str], warned: bool) -> None:
     """One node for add-ons is enough."""
-    nodes = tuple(NodeSpec(name=key, role="worker", taints=(Taint(key=key, effect="NoSchedule"),)) for key in keys)
+    node = "{apiVersion: v1, kind: Node, metadata: {name: n%d}, spec: {taints: [{key: %s, effect: NoSchedule}]}}"
+    nodes = "\n---\n".join(node % each for each in enumerate(keys))
 
-    assert ("DNS" in warnings(app("web"), nodes=nodes)) == warned
+    assert ("DNS" in noted("tainted-nodes", app("web"), nodes=nodes)) == warned
 
 
 @pytest.mark.slow

@@ -8,6 +8,7 @@ import attrs
 import pytest
 from support.kubernetes.dependencies import app
 from support.kubernetes.group_manifests import budget
+from support.kubernetes.notes import noted
 
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
@@ -90,7 +91,7 @@ def test_the_same_outage_again_fails_no_build() -> None:
     cells = json_report(result)["services"][0]["events"]
     assert result.exit_code == 0
     assert not any(event.compared_with for event in result.events)
-    assert not result.first_notes
+    assert not {"pull-always", "moving-tag"} & {note.rule for note in result.notes}
     outcomes = [cells[name]["outcome"] for name in ("node-replacement", "registry-away", "upgrade-during-bad-release")]
     assert outcomes == ["down", "down", "never"]
 
@@ -103,7 +104,7 @@ def test_two_faults_give_a_warning() -> None:
     result = run(planned(*web, accept=("worker-lost<=6m", "worker-reboot<=6m", "worker-lost-after-upgrade<=6m")))
 
     assert result.exit_code == 0
-    assert "web is down for 10m10: with imagePullPolicy Always" in " ".join(result.first_notes)
+    assert [str(note.objects[0]) for note in result.notes if note.rule == "pull-always"] == ["Service/web"]
     assert run(planned(*web, events=("registry-away",))).exit_code == 1
 
 
@@ -134,8 +135,8 @@ def test_a_release_resets_the_replicas_of_an_autoscaled_deployment() -> None:
     world.play(BY_NAME["rollout"], strike.script, world.pod_nodes(), observe)
 
     assert (replicas[0], replicas[15]) == (1, 3)
-    assert "each release sets web back to replicas: 1" in " ".join(plan.notes)
-    assert "each release" not in " ".join(planned(app("web", sized), autoscaler(3)).notes)
+    assert "sets web back to replicas: 1" in noted("reset-replicas", app("web", sized, replicas=1), autoscaler(3))
+    assert not noted("reset-replicas", app("web", sized), autoscaler(3))
 
 
 @pytest.mark.parametrize(("name", "seconds"), [("worker-reboot", 130), ("container-crash", 10)])

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import pytest
-
-from clusterproof.checker.drill.rules.idle_rules import idle_autoscalers, idle_rules
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
+from support.kubernetes.notes import noted
 
 WEB = """\
 apiVersion: apps/v1
@@ -31,13 +29,10 @@ SPREAD = (
 @pytest.mark.parametrize("rule", [REQUIRED, PREFERRED, SPREAD])
 def test_rule_with_a_wrong_label(rule: str) -> None:
     """A rule that matches no pod is found, and one that matches the workload's own pods is not."""
+    field = "topologySpreadConstraints" if rule == SPREAD else "podAntiAffinity"
 
-    def found(label: str) -> list[str]:
-        text = WEB.format(rule=rule.format(label))
-        return [field for _, field in idle_rules(load_document_texts([("web.yaml", text)]))]
-
-    assert found("web") == []
-    assert found("wbe") == ["topologySpreadConstraints" if rule == SPREAD else "podAntiAffinity"]
+    assert not noted("idle-spread", WEB.format(rule=rule.format("web")))
+    assert field in noted("idle-spread", WEB.format(rule=rule.format("wbe")))
 
 
 @pytest.mark.parametrize(("requests", "idle"), [("{memory: 1Gi}", 1), ("{cpu: 100m}", 0)])
@@ -50,4 +45,4 @@ def test_autoscaler_without_cpu_requests(requests: str, idle: int) -> None:
     )
     web = WEB.format(rule="").replace("image: web", f"image: web, resources: {{requests: {requests}}}")
 
-    assert len([*idle_autoscalers(load_document_texts([("web.yaml", f"{web}---\n{scaler}")]))]) == idle
+    assert bool(noted("idle-autoscaler", web, scaler)) == bool(idle)

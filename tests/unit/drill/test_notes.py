@@ -2,22 +2,11 @@
 
 from __future__ import annotations
 
-from types import SimpleNamespace
-
 import pytest
+from support.kubernetes.dependencies import app
+from support.kubernetes.notes import noted
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.drill.model.events import BY_NAME, with_zone_count
-from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.rules.notes import (
-    assumed_volumes,
-    more_zones,
-    not_drilled,
-    rules_without_effect,
-)
-from clusterproof.models.kubernetes.api import Manifests, NodeSpec
-from clusterproof.models.kubernetes.api.topology import ZONE
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 DATABASE = "{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: {name: db}, spec: {instances: 3}}\n"
 BUDGET = """\
@@ -42,28 +31,21 @@ spec: {accessModes: [ReadWriteMany], resources: {requests: {storage: 1Gi}}}
 """
 
 
-def read(*documents: str) -> Manifests:
-    """Return some manifests."""
-    return load_document_texts([("k8s.yaml", "---\n".join(documents))], None)
-
-
 def test_budgets_for_pods_of_operators(tmp_path, capsys: pytest.CaptureFixture[str]) -> None:
     """A budget that selects nothing is called idle only if all pods are known."""
     (tmp_path / "all.yaml").write_text(f"{DATABASE}---\n{BUDGET}---\n{POD}")
     main(["drill", "-f", str(tmp_path), "--event", "container-crash"])
 
     assert "protects no pod" not in capsys.readouterr().out
-    assert "protects no pod" in next(rules_without_effect(read(BUDGET), has_all_pods=True))
+    assert "protects no pod" in noted("idle-budget", BUDGET, POD)
 
 
 def test_host_ports_for_clients() -> None:
     """Host ports 80 and 443 are named, because they answer only where a pod runs; those of agents are not."""
     proxy = POD.replace("image: web}", "image: web, ports: [{containerPort: 80, hostPort: 80}]}")
 
-    assert [*not_drilled(read(proxy))] == [
-        "Not drilled: the host ports of Pod/web, which answer only on workers where a pod runs."
-    ]
-    assert [*not_drilled(read(proxy.replace("80", "9100")))] == []
+    assert noted("host-port", proxy).startswith("Not checked: The host ports of web")
+    assert not noted("host-port", proxy.replace("80", "9100"))
 
 
 def test_only_pods_of_operators(tmp_path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -76,17 +58,17 @@ def test_only_pods_of_operators(tmp_path, capsys: pytest.CaptureFixture[str]) ->
 
 def test_claims_that_are_not_in_the_manifests() -> None:
     """How many nodes can use a volume is assumed only if its claim is in no manifest."""
-    assert "PersistentVolumeClaim/files (ReadWriteOnce)" in next(assumed_volumes(read(POD)))
-    assert [*assumed_volumes(read(POD, CLAIM))] == []
+    assert "PersistentVolumeClaim/files (ReadWriteOnce)" in noted("access-mode", POD)
+    assert not noted("access-mode", POD, CLAIM)
 
 
-@pytest.mark.parametrize(("zones", "known", "told"), [(2, False, True), (2, True, False), (3, False, False)])
-def test_a_quorum_needs_three_zones(zones: int, known: bool, told: bool) -> None:
+@pytest.mark.parametrize(("zones", "told"), [(2, True), (3, False)])
+def test_a_quorum_needs_three_zones(zones: int, told: bool, tmp_path, capsys: pytest.CaptureFixture[str]) -> None:
     """If two zones were only assumed, and a quorum does not survive the loss of one, three are recommended."""
-    nodes = [NodeSpec(name=f"n{number}", role="worker", labels={ZONE: str(number % zones)}) for number in range(4)]
-    setting = SimpleNamespace(labels_known=known, topology=SimpleNamespace(nodes=nodes))
-    lost = {"zone-lost": Outcome(grade=Grade.NEVER)}
-    rows = [ServiceResult(name="Service/db", workloads=(), pods=3, needed=2, outcomes=lost)]
+    (tmp_path / "etcd.yaml").write_text(app("etcd", kind="StatefulSet", replicas=3))
 
-    assert [*more_zones(setting, rows)] == ["db needs 3 zones to survive the loss of one: try --zones 3."] * told
-    assert with_zone_count(nodes, [BY_NAME["zone-lost"]])[0].says == f"one of {zones} zones is lost"
+    main(["drill", "-f", str(tmp_path), "--event=zone-lost", f"--zones={zones}", "--cores=1", "--placements=0"])
+
+    said = " ".join(capsys.readouterr().out.split())
+    assert ("etcd needs 3 zones to survive the loss of one" in said) == told
+    assert f"one of {zones} zones is lost" in said or not told

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 import yaml
+from support.kubernetes.notes import noted
 
 from clusterproof.checker.drill.fixes.placement_fixes import leave_at_all, leave_early, one_at_a_time, second_pod
 from clusterproof.checker.drill.fixes.probe_fixes import add_readiness_probe
 from clusterproof.checker.drill.fixes.rollout_fixes import roll
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.second_pods import Twice, may_run_twice
-from clusterproof.checker.drill.rules.guesses import port_notes, quorum_notes, sidecar_notes
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 SERVICE = """
@@ -26,7 +26,7 @@ HTTP = {"readinessProbe": {"httpGet": {"port": 80}}}
 PORT = {"ports": [{"containerPort": 80}]}
 
 
-def manifests(*containers, kind="Deployment", name="web", annotations=None, pod=None, others=(SERVICE,), **spec):
+def documents(*containers, kind="Deployment", name="web", annotations=None, pod=None, others=(SERVICE,), **spec):
     named = [{"name": f"c{number}", **each} for number, each in enumerate(containers)]
     template = {"metadata": {"labels": {"app": "web"}}, "spec": {"containers": named, **(pod or {})}}
     workload = {
@@ -35,7 +35,11 @@ def manifests(*containers, kind="Deployment", name="web", annotations=None, pod=
         "metadata": {"name": name, "annotations": annotations or {}},
         "spec": {"selector": {"matchLabels": {"app": "web"}}, "template": template, **spec},
     }
-    return load_document_texts([("web.yaml", "\n---\n".join([yaml.safe_dump(workload), *others]))])
+    return "\n---\n".join([yaml.safe_dump(workload), *others])
+
+
+def manifests(*containers, **more):
+    return load_document_texts([("web.yaml", documents(*containers, **more))])
 
 
 def application(*containers, twice=(), **more):
@@ -111,9 +115,10 @@ def test_no_short_toleration_for_pods_that_tolerate_everything() -> None:
 )
 def test_a_budget_alone_is_no_quorum(image, more, needed, is_noted) -> None:
     """A quorum needs a program that votes, or the annotation; a budget alone gets a note."""
-    found, workload = application({"image": image}, kind="StatefulSet", replicas=5, serviceName="web", **more)
+    more = {"kind": "StatefulSet", "replicas": 5, "serviceName": "web", **more}
+    found, workload = application({"image": image}, **more)
 
-    assert (found.quorum(workload), bool([*quorum_notes([found])])) == (needed, is_noted)
+    assert (found.quorum(workload), bool(noted("quorum", documents({"image": image}, **more)))) == (needed, is_noted)
 
 
 @pytest.mark.parametrize(
@@ -129,18 +134,18 @@ def test_probes_of_sidecars(sidecar, counts) -> None:
     found, workload = application({"image": "own:1"}, {**sidecar, **PORT})
 
     assert any(each.readiness_probe for each in workload.template.spec.containers) == counts
-    assert bool([*sidecar_notes([found])]) != counts
+    assert bool(noted("sidecar-probe", documents({"image": "own:1"}, {**sidecar, **PORT}))) != counts
     assert add_readiness_probe(found, workload) is None
 
 
-def test_a_port_that_is_not_declared_is_a_warning() -> None:
-    """The drill takes it that the Service is right, offers both corrections, and asks before it probes that port."""
+def test_a_port_that_is_not_declared_is_a_question() -> None:
+    """The drill takes it that the Service is right, says so, and asks before it probes that port."""
     container = {"image": "own:1", "ports": [{"containerPort": 8080}]}
     found, workload = application(container)
-    (note,) = port_notes(manifests(container))
+    note = noted("other-port", documents(container))
 
     assert [port.container_port for port in workload.template.spec.containers[0].ports] == [8080, 80]
-    assert "correct its containerPort" in note
+    assert note.startswith("Question: ")
     assert "correct the targetPort" in note
     assert add_readiness_probe(found, workload).question == "does it listen on port 80?"
 
@@ -152,4 +157,4 @@ def test_a_named_port_that_no_container_has(name, drilled) -> None:
     found, _ = application({"image": "own:1", **PORT}, others=(service,))
 
     assert [port.port for port in found.manifests.services[0].ports] == drilled
-    assert len([*port_notes(manifests({"image": "own:1", **PORT}, others=(service,)))]) == 2 - len(drilled)
+    assert bool(noted("side-port", documents({"image": "own:1", **PORT}, others=(service,)))) == (drilled == [80])

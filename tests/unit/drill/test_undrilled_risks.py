@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 from support.kubernetes.clusters import webhook
 from support.kubernetes.dependencies import app
+from support.kubernetes.notes import noted
 
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.screen import Screen
-from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
@@ -56,15 +56,17 @@ def policy(spec: str, api: str = "networking.k8s.io/v1") -> str:
 def test_a_policy_that_shuts_out_the_proxy(spec: str, with_proxy: bool, without_proxy: bool) -> None:
     """The warning comes only if no rule can mean the proxy, and the assumption comes always."""
     for proxy, is_blocked in (([PROXY], with_proxy), ([], without_proxy)):
-        plan = planned(app("web"), INGRESS, policy(spec), *proxy)
+        documents = app("web"), INGRESS, policy(spec), *proxy
 
-        assert any("may never answer" in each for each in plan.first_notes) == is_blocked
-        assert any("Not drilled: NetworkPolicy/rules" in each for each in plan.notes)
+        assert ("may never answer" in noted("blocked-address", *documents)) == is_blocked
+        assert "Not checked: NetworkPolicy/rules" in noted("network-policy", *documents)
 
 
 def test_a_policy_of_a_plugin_may_allow_more() -> None:
     """Calico's policies are not read, so no address is called blocked beside one."""
-    assert not planned(app("web"), INGRESS, policy("podSelector: {}"), policy("", "projectcalico.org/v3")).first_notes
+    assert not noted(
+        "blocked-address", app("web"), INGRESS, policy("podSelector: {}"), policy("", "projectcalico.org/v3")
+    )
 
 
 def test_a_warning_limits_the_first_sentence() -> None:
@@ -88,9 +90,9 @@ def test_a_warning_limits_the_first_sentence() -> None:
 def test_a_webhook_that_blocks_what_it_needs(resources: str, exempt: str, warned: str) -> None:
     """A webhook needs the scheduler for its own pods, and the pods of kube-system for its network."""
     selector = f"namespaceSelector: {{matchExpressions: [{{key: {NAME}, operator: NotIn, values: [{exempt}]}}]}}"
-    found = planned(app("web"), webhook(selector, resources=resources)).first_notes
+    found = noted("vital-webhook", app("web"), webhook(selector, resources=resources))
 
-    assert [warned in each for each in found] == [True] * bool(warned)
+    assert warned in found if warned else not found
 
 
 @pytest.mark.parametrize(
@@ -104,7 +106,7 @@ def test_a_webhook_that_blocks_what_it_needs(resources: str, exempt: str, warned
 )
 def test_limits_within_which_nothing_runs(limits: dict[str, str], is_tiny: bool) -> None:
     """A limit of 0 is no limit for memory, but evicts for the disk."""
-    assert bool(RULES["tiny-limit"].notes(planned(app("web", {"resources": {"limits": limits}})).facts)) == is_tiny
+    assert bool(noted("tiny-limit", app("web", {"resources": {"limits": limits}}))) == is_tiny
 
 
 @pytest.mark.parametrize(
@@ -113,9 +115,9 @@ def test_limits_within_which_nothing_runs(limits: dict[str, str], is_tiny: bool)
 def test_a_large_empty_dir_without_a_request(medium: str, requested: str, named: bool) -> None:
     """Only a request keeps room on the disk."""
     pod = {"volumes": [{"name": "work", "emptyDir": {"sizeLimit": "40Gi", "medium": medium}}]}
-    plan = planned(app("web", {"resources": {"requests": {"ephemeral-storage": requested}}}, pod=pod))
+    found = noted("large-empty-dir", app("web", {"resources": {"requests": {"ephemeral-storage": requested}}}, pod=pod))
 
-    assert any("no disk fills up" in each for each in plan.notes) == named
+    assert ("No disk fills up" in found) == named
 
 
 @pytest.mark.parametrize(("priority", "named"), [("system-cluster-critical", True), ("", False)])
@@ -123,7 +125,7 @@ def test_an_autoscaled_workload_that_would_preempt(priority: str, named: bool) -
     """The note names the workloads with a lower priority."""
     web = app("web", {"resources": {"requests": {"cpu": "1"}}}, pod={"priorityClassName": priority})
 
-    assert any(each.endswith("lower priority: db.") for each in planned(web, AUTOSCALER, app("db")).notes) == named
+    assert noted("preempting-scale-up", web, AUTOSCALER, app("db")).endswith("lower priority: db.") == named
 
 
 @pytest.mark.parametrize(("image", "warned"), [("agent:1", True), ("web:2", False)])
@@ -131,9 +133,9 @@ def test_a_selector_that_takes_pods_without_ports(image: str, warned: bool) -> N
     """Pods without ports are suspect only if they run another program than those with the port."""
     other = f"""{{apiVersion: v1, kind: Pod, metadata: {{name: other, labels: {{app: web}}}},
       spec: {{containers: [{{name: other, image: "{image}"}}]}}}}"""
-    plan = planned(app("web", {"ports": [{"containerPort": 80}]}), other)
+    found = noted("wide-selector", app("web", {"ports": [{"containerPort": 80}]}), other)
 
-    assert any("declare no port" in each for each in plan.first_notes) == warned
+    assert ("declare no port" in found) == warned
 
 
 @pytest.mark.parametrize("budgets", [[], [BUDGET]])
@@ -141,4 +143,4 @@ def test_an_upgrade_without_a_budget_rests_on_its_pace(budgets: list[str]) -> No
     """The assumption is printed only for pods that no budget protects."""
     result = planned(app("web", replicas=2), *budgets, event="upgrade").run(Runner(cores=1), has_fixes=False)
 
-    assert any("one drain at a time" in each for each in result.remarks) == (not budgets)
+    assert any(note.rule == "drain-pace" for note in result.notes) == (not budgets)

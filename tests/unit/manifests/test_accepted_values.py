@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
+from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.decisions.cron_schedule import parse_schedule
 from clusterproof.models.kubernetes.manifests.fields import INT32_MAX
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
@@ -70,7 +71,7 @@ def test_unknown_fields_that_the_model_would_read_are_told_apart(load, deploymen
     manifests = load(deployment(**{part: lines}))
 
     assert len(manifests.warnings) == 1
-    assert manifests.misspelt == (manifests.warnings if matters else ())
+    assert [each.flaw for each in manifests.remarks] == [Flaw.MISSPELT_FIELD if matters else Flaw.UNKNOWN_FIELD]
 
 
 def test_a_budget_with_a_plain_selector_selects_every_pod(load):

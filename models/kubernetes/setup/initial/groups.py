@@ -50,7 +50,7 @@ WITHOUT_EFFECT = (
     "others",
     "not_modelled",
     "warnings",
-    "misspelt",
+    "remarks",
     "omitted",
     "folders",
     "running_on",

@@ -1,0 +1,139 @@
+"""Rules that name the defaults and guesses on which the answers rely."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.model.scripts.nodes import REBOOT_SECONDS
+from clusterproof.checker.drill.plan import quorums
+from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.simulate.failover import SWITCHOVER_SECONDS
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin
+from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
+from clusterproof.checker.inputs.clusters.workloads import (
+    full_name,
+    template_of,
+    workloads_of,
+)
+from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM
+
+
+@rule(
+    "defaults",
+    Severity.ASSUMPTION,
+    "The size of the cluster, and the time of a start",
+    {
+        "": "{workers:#worker}[[ in {zones:#zone}]] (--nodes), a start in {startup:duration} (--startup).",
+        "nodes": "A start in {startup:duration} (--startup), on your {workers:#worker}[[ in {zones:#zone}]].",
+    },
+    "A reboot takes {reboot:duration}.",
+)
+def defaults(facts: Facts) -> Iterator[Note]:
+    """Every report prints these, so findings that depend on them are no questions."""
+    size = {"workers": len(workers_of(facts.nodes)), "zones": len(zones_of(facts.nodes))}
+    times = {"startup": facts.setting.startup_seconds, "reboot": REBOOT_SECONDS}
+    yield Note(data=size | times, case="nodes" if facts.setting.labels_known else "", origin=Basis.ASSUMED)
+
+
+@rule(
+    "node-labels",
+    Severity.ASSUMPTION,
+    "Invented labels of nodes",
+    "Workers have the labels that pods ask for (--nodes).",
+)
+def node_labels(facts: Facts) -> Iterator[Note]:
+    """Without them, such pods would stay Pending."""
+    simulated = [node.labels for node in facts.cluster.topology.nodes]
+    if not facts.setting.labels_known and (
+        facts.cluster.unknown_labels or simulated != [n.labels for n in facts.nodes]
+    ):
+        yield Note(origin=Basis.ASSUMED)
+
+
+@rule(
+    "access-mode",
+    Severity.ASSUMPTION,
+    "The access mode of a claim that is in no manifest",
+    "One node at a time can use {0:kind} (ReadWriteOnce), because no manifest says more.",
+)
+def access_modes(facts: Facts) -> Iterator[Note]:
+    """The claims that pods use and the manifests lack."""
+    there = {Ref.to(each) for each in facts.manifests.persistent_volume_claims}
+    used = (
+        Ref("PersistentVolumeClaim", claim, workload.metadata.namespace)
+        for workload in workloads_of(facts.manifests)
+        for claim in template_of(workload).spec.claims
+    )
+    return (Note(objects=(claim,), origin=Basis.ASSUMED) for claim in dict.fromkeys(used) if claim not in there)
+
+
+@rule(
+    "quorum",
+    Severity.ASSUMPTION,
+    "The number of pods that a StatefulSet needs",
+    {
+        "": "{needed} of {pods} pods must run for {0}, which is taken to need a quorum.",
+        "one": "One running pod is enough for {0}.",
+    },
+    {
+        "": f"The annotation {QUORUM} changes that.",
+        "one": f"Where most pods have to run, add the annotation {QUORUM}: majority.",
+    },
+)
+def assumed_quorums(facts: Facts) -> Iterator[Note]:
+    """The rows that need several pods, and the StatefulSets that have a budget but no other sign of a quorum."""
+    for row in (row for row in facts.services if row.needed > 1):
+        yield Note(objects=(Ref.named(row.name),), data={"needed": row.needed, "pods": row.pods})
+    for one in facts.applications:
+        for each in one.as_written.stateful_sets:
+            is_open = each.replicas > 2 and QUORUM not in each.metadata.annotations and one.quorum(each) == 1
+            if is_open and quorums.is_protected(each, one.as_written.pod_disruption_budgets):
+                yield note_on(each, case="one", origin=Basis.ASSUMED)
+
+
+@rule(
+    "operator-defaults",
+    Severity.ASSUMPTION,
+    "Operators have their default settings",
+    "Default settings for the operators of {0:kind}. Their releases are not drilled.",
+)
+def operator_defaults(facts: Facts) -> Iterator[Note]:
+    """The custom objects whose pods come from the table of operator kinds."""
+    makers = (one.makers.get(full_name(each)) for one in facts.applications for each in one.workloads)
+    return map(note_on, {Ref.to(each): each for each in makers if each}.values())
+
+
+@rule(
+    "failover",
+    Severity.ASSUMPTION,
+    "The time in which a leader is replaced",
+    f"A lost leader of {{0}} is replaced after {{seconds:duration}} (annotation {FAILOVER}), "
+    f"and after {SWITCHOVER_SECONDS}s if it is stopped in order.",
+)
+def failovers(facts: Facts) -> Iterator[Note]:
+    """For each Service that leads to a leader."""
+    for one in facts.applications:
+        for service in one.manifests.services:
+            if (seconds := one.failover(service)) is not None:
+                yield Note(objects=(Ref.to(service),), data={"seconds": seconds})
+
+
+@rule(
+    "outside-service",
+    Severity.ASSUMPTION,
+    "A needed Service that is not drilled always answers",
+    {
+        "": "{0} always answers, although it is not drilled; {1} needs it ({evidence}).",
+        "guess": "{0} always answers, although it is not drilled; {1} may need it ({evidence}).",
+    },
+)
+def outside_services(facts: Facts) -> Iterator[Note]:
+    """Each with the first workload that needs it."""
+    edges = (
+        e for e in reversed(facts.dependencies.edges) if e.service not in facts.rows and e.origin is not Origin.WEBHOOK
+    )
+    for service, each in sorted({each.service: each for each in edges}.items()):
+        about, case = (Ref.named(service), Ref.named(each.workload)), "" if each.is_certain else "guess"
+        yield Note(objects=about, source=each.source, case=case, data={"evidence": each.evidence}, origin=Basis.ASSUMED)

@@ -1,0 +1,111 @@
+"""Rules on how events are played: two faults at once, releases, and the pace of upgrades."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.inputs.clusters.workloads import (
+    full_name,
+    workloads_of,
+)
+
+
+def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:
+    """The rows that survive each fault of an event alone, but not both. If the user names it, it has cells instead."""
+    is_named = facts.request.drill is not None and facts.request.drill.events
+    for event in (each for each in facts.events if each.name == name and not is_named):
+        suspects = {full_name(each) for each in facts.cluster.site.workloads if event.suspect and event.suspect(each)}
+        for row in facts.services:
+            is_new = not any(row.outcomes[other].is_outage for other in event.compared_with)
+            if is_new and not suspects.isdisjoint(row.workloads) and row.outcomes[name].is_outage:
+                yield Note(objects=(Ref.named(row.name),))
+
+
+@rule(
+    "moving-tag",
+    Severity.WARNING,
+    "A bad release also breaks the pods that replace evicted ones",
+    "With the tag latest, or none, a bad image and an upgrade together take down {0}.",
+    "Pin the tag (--event upgrade-during-bad-release).",
+)
+def moving_tags(facts: Facts) -> Iterator[Note]:
+    """A new pod of the old release pulls the new image."""
+    return _hit_by_two_faults(facts, "upgrade-during-bad-release")
+
+
+@rule(
+    "pull-always",
+    Severity.WARNING,
+    "Each restart needs the registry",
+    "With imagePullPolicy Always, {0} cannot restart while the registry is away.",
+    "See --event registry-away.",
+)
+def pulls_at_each_start(facts: Facts) -> Iterator[Note]:
+    """The policy is the default for the tag latest, or none."""
+    return _hit_by_two_faults(facts, "registry-away")
+
+
+@rule(
+    "reset-replicas",
+    Severity.WARNING,
+    "Each release resets an autoscaled workload",
+    "Each release sets {0} back to replicas: {replicas}, although the autoscaler keeps {least} to {most} pods.",
+    "Leave replicas out. The first release without it sets 1 pod.",
+)
+def reset_replicas(facts: Facts) -> Iterator[Note]:
+    """Those that fall below their minimum come first. Source: helm/helm#11917"""
+    site = facts.cluster.site
+    scaled = [(each, site.scalers[full_name(each)]) for each in site.workloads if full_name(each) in site.scalers]
+    for workload, scaler in sorted(scaled, key=lambda each: (each[1].reset_to or 0) >= each[1].min_replicas):
+        if scaler.reset_to is not None and scaler.reset_to < scaler.max_replicas:
+            yield note_on(workload, replicas=scaler.reset_to, least=scaler.min_replicas, most=scaler.max_replicas)
+
+
+@rule(
+    "drain-pace",
+    Severity.ASSUMPTION,
+    "One drain at a time",
+    "One drain at a time. Without a PodDisruptionBudget, faster ones can stop all pods of {0}.",
+)
+def drain_pace(facts: Facts) -> Iterator[Note]:
+    """The Services that survive an upgrade only because of its pace: no budget holds back the next drain."""
+    unprotected = {
+        full_name(workload)
+        for each in facts.applications
+        for workload in workloads_of(each.as_written)
+        if not any(selects(budget, workload) for budget in each.as_written.pod_disruption_budgets)
+    }
+    for row in facts.services:
+        is_exposed = row.takes_requests and row.broken is None and unprotected.issuperset(row.workloads)
+        if is_exposed and row.survives_with_several_pods("upgrade"):
+            yield Note(objects=(Ref.named(row.name),), origin=Basis.ASSUMED)
+
+
+_REPLACED = (
+    "Workers are replaced[[ by {by}]] with FIRST, {at_a_time} at a time (--set replacement=...)."
+    "[[ A drain is forced after {forced:duration}.]][[ A drain stops after {stopped:duration}.]]"
+    "[[ {any_time} may drain a worker at any time, not only in an upgrade.]]"
+)
+_FIRST = {"all": "all new workers first", "each": "the new worker first", "none": "the old worker first"}
+
+
+@rule(
+    "replacement",
+    Severity.ASSUMPTION,
+    "The way in which workers are replaced",
+    {case: _REPLACED.replace("FIRST", first) for case, first in _FIRST.items()},
+)
+def replacements(facts: Facts) -> Iterator[Note]:
+    """One note for each way that a pool has."""
+    pools = facts.cluster.site.pools.values() if any(each.replaces_nodes for each in facts.events) else ()
+    for how in dict.fromkeys(how for _, how in pools):
+        data = {
+            "by": how.by,
+            "at_a_time": how.nodes_at_a_time,
+            "forced" if how.force_drain else "stopped": how.drain_limit,
+        }
+        yield Note(case=how.new_nodes_first, data={**data, "any_time": how.by * (how.by == "Karpenter")})

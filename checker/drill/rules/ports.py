@@ -1,0 +1,112 @@
+"""Rules on ports and probes. `containerPort` is only informational, so an undeclared port proves nothing."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.plan.selecting import selected, services_by_workload
+from clusterproof.checker.drill.plan.sidecars import probed_sidecars
+from clusterproof.checker.drill.plan.undeclared_ports import (
+    PortGuess,
+    UndeclaredPort,
+    idle_side_ports,
+    undeclared_ports,
+)
+from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.checker.inputs.clusters.workloads import (
+    Workload,
+    full_name,
+    template_of,
+    workloads_of,
+)
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
+
+
+def _undeclared(manifests: objects.Manifests, guess: PortGuess) -> Iterator[tuple[Workload, UndeclaredPort]]:
+    services, index = services_by_workload(manifests), WorkloadIndex(workloads_of(manifests))
+    behind = {id(service): selected(service, index) for service in manifests.services}
+    for workload in workloads_of(manifests):
+        own = services[full_name(workload)]
+        others = [other for service in own for other in behind[id(service)]]
+        yield from ((workload, each) for each in undeclared_ports(own, workload, others) if each.guess is guess)
+
+
+def _declared(workload: Workload) -> tuple[int, ...]:
+    return tuple(port.container_port for each in template_of(workload).spec.containers for port in each.ports)
+
+
+@rule(
+    "wide-selector",
+    Severity.WARNING,
+    "A Service selects the pods of another application",
+    "{0:kind} also selects the pods of {1}, which declare no port {port}[[, only {declared}]]. "
+    "Their share of the requests probably fails all the time.",
+    "Add a label to the selector that {1} does not have.",
+)
+def wide_selectors(facts: Facts) -> Iterator[Note]:
+    """Another workload behind the Service declares the port."""
+    found = _undeclared(facts.manifests, PortGuess.OTHER_APPLICATION)
+    for workload, each in {(id(port.service), id(w)): (w, port) for w, port in found}.values():
+        yield note_on(each.service, Ref.to(workload), port=each.port, declared=_declared(workload))
+
+
+@rule(
+    "other-port",
+    Severity.QUESTION,
+    "A Service leads to a port that its pods do not declare",
+    "{0:kind} leads to port {port}, but {1} declares {declared}. The drill assumes that something listens on {port}.",
+    "If nothing does, not even an injected sidecar, every request fails until you correct the targetPort.",
+)
+def other_ports(facts: Facts) -> Iterator[Note]:
+    """The Service or the declaration is out of date, and nothing says which."""
+    for workload, each in _undeclared(facts.manifests, PortGuess.MISMATCH):
+        yield note_on(
+            each.service, Ref.to(workload), origin=Basis.ASSUMED, port=each.port, declared=_declared(workload)
+        )
+
+
+@rule(
+    "sidecar-probe",
+    Severity.WARNING,
+    "Only a sidecar has a readiness probe",
+    "Only the sidecar {sidecar} of {0} has a readiness probe, so a pod is ready although the application may not be. "
+    "The drill does not count this probe.",
+)
+def sidecar_probes(facts: Facts) -> Iterator[Note]:
+    """A probe matters only behind a Service."""
+    for one in facts.applications:
+        for workload in workloads_of(one.as_written) if one.manifests.services else ():
+            if probed := probed_sidecars(template_of(workload).spec):
+                yield note_on(workload, sidecar=probed[0].name)
+
+
+@rule(
+    "undeclared-port",
+    Severity.ASSUMPTION,
+    "Something listens on an undeclared port",
+    "Something listens on port {port} of {0}, which a probe or a Service asks and no container declares.",
+)
+def assumed_ports(facts: Facts) -> Iterator[Note]:
+    """Other ports of the same workload are declared and used."""
+    asked = [(w, port) for w in workloads_of(facts.manifests) for port in asked_by_probes(template_of(w).spec)]
+    asked += ((workload, each.port) for workload, each in _undeclared(facts.manifests, PortGuess.FURTHER_PORT))
+    for workload, port in {(full_name(w), port): (w, port) for w, port in asked}.values():
+        yield note_on(workload, origin=Basis.ASSUMED, port=port)
+
+
+@rule(
+    "side-port",
+    Severity.UNCHECKED,
+    "ports for metrics",
+    "Port {port} of {0:kind}, because no container has a port named {name}.",
+)
+def side_ports(facts: Facts) -> Iterator[Note]:
+    """Charts leave such a port in the Service when its exporter is switched off."""
+    index = WorkloadIndex(workloads_of(facts.manifests))
+    for service in facts.manifests.services:
+        for idle in idle_side_ports(service, selected(service, index)):
+            yield note_on(service, port=idle.port, name=idle.target_port)

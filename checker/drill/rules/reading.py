@@ -1,0 +1,110 @@
+"""Rules on the text of the input: what Kubernetes drops, and what was written for the drill but has no effect."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from difflib import get_close_matches
+
+from clusterproof.checker.drill.model.notes import Basis, Note, Severity
+from clusterproof.checker.drill.model.references import PART, Ref
+from clusterproof.checker.drill.plan.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
+from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.reports.acceptance import unknown_objects
+from clusterproof.models.kubernetes.api.operators import LEADER
+from clusterproof.models.kubernetes.api.remarks import Flaw
+from clusterproof.models.kubernetes.manifests.errors import one_line
+
+_QUOTED = "{text}"
+"""The reader of manifests words its own warnings, because `check` prints them too."""
+
+
+def _remarks(facts: Facts, flaw: Flaw, origin: Basis = Basis.READ) -> Iterator[Note]:
+    for each in facts.manifests.remarks:
+        if each.flaw is flaw:
+            kind, namespace, name = each.about
+            about = Ref(kind, name, namespace or "default"), Ref(PART, each.part)
+            yield Note(objects=about, source=each.source, data={"text": each.text}, origin=origin)
+
+
+@rule("missing-backend", Severity.MISTAKE, "A route leads to a missing Service or port", _QUOTED)
+def missing_backends(facts: Facts) -> Iterator[Note]:
+    """Ingresses and routes whose requests reach no pod."""
+    yield from _remarks(facts, Flaw.MISSING_PORT)
+    yield from _remarks(facts, Flaw.MISSING_SERVICE, facts.absence)
+
+
+@rule("unknown-field", Severity.MISTAKE, "Kubernetes drops a field", _QUOTED)
+def unknown_fields(facts: Facts) -> Iterator[Note]:
+    """Those that would change the answers come first."""
+    yield from _remarks(facts, Flaw.MISSPELT_FIELD)
+    yield from _remarks(facts, Flaw.UNKNOWN_FIELD)
+
+
+@rule("repeated-field", Severity.MISTAKE, "A field is given twice", _QUOTED)
+def repeated_fields(facts: Facts) -> Iterator[Note]:
+    """Only the last value counts."""
+    return _remarks(facts, Flaw.REPEATED_FIELD)
+
+
+@rule("doubtful-value", Severity.WARNING, "A valid value is probably a mistake", _QUOTED)
+def doubtful_values(facts: Facts) -> Iterator[Note]:
+    """Such as a preStop pause that outlasts the grace period."""
+    return _remarks(facts, Flaw.DOUBTFUL_VALUE)
+
+
+@rule("input", Severity.WARNING, "A part of the input was skipped or completed", _QUOTED)
+def other_warnings(facts: Facts) -> Iterator[Note]:
+    """The warnings of readers and renderers that are not about one field."""
+    recorded = {one_line(str(each)) for each in facts.manifests.remarks}
+    return (Note(data={"text": text}) for text in facts.manifests.warnings if text not in recorded)
+
+
+@rule(
+    "idle-annotation",
+    Severity.MISTAKE,
+    "An annotation of clusterproof has no effect",
+    {
+        "name": "There is no annotation {1}.",
+        "kind": "{1} has no effect on a {kind}.",
+        "pods": "{1} has no effect on pods.",
+    },
+    {
+        "name": "[[Did you mean {meant}?]]",
+        "kind": "It belongs on a {wanted}.",
+        "pods": "Move it to the metadata of the {kind}.",
+    },
+)
+def idle_annotations(facts: Facts) -> Iterator[Note]:
+    """An operator's object hands its annotations on to the workloads that it makes."""
+    makers = {(each.kind, each.metadata.namespace, each.metadata.name) for each in facts.manifests.made.values()}
+    for written, path, key, _ in own_annotations(facts.manifests):
+        data: dict[str, object] = {"kind": written.kind}
+        if key not in KINDS:
+            case, data = "name", {"meant": tuple(get_close_matches(key[:100], KINDS, 1))}
+        elif KINDS[key] and written.kind not in KINDS[key] and (written.key[1:] not in makers or key == LEADER):
+            case, data["wanted"] = "kind", KINDS[key][0] if len(KINDS[key]) == 1 else "workload"
+        elif path == OF_PODS and key not in ALSO_OF_PODS:
+            case = "pods"
+        else:
+            continue
+        yield Note(
+            objects=(Ref.to(written), Ref(PART, key)), source=written.place(f"{path}.{key}"), case=case, data=data
+        )
+
+
+@rule("idle-declaration", Severity.WARNING, "A declared dependency has no effect", _QUOTED)
+def idle_declarations(facts: Facts) -> Iterator[Note]:
+    """It names a Service or a probe that does not exist."""
+    return (Note(data={"text": text}) for text in facts.dependencies.warnings)
+
+
+@rule(
+    "idle-acceptance",
+    Severity.WARNING,
+    "An accepted finding names no object",
+    "Accepted findings name {0}, and there is no such Service or workload.",
+)
+def idle_acceptances(facts: Facts) -> Iterator[Note]:
+    """The object may have been renamed."""
+    known = (*facts.rows, *(str(Ref.to(each)) for each in facts.manifests.written))
+    return (Note(objects=(Ref(PART, name),)) for name in unknown_objects(facts.accepted, known))

@@ -1,0 +1,76 @@
+"""Rules on selectors and autoscalers that do not reach the pods that they are meant for."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.plan.scalers import idle_autoscalers
+from clusterproof.checker.drill.plan.selecting import budgets_without_workload
+from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, placed_pod
+from clusterproof.checker.inputs.clusters.workloads import (
+    replicas_of,
+    workloads_of,
+)
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import constraint_selector
+from clusterproof.models.kubernetes.decisions.selectors import matches, selects_a_leader
+
+
+@rule(
+    "idle-budget",
+    Severity.MISTAKE,
+    "A PodDisruptionBudget protects no pod",
+    {
+        "": "{0:kind} {0:protects|protect} no pod, because no workload in the namespace has the selected labels.",
+        "operator": "Does {0:kind} select pods of an operator? They are not known to have the selected labels.",
+    },
+    "Compare the selector with the labels of the pods.",
+)
+def idle_budgets(facts: Facts) -> Iterator[Note]:
+    """Pods that were not read may have the labels, and an operator may set more labels than its table lists."""
+    with_operators = {each.metadata.namespace for each in facts.manifests.made.values()}
+    for budget in () if facts.coverage.omitted else budgets_without_workload(facts.manifests):
+        if selects_a_leader(budget.selector.match_labels if budget.selector else ()):
+            continue
+        if budget.metadata.namespace in with_operators:
+            yield note_on(budget, case="operator", origin=Basis.ASSUMED)
+        else:
+            yield note_on(budget, origin=facts.absence)
+
+
+@rule(
+    "idle-autoscaler",
+    Severity.MISTAKE,
+    "An autoscaler cannot scale",
+    "{0:kind} cannot scale by load, because a container of {1} requests no CPU.",
+    "Request CPU in every container.",
+)
+def autoscalers_without_requests(facts: Facts) -> Iterator[Note]:
+    """They scale by CPU utilization alone."""
+    return (note_on(autoscaler, Ref.to(workload)) for autoscaler, workload in idle_autoscalers(facts.manifests))
+
+
+@rule(
+    "idle-spread",
+    Severity.WARNING,
+    "A rule that should keep pods apart has no effect",
+    {
+        "podAntiAffinity": "A selector in podAntiAffinity of {0} matches none of the pods here, so it has no effect.",
+        "spread": "A selector in topologySpreadConstraints of {0} matches none of its own pods, so it has no effect.",
+    },
+)
+def idle_spreads(facts: Facts) -> Iterator[Note]:
+    """The workloads with several pods whose anti-affinity or spread selects no pod."""
+    index = WorkloadIndex(workloads_of(facts.manifests))
+    for workload in index.workloads:
+        if (replicas_of(workload) or 0) < 2:
+            continue
+        pod = placed_pod(workload)
+        preferred = (each.pod_affinity_term for each in pod.spec.preferred_pod_anti_affinity)
+        if any(not index.matched_by(workload, term) for term in (*pod.spec.required_pod_anti_affinity, *preferred)):
+            yield note_on(workload, case="podAntiAffinity")
+        selectors = (constraint_selector(each, pod.labels) for each in pod.spec.topology_spread_constraints)
+        if any(not matches(selector, pod.labels) for selector in selectors):
+            yield note_on(workload, case="spread")

@@ -1,0 +1,15 @@
+"""The notes of one rule of the drill, without a simulation."""
+
+from __future__ import annotations
+
+from clusterproof.checker.drill.planning import planned_drill
+from clusterproof.checker.drill.report.notes import joined, sentences
+from clusterproof.checker.drill.rules.table import RULES
+from clusterproof.checker.inputs.targets.request import Request
+
+
+def noted(rule: str, *documents: str, nodes: str = "") -> str:
+    """Return what a rule says about some manifests; empty if it finds nothing."""
+    texts = {"web.yaml": "\n---\n".join(documents), "nodes.yaml": nodes}
+    plan = planned_drill(Request(manifests=("web.yaml",), texts=texts, nodes="nodes.yaml" if nodes else ""))
+    return " ".join(sentences(*group) for group in joined(RULES[rule].notes(plan.facts)))
