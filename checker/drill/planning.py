@@ -151,7 +151,11 @@ def _applications(request: Request, inputs: Inputs, choice: DrillChoice) -> Sequ
     twice = [name if name == ALL else the_object("workload", name, there, where) for name in choice.twice]
     described = request.nodes or request.cluster or "workers" in request.settings
     return applications(
-        inputs.applied[0], only_once=once, nodes=inputs.topology.nodes if described else (), twice=twice
+        inputs.applied[0],
+        only_once=once,
+        nodes=inputs.topology.nodes if described else (),
+        twice=twice,
+        kinds=table_of(choice.kinds),
     )
 
 

@@ -17,7 +17,7 @@ from clusterproof.checker.drill.fixes.application_drill import (
 from clusterproof.checker.drill.fixes.causes import with_remaining_outages
 from clusterproof.checker.drill.fixes.confirmation import confirmed
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
-from clusterproof.checker.drill.fixes.shared_quotas import with_room_for_all
+from clusterproof.checker.drill.fixes.quota_fixes import with_shared_quotas
 from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Severity
@@ -148,9 +148,9 @@ class DrillPlan:
         known = dict(zip(self.cluster.applications, results, strict=True))
         quotas = [quota for each in self.applications for quota in each.as_written.resource_quotas]
         corrected = [with_refused_pods(known.get(each) or self._too_large(each), each) for each in self.applications]
-        drilled = results_with_dependencies(
-            [*self.wrong_selectors, *with_room_for_all(corrected, quotas)], self.dependencies
-        )
+        fixes = with_shared_quotas([one.fixes for one in corrected], quotas)
+        corrected = [attrs.evolve(one, fixes=own) for one, own in zip(corrected, fixes, strict=True)]
+        drilled = results_with_dependencies([*self.wrong_selectors, *corrected], self.dependencies)
         return with_remaining_outages([*map(_excused, with_entry_points(drilled, self.addresses))])
 
     def result(self, results: Sequence[ApplicationResult], found: ClusterResult, runner: Runner) -> DrillResult:

@@ -134,7 +134,7 @@ def test_an_exhausted_pool_is_no_end_of_the_world(check):
 
 def test_after_the_bound_no_loops_are_looked_for(check, monkeypatch):
     """If the bound on seconds leaves no time to search for fair loops, liveness properties are undetermined."""
-    after_the_search = ("searching.answers", "learned.exploration")
+    after_the_search = ("shared.answers", "learned.exploration")
     asks = property(lambda _: sys._getframe(1).f_globals["__name__"].endswith(after_the_search))
     monkeypatch.setattr(Options, "is_late", asks)
     safe, live = check(shop(done_is_done, all_is_done), bounds=Bounds(seconds=600)).properties

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME, make_fix
+from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME, applied
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.plan.grouping import Application
@@ -86,9 +86,12 @@ def application_result(
     fixes = []
     fixed = application
     for name, workload, effects in found:
-        rule, fix = RULES_BY_NAME[name], make_fix(fixed, name, workload)
-        assert fix is not None, "a fix that was tried can be made again"
-        fixed = fixed if fix.question else fix.application
+        rule = RULES_BY_NAME[name]
+        again = applied(fixed, rule, workload)
+        if again is None:  # it was tried on an application of the same shape, but Kubernetes would refuse it here
+            return application_result(application, rows, rows, ())
+        fix = again[0]
+        fixed = fixed if fix.question else again[1]
         endless = any(effect.before.grade is Grade.UNFINISHED or effect.before.was_forced for effect in effects)
         fixes.append(
             ProposedFix(
@@ -97,7 +100,7 @@ def application_result(
                 what_to_do=fix.what_to_do or rule.what_to_do,
                 workload=workload,
                 shown=fix.shown,
-                patches=fix.patches,
+                patches=fix.patches if fix.can_be_written else (),
                 resources=fix.resources,
                 effects=effects,
                 evidence=fix.evidence,

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
-from clusterproof.checker.drill.fixes.rules import FIX_RULES, Reach, make_fix
+from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, Reach, applied
 from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
 from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
@@ -97,8 +97,8 @@ def _drilled(cluster: DrilledCluster, events: Sequence[Event], sampling: Samplin
 def _fixed(application: Application, result: ApplicationResult) -> Application:
     """The application with its fixes."""
     for each in result.fixes:
-        fix = make_fix(application, each.rule, each.workload)
-        application = application if fix is None else fix.application
+        if again := applied(application, RULES_BY_NAME[each.rule], each.workload):
+            application = again[1]
     return application
 
 
@@ -133,7 +133,7 @@ def _suspects(
     """
     adding, moving = (
         {rule.name for rule in FIX_RULES if rule.reach in reaches}
-        for reaches in ({Reach.ROOM}, {Reach.ROOM, Reach.PLACES})
+        for reaches in ({Reach.CAPACITY}, {Reach.CAPACITY, Reach.PLACES})
     )
 
     def chosen(is_suspect: Callable[[int, ProposedFix], bool]) -> dict[int, Sequence[ProposedFix]]:

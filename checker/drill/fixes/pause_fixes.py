@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
-from clusterproof.checker.drill.fixes.fix import changed_template
+from clusterproof.checker.drill.fixes.fix import pod_fix
 from clusterproof.checker.drill.model.events import BY_NAME, Kind
 from clusterproof.checker.drill.model.outcome import Grade
 from clusterproof.checker.drill.model.proposals import MissingPause
@@ -48,7 +48,7 @@ def missing_pauses(cluster: DrilledCluster, drilled: Sequence[ApplicationResult]
         for workload in workloads_of(application.as_written)
         if full_name(workload) in suffering
         and full_name(workload) not in application.makers
-        and (pause := _pause(application, workload, [*_late_senders(application, workload, traffic, senders)], version))
+        and (pause := _pause(workload, [*_late_senders(application, workload, traffic, senders)], version))
     ]
     return sorted(found, key=lambda each: -each.failing_seconds)
 
@@ -78,9 +78,7 @@ def _late_senders(
                     yield _LateSender(service, sender, sender.delay - listens)
 
 
-def _pause(
-    application: Application, workload: Workload, late: Sequence[_LateSender], version: str
-) -> MissingPause | None:
+def _pause(workload: Workload, late: Sequence[_LateSender], version: str) -> MissingPause | None:
     if not late:
         return None
     spec, latest = template_of(workload).spec, max(late, key=lambda each: each.sender.delay)
@@ -100,6 +98,7 @@ def _pause(
         after_pause = max(grace - max((each.pre_stop_sleep_seconds or 0 for each in on_path), default=0), 0)
         written = {"terminationGracePeriodSeconds": max(seconds + after_pause, grace), **written}
         words.append("lengthen the grace period")
+    fix = pod_fix(workload, written)
     return MissingPause(
         workload=full_name(workload),
         source=workload.source,
@@ -108,7 +107,7 @@ def _pause(
         pause_seconds=seconds,
         what_to_do=", and ".join(words),
         shown=written,
-        patches=changed_template(application, workload, spec, written).patches if written and not commands else (),
+        patches=fix.patches if written and fix.can_be_written and not commands else (),
     )
 
 

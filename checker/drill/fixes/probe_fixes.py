@@ -1,4 +1,4 @@
-"""Fixes of readiness probes."""
+"""Fixes of readiness: probes, and the gate that waits for a load balancer."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from itertools import product
 
 import attrs
 
-from clusterproof.checker.drill.fixes.fix import Fix, changed_template
+from clusterproof.checker.drill.fixes.fix import Fix, object_fix, pod_fix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.plan.sidecars import application_containers
@@ -18,6 +18,9 @@ from clusterproof.checker.inputs.clusters.workloads import (
     workloads_of,
 )
 from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.traffic import SENDERS
+from clusterproof.models.kubernetes.explain.catalogue import tcp_probe
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
 
 def _targets(application: Application, workload: Workload) -> Iterator[tuple[objects.Container, int]]:
@@ -44,15 +47,7 @@ def add_readiness_probe(application: Application, workload: Workload) -> Fix | N
     ports = {c.name: port for c, port in reversed(list(_targets(application, workload))) if c.name not in probed}
     if not ports:
         return None
-    spec = template_of(workload).spec
-    containers = tuple(
-        attrs.evolve(c, readiness_probe=objects.Probe(handler="tcpSocket", port=ports[c.name]))
-        if c.name in ports
-        else c
-        for c in spec.containers
-    )
-    written = [{"name": name, "readinessProbe": {"tcpSocket": {"port": port}}} for name, port in ports.items()]
-    found = changed_template(application, workload, attrs.evolve(spec, containers=containers), {"containers": written})
+    found = pod_fix(workload, {"containers": [{"name": name, **tcp_probe(port)} for name, port in ports.items()]})
     as_written = template_of(application.written(workload)).spec.containers
     declared = {port.container_port for container in as_written for port in container.ports}
     files = application.as_written
@@ -61,22 +56,30 @@ def add_readiness_probe(application: Application, workload: Workload) -> Fix | N
     return attrs.evolve(found, question=f"does it listen on port {doubtful[0]}?" if doubtful else "")
 
 
-def ask_earlier(application: Application, workload: Workload) -> Fix | None:
+def ask_earlier(_: Application, workload: Workload) -> Fix | None:
     """Remove the initial delay of late readiness probes, and shorten their period."""
-    spec = template_of(workload).spec
-    late = {c.name: c.readiness_probe for c in spec.containers if c.readiness_probe is not None and _is_late(c)}
-    if not late:
-        return None
-    containers = tuple(
-        attrs.evolve(c, readiness_probe=attrs.evolve(late[c.name], initial_delay_seconds=0, period_seconds=3))
-        if c.name in late
-        else c
-        for c in spec.containers
-    )
-    written = [{"name": name, "readinessProbe": {"initialDelaySeconds": 0, "periodSeconds": 3}} for name in late]
-    return changed_template(application, workload, attrs.evolve(spec, containers=containers), {"containers": written})
+    early = {"readinessProbe": {"initialDelaySeconds": 0, "periodSeconds": 3}}
+    containers = [{"name": each.name, **early} for each in template_of(workload).spec.containers if _is_late(each)]
+    return pod_fix(workload, {"containers": containers}) if containers else None
 
 
 def _is_late(container: objects.Container) -> bool:
     probe = container.readiness_probe
     return probe is not None and probe.initial_delay_seconds + probe.period_seconds > 20
+
+
+def add_readiness_gate(application: Application, workload: Workload) -> Fix | None:
+    """Label the Namespace, so that the AWS controller gives a readiness gate to the pods that are its targets."""
+    services = {name_of(each) for each in application.manifests.services if selects(each, workload)}
+    labels = {
+        each.gate_label: "enabled"
+        for each in application.backends
+        if each.service in services and each.gate == "no" and SENDERS[each.sender].readiness_gate == "by label"
+    }
+    if not labels:
+        return None
+    metadata = {"name": workload.metadata.namespace, "labels": labels}
+    found = object_fix({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata})
+    return attrs.evolve(
+        found, what_to_do=f"label the Namespace with {min(labels)}, so that pods wait for their health check"
+    )

@@ -1,28 +1,25 @@
-"""The catalogue of fixes that may end an outage."""
+"""The table of the fixes that a drill tries, each with the events that it may help with."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from enum import Enum, auto
 
+from clusterproof.checker.drill.fixes.budget_fixes import one_at_a_time, one_budget
 from clusterproof.checker.drill.fixes.fix import Fix
-from clusterproof.checker.drill.fixes.gate_fixes import add_readiness_gate
-from clusterproof.checker.drill.fixes.node_fixes import allow_more_nodes
-from clusterproof.checker.drill.fixes.operator_fixes import more_instances
-from clusterproof.checker.drill.fixes.placement_fixes import (
-    LEAVE_EARLY,
-    TWO_PODS,
+from clusterproof.checker.drill.fixes.node_fixes import LEAVE_EARLY, allow_more_nodes, leave_at_all, leave_early
+from clusterproof.checker.drill.fixes.patching import patched
+from clusterproof.checker.drill.fixes.probe_fixes import add_readiness_gate, add_readiness_probe, ask_earlier
+from clusterproof.checker.drill.fixes.quota_fixes import raise_quota
+from clusterproof.checker.drill.fixes.replica_fixes import TWO_PODS, more_instances, second_pod
+from clusterproof.checker.drill.fixes.rollout_fixes import start_first, start_first_with_probe, stop_first
+from clusterproof.checker.drill.fixes.spread_fixes import (
     keep_apart,
-    leave_at_all,
-    leave_early,
-    one_at_a_time,
-    one_budget,
-    second_pod,
+    leave_out_tainted,
+    share_workers,
+    spread,
+    spread_each_release,
 )
-from clusterproof.checker.drill.fixes.probe_fixes import add_readiness_probe, ask_earlier
-from clusterproof.checker.drill.fixes.quota_fixes import make_room
-from clusterproof.checker.drill.fixes.rollout_fixes import roll, roll_with_probe, stop_first
-from clusterproof.checker.drill.fixes.spread_fixes import leave_out_tainted, share_workers, spread, spread_each_release
 from clusterproof.checker.drill.fixes.start_fixes import keep_in_releases, pull_if_not_present, start_in_parallel
 from clusterproof.checker.drill.fixes.webhook_fixes import leave_out_own_namespace
 from clusterproof.checker.drill.model.events import Kind
@@ -32,6 +29,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
 )
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
 
 class Reach(Enum):
@@ -40,8 +38,8 @@ class Reach(Enum):
     NONE = auto()
     PLACES = auto()
     """Its pods run on other nodes."""
-    ROOM = auto()
-    """It has more pods, for good or during a rollout."""
+    CAPACITY = auto()
+    """It has more pods, permanently or during a rollout."""
 
 
 @frozen(kw_only=True, eq=False)
@@ -56,7 +54,7 @@ class FixRule:
     helps: frozenset[Kind]
     """The kinds of events that it may help with."""
     make: Callable[[Application, Workload], Fix | None]
-    """Applies it to one workload. Returns None if there is nothing to change."""
+    """Makes its patches for one workload. Returns None if there is nothing to change."""
     cause_if_endless: str = ""
     """Replaces `cause` if the event itself does not end."""
     finds_places: bool = False
@@ -108,28 +106,28 @@ FIX_RULES: Sequence[FixRule] = (
     ),
     FixRule(
         name="rolling-update",
-        reach=Reach.ROOM,
+        reach=Reach.CAPACITY,
         cause="A rollout stops old pods before new ones are ready",
         what_to_do="start the new pod first",
         helps=frozenset({Kind.BAD_RELEASE, Kind.ROLLOUT}),
-        make=roll(1, 0),
+        make=start_first,
     ),
     FixRule(
         name="rolling-update-with-probe",
-        reach=Reach.ROOM,
+        reach=Reach.CAPACITY,
         cause="A rollout stops old pods before new ones answer",
         what_to_do="start the new pod first, and wait until it listens",
         helps=frozenset({Kind.BAD_RELEASE, Kind.ROLLOUT}),
-        make=roll_with_probe,
+        make=start_first_with_probe,
     ),
     FixRule(
         name="quota",
-        reach=Reach.ROOM,
-        cause="A ResourceQuota has no room for a second pod, not even while the first one is stopping or lost",
-        cause_if_endless="A rollout never ends, because a ResourceQuota has no room for the new pod beside the old one",
-        what_to_do="make room for one more pod",
+        reach=Reach.CAPACITY,
+        cause="A ResourceQuota refuses a second pod, even while the first one is stopping or lost",
+        cause_if_endless="A rollout never ends, because a ResourceQuota refuses the new pod beside the old one",
+        what_to_do="raise it for one more pod",
         helps=frozenset({Kind.ROLLOUT, Kind.WORKER_LOSS, Kind.ZONE_LOSS}),
-        make=make_room,
+        make=raise_quota,
     ),
     FixRule(
         name="no-surge",
@@ -141,7 +139,7 @@ FIX_RULES: Sequence[FixRule] = (
     ),
     FixRule(
         name="share-workers",
-        reach=Reach.ROOM,
+        reach=Reach.CAPACITY,
         cause="Pods that never share a worker need more workers than there are",
         what_to_do="replace the required podAntiAffinity by an even spread, or add workers",
         helps=frozenset({Kind.ROLLOUT, *_NODES}),
@@ -149,7 +147,7 @@ FIX_RULES: Sequence[FixRule] = (
     ),
     FixRule(
         name="nodes-that-count",
-        reach=Reach.ROOM,
+        reach=Reach.CAPACITY,
         cause="Pods wait for a worker that is cordoned or lost, because a spread constraint counts it as empty",
         what_to_do="add nodeTaintsPolicy: Honor, so that only workers that accept the pods count",
         helps=_NODES,
@@ -173,7 +171,7 @@ FIX_RULES: Sequence[FixRule] = (
     ),
     FixRule(
         name="second-pod",
-        reach=Reach.ROOM,
+        reach=Reach.CAPACITY,
         cause="One pod",
         cause_if_endless="One pod, which a PodDisruptionBudget does not let go",
         what_to_do=TWO_PODS,
@@ -182,7 +180,7 @@ FIX_RULES: Sequence[FixRule] = (
     ),
     FixRule(
         name="more-instances",
-        reach=Reach.ROOM,
+        reach=Reach.CAPACITY,
         cause="One pod of an operator",
         cause_if_endless="One pod of an operator, whose budget does not let it go",
         what_to_do="let the operator run a second instance",
@@ -249,7 +247,7 @@ FIX_RULES: Sequence[FixRule] = (
     FixRule(
         name="leave-lost-nodes",
         reach=Reach.PLACES,
-        cause="Pods tolerate lost workers for good, so that they are never replaced",
+        cause="Pods tolerate lost workers permanently, so that they are never replaced",
         what_to_do=LEAVE_EARLY,
         helps=frozenset({Kind.WORKER_LOSS, Kind.ZONE_LOSS}),
         make=leave_at_all,
@@ -267,6 +265,14 @@ FIX_RULES: Sequence[FixRule] = (
 RULES_BY_NAME: Mapping[str, FixRule] = {rule.name: rule for rule in FIX_RULES}
 
 
-def make_fix(application: Application, rule: str, workload: str) -> Fix | None:
-    """Make a fix from the names of its rule and its workload. Return None if there is nothing to change."""
-    return RULES_BY_NAME[rule].make(application, application.workload(workload))
+def applied(application: Application, rule: FixRule, name: str) -> tuple[Fix, Application] | None:
+    """Make a fix for the workload with a full name, and apply it. Return None if there is nothing to change.
+
+    A fix that the API server would refuse counts as none.
+    """
+    workload = application.workload(name)
+    fix = rule.make(application, workload)
+    try:
+        return fix and (fix, patched(application, workload, fix))
+    except ManifestError:
+        return None

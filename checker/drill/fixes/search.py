@@ -8,16 +8,11 @@ from functools import cache
 import attrs
 
 from clusterproof.checker.drill.fixes.fix import Fix
-from clusterproof.checker.drill.fixes.node_fixes import allow_more_nodes
-from clusterproof.checker.drill.fixes.placement_fixes import leave_early
-from clusterproof.checker.drill.fixes.probe_fixes import add_readiness_probe
-from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule
-from clusterproof.checker.drill.fixes.webhook_fixes import leave_out_own_namespace
+from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule, applied
 from clusterproof.checker.drill.model.events import EVENTS, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.drill.plan.second_pods import may_run_twice
 from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.data_classes import frozen
 
@@ -71,7 +66,7 @@ def find_fixes(
                     effects = result[0]
                     found.append(FoundFix(rule=rule, workload=workload, fix=trial.fix, effects=effects))
                     if not trial.fix.question:
-                        application, rows = trial.fix.application, result[1]
+                        application, rows = trial.application, result[1]
                         tried.cache_clear()
     return found, rows
 
@@ -84,10 +79,8 @@ def _repeats_question(fix: Fix, effects: Sequence[Effect], found: Sequence[Found
 
 def applicable_fixes_key(application: Application) -> object:
     """A key that is equal if the same fixes apply to applications of one shape. It covers what the shape omits."""
-    rules = (add_readiness_probe, allow_more_nodes, leave_early, leave_out_own_namespace)
-    fixes = (make(application, each) for each in application.workloads for make in rules)
-    twice = (may_run_twice(application, each).answer for each in application.workloads)
-    return *twice, *(fix and fix.question for fix in fixes)
+    fixes = (rule.make(application, each) for each in application.workloads for rule in FIX_RULES)
+    return tuple(fix and (bool(fix.question), len(fix.patches)) for fix in fixes)
 
 
 @frozen(eq=False)
@@ -96,6 +89,8 @@ class _Trial:
 
     rule: FixRule
     fix: Fix
+    application: Application
+    """The application with the fix."""
     events: Sequence[Event]
     rows: tuple[ServiceResult, ...]
 
@@ -110,8 +105,8 @@ def _try_fix(
         wrong |= {name for name, outcome in outcomes if outcome.lacks_pods}
     targeted = [event for event in EVENTS if event.name in wrong and event.kinds & rule.helps]
     is_its_kind = rule.is_for_operators == (workload in application.makers)
-    fix = rule.make(application, application.workload(workload)) if targeted and is_its_kind else None
-    return None if fix is None else _Trial(rule, fix, targeted, drill(fix.application, targeted))
+    found = applied(application, rule, workload) if targeted and is_its_kind else None
+    return None if found is None else _Trial(rule, *found, targeted, drill(found[1], targeted))
 
 
 def _evaluate(
@@ -137,7 +132,7 @@ def _evaluate(
             return None
         return tuple(each for each in first_effects if helps(each)), trial.rows
     others = [event for event in EVENTS if event not in trial.events and event.name in rows[0].outcomes]
-    everything = _joined(trial.rows, drill(trial.fix.application, others))
+    everything = _joined(trial.rows, drill(trial.application, others))
     effects = effects_between(rows, everything)
     if any(map(loses_answer, effects)):
         return None

@@ -11,6 +11,7 @@ from attrs import Factory
 
 from clusterproof.checker.drill.model.script import Scaler
 from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
+from clusterproof.checker.drill.plan.documents import Documents
 from clusterproof.checker.drill.plan.leaders import failover_seconds
 from clusterproof.checker.drill.plan.load_generators import is_load_generator
 from clusterproof.checker.drill.plan.quorums import quorum_of
@@ -40,6 +41,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.traffic import Backend
+from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table, table_of
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
 from clusterproof.models.kubernetes.state.names import qualified
@@ -68,6 +70,10 @@ class Application:
     """The namespaces of the cluster that have several applications."""
     budget_names: frozenset[str] = frozenset()
     """The names of all PodDisruptionBudgets of the cluster, with their namespaces."""
+    job_labels: Mapping[str, Sequence[Mapping[str, str]]] = Factory(dict)
+    """The labels of the pods of each Job and CronJob of the cluster, by namespace."""
+    documents: Documents = Factory(Documents)
+    """The objects of the cluster, with the patches of the fixes that were applied to this application."""
 
     @property
     def backends(self) -> tuple[Backend, ...]:
@@ -106,6 +112,7 @@ def applications(
     only_once: Collection[str] = (),
     nodes: Sequence[objects.NodeSpec] = (),
     twice: Collection[str] = (),
+    kinds: Table | None = None,
 ) -> list[Application]:
     """Group the workloads of manifests into applications, in their order.
 
@@ -114,9 +121,10 @@ def applications(
     only_once: the full names of the workloads that must not get a second pod.
     nodes: see `Application.nodes`.
     twice: the full names of the workloads that may get a second pod.
+    kinds: the operator kinds with which the manifests were read; default: the built-in ones.
     """
     scaled = scalers(manifests)
-    written = with_limit_ranges(_with_min_replicas(manifests, scaled), ranges_of([manifests]))
+    written = with_limit_ranges(with_min_replicas(manifests, scaled), ranges_of([manifests]))
     served = services_by_workload(written)
     running = [each for each in workloads_of(written) if replicas_of(each) != 0 and _runs_permanently(each)]
     index = WorkloadIndex(each for each in running if served[full_name(each)] or not is_load_generator(each))
@@ -137,7 +145,9 @@ def applications(
     shared = frozenset(name for name, count in users.items() if count > 1)
     taken = frozenset(map(name_of, written.pod_disruption_budgets))
     plain = (cluster.application(*group) for group in groups.values())
-    named = (attrs.evolve(each, shared_namespaces=shared, budget_names=taken) for each in plain)
+    jobs, documents = job_labels(manifests), Documents.of(manifests, kinds or table_of())
+    known = (attrs.evolve(each, job_labels=jobs, documents=documents) for each in plain)
+    named = (attrs.evolve(each, shared_namespaces=shared, budget_names=taken) for each in known)
     return [attrs.evolve(each, makers=makers, scalers=scaled, only_once=once, may_run_twice=allowed) for each in named]
 
 
@@ -199,7 +209,7 @@ def _groups(index: WorkloadIndex, selected_together: Iterable[Sequence[Workload]
     return {name: group[0] for name, group in together.items()}
 
 
-def _with_min_replicas(manifests: objects.Manifests, scaled: Mapping[str, Scaler]) -> objects.Manifests:
+def with_min_replicas(manifests: objects.Manifests, scaled: Mapping[str, Scaler]) -> objects.Manifests:
     """Set each scaled workload to the minimum of its scaler, but to at least one pod if a Service selects it."""
     services = services_by_workload(manifests)
 
@@ -214,6 +224,14 @@ def _with_min_replicas(manifests: objects.Manifests, scaled: Mapping[str, Scaler
 
     smaller: dict[str, Any] = {field: tuple(map(sized, getattr(manifests, field))) for field in FIELDS}
     return attrs.evolve(manifests, autoscalers=(), **smaller)
+
+
+def job_labels(manifests: objects.Manifests) -> dict[str, list[Mapping[str, str]]]:
+    """The labels of the pods of each Job and CronJob, by namespace."""
+    found: dict[str, list[Mapping[str, str]]] = {}
+    for job in (*manifests.jobs, *(each.job for each in manifests.cron_jobs)):
+        found.setdefault(job.metadata.namespace, []).append(job.template.labels)
+    return found
 
 
 def _runs_permanently(workload: Workload) -> bool:

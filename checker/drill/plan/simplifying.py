@@ -55,6 +55,7 @@ class Simplifier:
             required_objects=(),
             not_modelled=(),
             has_empty_dir=False,
+            has_host_path=False,
             termination_grace_period_seconds=_simple_grace(template.spec),
             **changes,
         )

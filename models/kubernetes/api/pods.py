@@ -116,6 +116,7 @@ class PodSpec:
     preemption_policy: str = "PreemptLowerPriority"
     host_network: bool = False
     config_map_volumes: tuple[str, ...] = ()
+    has_host_path: bool = field(default=False, eq=False, repr=False)
     has_empty_dir: bool = False
     requests: Mapping[str, int] = Factory(dict)
     """The pod-level requests, which replace those of its containers."""

@@ -120,6 +120,15 @@ def load_document_texts(
     return loader.manifests()
 
 
+def load_resources(resources: Iterable[Resource], custom: Readers, operator_kinds: Table) -> Manifests:
+    """The objects of documents that were accepted before, such as patched ones, with what their operators make."""
+    loader = _Loader(custom, "")
+    for resource in resources:
+        loader.add(resource)
+    loader.add_generated(operator_kinds)
+    return loader.manifests()
+
+
 @define
 class _Loader:
     custom: Readers

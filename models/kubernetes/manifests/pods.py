@@ -124,6 +124,7 @@ def read_pod_spec(spec: Fields, made_claims: Collection[str] = ()) -> PodSpec:
         host_network=host_network,
         config_map_volumes=volumes.config_maps,
         has_empty_dir=volumes.has_empty_dir,
+        has_host_path=volumes.has_host_path,
         claims=volumes.claims,
         requests=_read_requests(spec, containers),
         limits=read_resources(spec)[1],

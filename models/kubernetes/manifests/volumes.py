@@ -51,11 +51,12 @@ _EXCLUSIVE = ("configMap", "persistentVolumeClaim", "projected", *(each for each
 
 @frozen
 class Volumes:
-    """The ConfigMaps and claims that must exist before the pod's containers start, and whether it has an emptyDir."""
+    """The ConfigMaps and claims that must exist before the pod's containers start, and the kinds of local data."""
 
     config_maps: tuple[str, ...]
     claims: tuple[str, ...]
     has_empty_dir: bool
+    has_host_path: bool
 
 
 def volumes_of(spec: Fields, made_claims: Collection[str]) -> list[Fields]:
@@ -84,7 +85,8 @@ def read_volumes(spec: Fields, made_claims: Collection[str]) -> Volumes:
             claim.ignore("readOnly")
             claim.close()
         volume.close(VOLUME_SOURCES)
-    return Volumes(tuple(dict.fromkeys(config_maps)), tuple(dict.fromkeys(claims)), has_empty_dir)
+    has_host_path = any(volume.has("hostPath") for volume in volumes)
+    return Volumes(tuple(dict.fromkeys(config_maps)), tuple(dict.fromkeys(claims)), has_empty_dir, has_host_path)
 
 
 def _read_config_map_source(volume: Fields) -> list[str]:

@@ -6,7 +6,8 @@ from typing import Any
 
 from support.kubernetes.drills import drilled
 
-from clusterproof.checker.drill.fixes.placement_fixes import leave_early, second_pod
+from clusterproof.checker.drill.fixes.node_fixes import leave_early
+from clusterproof.checker.drill.fixes.replica_fixes import second_pod
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
 from clusterproof.checker.drill.plan.grouping import Application, applications
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
@@ -68,7 +69,7 @@ def test_patches_contain_no_lists():
     )
     assert early is not None
     assert early.shown["tolerations"]
-    assert early.patches == ()
+    assert not early.can_be_written
 
 
 def test_what_is_no_workload_of_its_own():

@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import json
+import shutil
+import subprocess
+from pathlib import Path
 from typing import Any
 
 import attrs
@@ -10,10 +13,11 @@ import pytest
 import yaml
 from support.kubernetes.drills import drilled
 
-from clusterproof.checker.drill.fixes.rules import FIX_RULES
+from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, applied
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.shape import shape_of
+from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
@@ -192,35 +196,20 @@ spec:
 """One of several Deployments behind the same Service."""
 
 
-def merged(written: Any, patch: Any) -> Any:
-    """Return a document with a strategic merge patch: containers are merged by name, other lists replaced."""
-    if isinstance(patch, dict) and isinstance(written, dict):
-        both = {key: merged(written[key], patch[key]) if key in written else patch[key] for key in patch}
-        return {key: value for key, value in {**written, **both}.items() if value is not None}
-    if isinstance(patch, list) and patch and all("containerPort" not in each and "name" in each for each in patch):
-        changes = {each["name"]: each for each in patch}
-        return [merged(each, changes.get(each["name"], {})) for each in written]
-    return patch
-
-
-def _key(document: Any) -> tuple[str, str]:
-    return document["kind"], document["metadata"]["name"]
-
-
+@pytest.mark.skipif(not shutil.which("kustomize"), reason="needs kustomize")
 @pytest.mark.parametrize("name", HELPED)
-def test_yaml_says_what_was_tried(name: str) -> None:
-    """Applying the YAML of a proposed change gives exactly the manifests that were drilled."""
+def test_kustomize_makes_what_was_tried(name: str, tmp_path: Path) -> None:
+    """The real kustomize turns the manifests and the patches of a fix into the application that was drilled."""
     text = HELPED[name][0]
     [application] = applications(load_document_texts([("web.yaml", text)], None))
-    change = next(each for each in FIX_RULES if each.name == name).make(application, application.workloads[0])
-    documents = {_key(document): document for document in yaml.safe_load_all(text)}
-    for patch in (*change.patches, *change.resources):
-        written = documents.pop(_key(patch), {})
-        if patch.get("$patch") != "delete":
-            documents[_key(patch)] = merged(written, patch)
-    [patched] = applications(load_document_texts([("web.yaml", yaml.safe_dump_all(documents.values()))], None))
+    fix, tried = applied(application, RULES_BY_NAME[name], full_name(application.workloads[0]))
+    patches = [{"patch": json.dumps(each)} for each in fix.patches]
+    (tmp_path / "web.yaml").write_text("\n---\n".join([text, *map(json.dumps, fix.resources)]))
+    (tmp_path / "kustomization.yaml").write_text(json.dumps({"resources": ["web.yaml"], "patches": patches}))
 
-    assert shape_of(patched) == shape_of(change.application)
+    built = subprocess.check_output(["kustomize", "build", tmp_path], text=True)
+
+    assert shape_of(*applications(load_document_texts([("web.yaml", built)], None))) == shape_of(tried)
 
 
 def test_every_kind_of_change_is_tried() -> None:
@@ -312,6 +301,27 @@ def test_a_budget_that_lets_no_pod_go_is_no_quorum(budget: str, what_to_do: str)
     assert [effect.event for effect in found["budget"].effects] == ["upgrade"]
 
 
+JOB = """
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: migrate}
+spec: {template: {metadata: {labels: {app: web}}, spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}}
+"""
+
+
+@pytest.mark.parametrize("budget", ["", "minAvailable: 2", "maxUnavailable: 1"])
+def test_a_budget_leaves_out_the_pods_of_jobs(budget: str) -> None:
+    """A budget with maxUnavailable that selects the finished pod of a Job would allow no eviction at all."""
+    [application] = applications(load_document_texts([("web.yaml", web(budget=budget) + JOB)], None))
+
+    _, tried = applied(application, RULES_BY_NAME["budget"], "Deployment/web")
+
+    [new] = tried.manifests.pod_disruption_budgets
+    assert (new.min_available, new.max_unavailable) == (None, 1)
+    assert [(each.key, each.operator) for each in new.selector.match_expressions] == [("job-name", "DoesNotExist")]
+
+
 def test_no_probe_for_udp() -> None:
     """No TCP probe is proposed for a UDP port, because it would never succeed."""
     text = web(probe="").replace("containerPort: 80", "containerPort: 80, protocol: UDP")
@@ -394,7 +404,7 @@ def test_a_second_pod_in_a_full_quota() -> None:
     found = fixes_for(web(1) + FULL_QUOTA, ("rollout", "worker-lost"), 2)
 
     assert [patch["spec"] for patch in found["second-pod"].patches] == [{"replicas": 2}, {"hard": {"pods": 3}}]
-    assert found["second-pod"].what_to_do.endswith("and make room for it in ResourceQuota/team (pods: 3)")
+    assert found["second-pod"].what_to_do.endswith("and raise ResourceQuota/team for it")
 
 
 def test_a_quota_that_refuses_pods() -> None:

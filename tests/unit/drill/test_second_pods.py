@@ -6,9 +6,11 @@ import pytest
 import yaml
 from support.kubernetes.notes import noted
 
-from clusterproof.checker.drill.fixes.placement_fixes import leave_at_all, leave_early, one_at_a_time, second_pod
+from clusterproof.checker.drill.fixes.budget_fixes import one_at_a_time
+from clusterproof.checker.drill.fixes.node_fixes import leave_at_all, leave_early
 from clusterproof.checker.drill.fixes.probe_fixes import add_readiness_probe
-from clusterproof.checker.drill.fixes.rollout_fixes import roll
+from clusterproof.checker.drill.fixes.replica_fixes import second_pod
+from clusterproof.checker.drill.fixes.rollout_fixes import start_first
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.second_pods import Twice, may_run_twice
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
@@ -85,7 +87,7 @@ def test_evidence_for_a_second_pod(container, more, expected) -> None:
 
 def test_changes_that_can_do_harm_are_questions() -> None:
     """Ending Recreate, letting the only pod go, and evicting a pod with its data need the user's answer."""
-    assert roll(1, 0)(*application({"image": "own:1"}, replicas=2, strategy={"type": "Recreate"})).question
+    assert start_first(*application({"image": "own:1"}, replicas=2, strategy={"type": "Recreate"})).question
     assert one_at_a_time(*application({"image": "redis:7"}, others=(SERVICE, BUDGET))).question
     assert leave_early(*application({"image": "redis:7"})).question
     assert not leave_early(*application({"image": "own:1"})).question

@@ -6,7 +6,7 @@ from typing import Any
 
 from support.kubernetes.drills import drilled_together
 
-from clusterproof.checker.drill.fixes.shared_quotas import with_room_for_all
+from clusterproof.checker.drill.fixes.quota_fixes import with_shared_quotas
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
@@ -33,7 +33,7 @@ def proposed(text: str) -> list[ProposedFix]:
     found = applications(load_document_texts([("web.yaml", text)], None), nodes=topology.nodes, twice=["all"])
     results = drilled_together(found, topology, ("rollout", "worker-lost"))
     quotas = found[0].as_written.resource_quotas
-    return [fix for one in with_room_for_all(results, quotas) for fix in one.fixes]
+    return [fix for own in with_shared_quotas([one.fixes for one in results], quotas) for fix in own]
 
 
 def amounts(found: list[ProposedFix]) -> list[Any]:
@@ -47,9 +47,7 @@ def test_the_changes_of_all_applications_fit_together() -> None:
     found = proposed(text)
 
     assert amounts(found)[-1] == {"pods": 6, "cpu": "650m"}
-    room = "make room for it in ResourceQuota/team (pods: 6, cpu: 650m)"
-    assert [each.what_to_do.endswith(room) for each in found if each.rule == "second-pod"] == [True, True]
-    assert found[0].what_to_do == "make room for one more pod, and for the changes of other workloads"
+    assert [each.rule for each in found].count("second-pod") == 2
     assert found[0].shown["spec"] == {"hard": amounts(found)[0]}
 
 

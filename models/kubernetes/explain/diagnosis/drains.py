@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
-from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import changes_for_drains
+from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import changes_for_drains, one_at_a_time
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import change, listed
 from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import BudgetId, NodeId, PodId
@@ -69,8 +69,8 @@ def _blocked(c: Cluster, n: NodeId, pods: Sequence[PodId], b: BudgetId) -> Diagn
     if budget.desired_healthy < budget.expected_pods:
         text = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
     elif manifest.min_available is not None:
-        text = f"replace minAvailable: {manifest.min_available} by maxUnavailable: 1"
+        text = f"replace minAvailable: {manifest.min_available} by {one_at_a_time(c, manifest.selector)}"
     else:
-        text = "set maxUnavailable: 1"
+        text = f"set {one_at_a_time(c, manifest.selector)}"
     first = change(manifest.source, name, text)
     return Diagnosis(happened=(happened,), change=(first, *changes_for_drains(c, pods)))

@@ -6,14 +6,13 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import count
 from math import ceil
 
-from clusterproof.models.kubernetes.api import PodSpec, Service
+from clusterproof.models.kubernetes.api import LabelSelector, PodSpec, Service
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
-from clusterproof.models.kubernetes.decisions.percent import max_surge, max_unavailable
+from clusterproof.models.kubernetes.decisions.percent import max_unavailable
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
-from clusterproof.models.kubernetes.explain.diagnosis.spreading import spread_over_workers
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import Workload, change, setting, workload_of
-from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
+from clusterproof.models.kubernetes.explain import catalogue
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import Workload, change, inline, setting, workload_of
 from clusterproof.models.kubernetes.setup.constants.sets import POD_NAME
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId
@@ -74,7 +73,7 @@ def _parts(c: Cluster, service: Service, workload: Workload, own: Sequence[PodId
         yield "use a volume with accessModes: [ReadWriteMany]"
     yield from together
     if drained:
-        yield from _budget(c, own)
+        yield from _budget(c, workload, own)
     if not (lost or crashed) and not any(container.readiness_probe for container in spec.containers):
         yield _probe(service)
 
@@ -140,8 +139,9 @@ def _apart(c: Cluster, workload: Workload, spec: PodSpec) -> Iterator[str]:
             workload.pod_spec, "let several workers run its pods (nodeSelector and affinity.nodeAffinity in {field})"
         )
     if not _is_spread(spec):
-        constraint = spread_over_workers(workload.selector)
-        yield setting(workload.pod_spec, f"spread the pods over the workers: in {{field}}, add {constraint}")
+        yield setting(
+            workload.pod_spec, f"spread the pods over the workers: in {{field}}, add {workload.even_spread()}"
+        )
 
 
 def _is_spread(spec: PodSpec) -> bool:
@@ -149,13 +149,19 @@ def _is_spread(spec: PodSpec) -> bool:
     return HOSTNAME in keys or HOSTNAME in [each.topology_key for each in spec.required_pod_anti_affinity]
 
 
-def _budget(c: Cluster, own: Sequence[PodId]) -> Iterator[str]:
+def _budget(c: Cluster, workload: Workload, own: Sequence[PodId]) -> Iterator[str]:
     """A PodDisruptionBudget that allows one eviction at a time, unless one exists."""
     budgets = {b for p in own for b in c.scope.budgets_of_pod.get(p, ())}
     if not budgets:
-        yield "add a PodDisruptionBudget with maxUnavailable: 1 for these pods"
+        yield f"add a PodDisruptionBudget with {one_at_a_time(c, workload.selector)} for these pods"
     elif len(own) > 1 and not any(c.budgets[b].desired_healthy for b in budgets):
-        yield f"set maxUnavailable: 1 in PodDisruptionBudget/{min(budgets)}"
+        yield f"set {one_at_a_time(c, c.scope.budgets[min(budgets)].selector)} in PodDisruptionBudget/{min(budgets)}"
+
+
+def one_at_a_time(c: Cluster, selector: LabelSelector | None) -> str:
+    """The fields with which a budget that has this selector lets one pod go at a time, for a sentence."""
+    jobs = [job.template.labels for job in c.scope.jobs.values()]
+    return inline(catalogue.one_at_a_time(selector, jobs, is_new=False))
 
 
 def _probe(service: Service) -> str:
@@ -163,7 +169,7 @@ def _probe(service: Service) -> str:
     for port in service.ports:
         if port.protocol == "TCP":
             target = port.port if port.target_port is None else port.target_port
-            return f"add readinessProbe: {yaml_line({'tcpSocket': {'port': target}})} to its container"
+            return f"add {inline(catalogue.tcp_probe(target))} to its container"
     return "add a readinessProbe"
 
 
@@ -176,5 +182,4 @@ def _smooth_rollout(c: Cluster, d: DeploymentId) -> Iterator[str]:
         )
     fields = (written.strategy, written.replicas, written.max_surge, written.max_unavailable)
     if written.strategy == "RollingUpdate" and max_unavailable(*fields):
-        surge = "" if max_surge(*fields) else "maxSurge: 1 and "
-        yield setting("spec.strategy.rollingUpdate", f"set {surge}maxUnavailable: 0 in {{field}}")
+        yield setting("spec.strategy.rollingUpdate", f"set {inline(catalogue.start_first())} in {{field}}")

@@ -8,11 +8,10 @@ from typing import Any
 import attrs
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import LabelSelector, PodSpec, Toleration
+from clusterproof.models.kubernetes.api import LabelSelector, PodSpec, Toleration, TopologySpreadConstraint
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions.scheduler import find_nodes_that_fit
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.explain.diagnosis.spreading import even_spread
 
 Change = Callable[[PodSpec, LabelSelector], PodSpec]
 """A function that changes a pod spec, given the selector of the pod's workload."""
@@ -64,7 +63,14 @@ def _evenly(spec: PodSpec, selector: LabelSelector) -> PodSpec:
         term.topology_key != HOSTNAME or term.label_selector != selector for term in spec.required_pod_anti_affinity
     ):
         return spec
-    constraints = (*spec.topology_spread_constraints, even_spread(HOSTNAME, selector))
+    even = TopologySpreadConstraint(
+        max_skew=1,
+        topology_key=HOSTNAME,
+        when_unsatisfiable="DoNotSchedule",
+        label_selector=selector,
+        node_taints_policy="Honor",
+    )
+    constraints = (*spec.topology_spread_constraints, even)
     return attrs.evolve(spec, required_pod_anti_affinity=(), topology_spread_constraints=constraints)
 
 

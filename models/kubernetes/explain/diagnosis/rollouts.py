@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from clusterproof.models.kubernetes.decisions.percent import max_surge
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import Workload, change, setting
+from clusterproof.models.kubernetes.explain.catalogue import stop_first
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import Workload, change, inline, setting
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId
 from clusterproof.system import Diagnosis
 
-STOP_FIRST = setting("spec.strategy.rollingUpdate", "set maxSurge: 0 and maxUnavailable: 1 in {field}")
+STOP_FIRST = setting("spec.strategy.rollingUpdate", f"set {inline(stop_first())} in {{field}}")
 """The change that stops an old pod before each new one is created."""
 
 

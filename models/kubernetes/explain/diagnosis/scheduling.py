@@ -23,7 +23,6 @@ from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import STOP_FIRST, could_stop_first
-from clusterproof.models.kubernetes.explain.diagnosis.spreading import spread_over_workers
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import Workload, listed, setting, workload_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
@@ -86,7 +85,7 @@ def _changes(
         texts = special or [fix.text if fix else "change {field}"]
         names = {
             "field": f"{workload.pod_spec}.{_rule_for_nodes(pod.spec) if field.startswith('nodeSelector') else field}",
-            "constraint": spread_over_workers(workload.selector),
+            "constraint": workload.even_spread(),
             "labels": ",".join(f"{key}={value}" for key, value in pod.spec.node_selector.items()) or "what it asks for",
             "toleration": _toleration(pod, nodes),
             "softly": "remove minDomains and set" if _has_minimum(pod.spec) else "set",

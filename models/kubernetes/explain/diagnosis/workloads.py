@@ -6,6 +6,9 @@ from collections.abc import Iterable
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import LabelSelector, Source
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
+from clusterproof.models.kubernetes.explain.catalogue import Yaml, even_spread
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, OwnerId, PodId, StatefulSetId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.workload_scopes import ControllerRevisionScope, JobScope, ReplicaSetScope
@@ -26,6 +29,19 @@ class Workload:
     def change(self, *parts: str) -> SuggestedChange:
         """A change to this object."""
         return change(self.source, self.name, *parts)
+
+    def even_spread(self) -> str:
+        """The field of its pod spec that spreads its pods over the workers, for a sentence."""
+        return inline(even_spread(HOSTNAME, self.selector, is_deployment=self.name.startswith("Deployment/")))
+
+
+def inline(fields: Yaml) -> str:
+    """Fields of a patch, for a sentence.
+
+    >>> inline({"maxSurge": 1, "selector": {"matchLabels": {"app": "web"}}})
+    'maxSurge: 1 and selector: {matchLabels: {app: web}}'
+    """
+    return listed(yaml_line({name: value})[1:-1] for name, value in fields.items())
 
 
 def change(source: Source, name: str, *parts: str) -> SuggestedChange:

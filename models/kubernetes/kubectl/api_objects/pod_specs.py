@@ -31,7 +31,7 @@ def pod_spec(spec: PodSpec, node: str | None = None) -> dict[str, Any]:
         nodeSelector=dict(spec.node_selector),
         affinity=_affinity(spec),
         topologySpreadConstraints=[spread_constraint(each) for each in spec.topology_spread_constraints],
-        tolerations=[_toleration(each) for each in spec.tolerations],
+        tolerations=[toleration(each) for each in spec.tolerations],
         priorityClassName=spec.priority_class_name or None,
         priority=spec.priority or None,
         preemptionPolicy=spec.preemption_policy if spec.preemption_policy != "PreemptLowerPriority" else None,
@@ -98,7 +98,8 @@ def spread_constraint(each: TopologySpreadConstraint) -> dict[str, Any]:
     )
 
 
-def _toleration(each: Toleration) -> dict[str, Any]:
+def toleration(each: Toleration) -> dict[str, Any]:
+    """A toleration."""
     return given(
         key=each.key,
         operator=each.operator,

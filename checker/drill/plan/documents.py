@@ -1,0 +1,93 @@
+"""The objects of a cluster as they are written, so that a fix can be tried by reading them again with its patches."""
+
+from __future__ import annotations
+
+from collections import ChainMap
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+import attrs
+from attrs import Factory
+
+from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Manifests, Source
+from clusterproof.models.kubernetes.explain.catalogue import Yaml
+from clusterproof.models.kubernetes.manifests.load import load_resources
+from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
+from clusterproof.models.kubernetes.manifests.resources import Resource, value_of
+
+Key = tuple[str, str, str, str]
+"""The group, kind, namespace and name of an object. An object in no namespace counts as one in `default`."""
+
+MERGE_KEYS = {
+    "containers": ("name",),
+    "initContainers": ("name",),
+    "webhooks": ("name",),
+    "topologySpreadConstraints": ("topologyKey", "whenUnsatisfiable"),
+}
+"""The lists that fixes change and that kustomize merges, with the fields that identify an item. It replaces others."""
+
+
+@frozen(eq=False)
+class Documents:
+    """The objects that a fix may patch."""
+
+    by_key: Mapping[Key, Resource | None] = Factory(dict)
+    """None stands for an object that a patch has deleted."""
+    kinds: Table = Factory(dict)
+    """The custom kinds whose operators make workloads."""
+
+    @classmethod
+    def of(cls, manifests: Manifests, kinds: Table) -> Documents:
+        """The objects of the user's files. Settings stay out, because tasks take the documents to other machines."""
+        own = (each for each in manifests.written if not each.made_by and each.kind not in ("ConfigMap", "Secret"))
+        return cls({_key(*each.key): Resource(each.node, each.source.file) for each in own}, kinds)
+
+    def patched(self, patches: Iterable[Yaml], source: Source) -> Documents:
+        """The documents after some strategic merge patches. source: the place of an object that is new."""
+        changed: dict[Key, Resource | None] = {}
+        both = ChainMap(changed, self.by_key)  # type: ignore[arg-type]  # nothing writes to the second one
+        for patch in patches:
+            key = key_of(patch)
+            old = both.get(key)
+            new = merged(old and value_of(old.node), patch)
+            changed[key] = None if "$patch" in patch else Resource.of_value(new, old.source if old else source)
+        return attrs.evolve(self, by_key=both)
+
+    def read(self, keys: Iterable[Key]) -> Manifests:
+        """Some objects, with what their operators make. Raises ManifestError if the API server would refuse one."""
+        wanted = dict.fromkeys(keys)
+        related = {kind for key in wanted if key[:2] in self.kinds for kind, _ in self.kinds[key[:2]].related.values()}
+        if related:
+            wanted |= dict.fromkeys(key for key in self.by_key if f"{key[1]}.{key[0]}" in related)
+        return load_resources(filter(None, map(self.by_key.get, wanted)), ROLLOUTS, self.kinds)
+
+
+def key_of(patch: Yaml) -> Key:
+    """The object that a patch is for."""
+    metadata = patch["metadata"]
+    return _key(patch["apiVersion"].rpartition("/")[0], patch["kind"], metadata.get("namespace", ""), metadata["name"])
+
+
+def _key(group: str, kind: str, namespace: str, name: str) -> Key:
+    return group, kind, namespace or "default", name
+
+
+def merged(old: Any, patch: Any, field: str = "") -> Any:
+    """A value after a strategic merge patch. field: the name of the field that holds it.
+
+    >>> merged({"a": 1, "containers": [{"name": "x"}]}, {"a": None, "containers": [{"name": "x", "b": 2}]})
+    {'containers': [{'name': 'x', 'b': 2}]}
+    """
+    if isinstance(patch, Mapping):
+        new = dict(old) if isinstance(old, Mapping) else {}
+        new |= {name: merged(new.get(name), value, name) for name, value in patch.items()}
+        return {name: value for name, value in new.items() if name not in patch or value is not None}
+    if field not in MERGE_KEYS or not isinstance(old, list) or patch is None:
+        return patch
+    items = {tuple(map(each.get, MERGE_KEYS[field])): each for each in old}
+    for each in patch:
+        key = tuple(map(each.get, MERGE_KEYS[field]))
+        items[key] = merged(items.get(key), each)
+    return [*items.values()]
