@@ -63,15 +63,15 @@ def _name(each: Any) -> tuple[type, str, str]:
 
 
 def _changed_like(own: Value, before: Any, after: Any) -> Value:
-    """Make the changes to `own` that turn `before` into `after`."""
-    if before == after or (own is None and before is not None):  # the plan has dropped what makes no difference
+    """Make the changes to `own` that turn `before` into `after`, also in fields that `==` ignores."""
+    if before is after or (own is None and before is not None):  # the plan has dropped what makes no difference
         return own
-    changed: Any = after
+    changed: Any = own if before == after else after
     if attrs.has(type(own)) and type(own) is type(before) is type(after):
         names = (field.name for field in attrs.fields(type(own)) if field.init and field.name != "source")
         values = {name: _changed_like(*(getattr(each, name) for each in (own, before, after))) for name in names}
         changed = attrs.evolve(own, **values)
-    elif isinstance(own, Mapping) and isinstance(before, Mapping) and isinstance(after, Mapping):
+    elif isinstance(own, Mapping) and before != after and None not in (before, after):
         changed = {key: value for key, value in own.items() if key in after or key not in before}
         changed |= {key: value for key, value in after.items() if before.get(key) != value}
     elif isinstance(own, tuple) and _item_names(before) and _item_names(before) == _item_names(after):

@@ -55,7 +55,7 @@ ADD_PROBE = f"add {PROBE} to its container"
 
 SPREAD = (
     "topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, "
-    "labelSelector: {matchLabels: {app: web}}, nodeTaintsPolicy: Honor}]"
+    "labelSelector: {matchLabels: {app: web}}, nodeTaintsPolicy: Honor, matchLabelKeys: [pod-template-hash]}]"
 )
 COUNTS_ALL_NODES = SPREAD.replace(", nodeTaintsPolicy: Honor", "")
 MANY_PLACES = SPREAD.replace("maxSkew: 1", "maxSkew: 1, minDomains: 4")

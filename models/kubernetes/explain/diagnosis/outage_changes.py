@@ -8,7 +8,7 @@ from math import ceil
 
 from clusterproof.models.kubernetes.api import LabelSelector, PodSpec, Service
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
-from clusterproof.models.kubernetes.decisions.percent import max_unavailable
+from clusterproof.models.kubernetes.decisions.percent import max_surge, max_unavailable
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.explain import catalogue
@@ -182,4 +182,5 @@ def _smooth_rollout(c: Cluster, d: DeploymentId) -> Iterator[str]:
         )
     fields = (written.strategy, written.replicas, written.max_surge, written.max_unavailable)
     if written.strategy == "RollingUpdate" and max_unavailable(*fields):
-        yield setting("spec.strategy.rollingUpdate", f"set {inline(catalogue.start_first())} in {{field}}")
+        missing = {key: n for key, n in catalogue.start_first().items() if key != "maxSurge" or not max_surge(*fields)}
+        yield setting("spec.strategy.rollingUpdate", f"set {inline(missing)} in {{field}}")
