@@ -15,12 +15,12 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.versions import Difference, has
 from clusterproof.models.kubernetes.manifests.quantity import parse_quantity
 from clusterproof.models.kubernetes.manifests.storage import VOLUME_SOURCES
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
+from clusterproof.models.kubernetes.manifests.written import WrittenObject, is_part_of
 
 MUTABLE_SELECTORS = ("apps/v1beta1", "extensions/v1beta1")
 """The API versions in which a Deployment's selector could still be changed."""
 
-CLAIM_DEFAULTS = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "volumeMode": "Filesystem"}
+CLAIM_DEFAULTS = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "volumeMode": "Filesystem", "phase": "Pending"}
 
 
 def is_selector_update_allowed(old: object, new: object, api_version: str = "apps/v1") -> bool:
@@ -84,6 +84,11 @@ def _is_omitted(path: str) -> Callable[[WrittenObject, WrittenObject], bool]:
     return lambda old, new: old.value(path) is None or new.value(path) is None
 
 
+def _lacks_defaults(path: str) -> Callable[[WrittenObject, WrittenObject], bool]:
+    """A test that allows a manifest to omit nested fields that the API server may have added to a stored object."""
+    return lambda old, new: old.is_stored and is_part_of(new.value(path), old.value(path))
+
+
 def _cluster_ip_may_change(old: WrittenObject, new: WrittenObject) -> bool:
     """Whether a different clusterIP is allowed. A Service keeps its IP if the new manifest names none.
 
@@ -134,12 +139,12 @@ def _is_no_load_balancer(old: WrittenObject, new: WrittenObject) -> bool:
 
 
 _SELECTOR = ImmutableField("spec.selector", None, _selector_may_change)
-_ROLE = ImmutableField("roleRef")
+_ROLE = ImmutableField("roleRef", defaults={"apiGroup": "rbac.authorization.k8s.io"})
 
 IMMUTABLE_FIELDS: Mapping[tuple[str, str], tuple[ImmutableField, ...]] = {
     ("", "ConfigMap"): tuple(ImmutableField(name, None, _is_mutable) for name in ("immutable", "data", "binaryData")),
     ("", "PersistentVolume"): (
-        *(ImmutableField(f"spec.{source}") for source in VOLUME_SOURCES),
+        *(ImmutableField(f"spec.{source}", None, _lacks_defaults(f"spec.{source}")) for source in VOLUME_SOURCES),
         ImmutableField("spec.volumeMode", "Filesystem"),
         ImmutableField("spec.nodeAffinity", None, lambda old, _: old.value("spec.nodeAffinity") is None),
     ),
@@ -189,6 +194,7 @@ IMMUTABLE_FIELDS: Mapping[tuple[str, str], tuple[ImmutableField, ...]] = {
         ImmutableField("value", 0),
         ImmutableField("preemptionPolicy", "PreemptLowerPriority"),
     ),
+    ("storage.k8s.io", "CSIDriver"): (ImmutableField("spec.volumeLifecycleModes", ["Persistent"]),),
     ("storage.k8s.io", "StorageClass"): (
         ImmutableField("provisioner"),
         ImmutableField("parameters"),

@@ -1,4 +1,4 @@
-"""Refuses updates of existing objects that the API server refuses, or that the model does not support."""
+"""The updates of existing objects that the API server refuses, and those that the model does not support."""
 
 from __future__ import annotations
 
@@ -6,10 +6,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from operator import attrgetter
 from typing import Any
 
+from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.immutable_fields import IMMUTABLE_FIELDS, requested_storage
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
+from clusterproof.models.kubernetes.manifests.written import WrittenObject, is_part_of
 
 _JOB = {
     "completions": "completions",
@@ -32,6 +33,46 @@ IMMUTABLE_IN_MODEL: Mapping[str, tuple[str, Mapping[str, str]]] = {
     "ReplicaSet": ("replica_sets", {"template": "spec.template", "min_ready_seconds": "spec.minReadySeconds"}),
 }
 """The fields that cannot change in a check, by kind: the attribute of `Manifests`, and the path of each field."""
+
+
+@frozen
+class RefusedUpdate:
+    """An update that the API server refuses because of one field."""
+
+    old: WrittenObject
+    new: WrittenObject
+    path: str
+    instead: str = ""
+    """What to write instead; empty for the same value."""
+
+
+def refused_updates(before: Manifests, after: Manifests, version: str) -> Iterator[RefusedUpdate]:
+    """The updates that the API server of a Kubernetes version refuses, if the objects of `before` exist."""
+    exists, was_read, is_read = {each.key: each for each in before.written}, _read_objects(before), _read_objects(after)
+    for new in after.written:
+        if (old := exists.get(new.key)) is None:
+            continue
+        for field in IMMUTABLE_FIELDS.get(new.key[:2], ()):
+            if field.is_refused(old, new, version):
+                yield RefusedUpdate(old, new, field.path, field.instead)
+        if _class_without_expansion(old, new, after.written):
+            yield RefusedUpdate(old, new, "spec.resources.requests", "allowVolumeExpansion in its StorageClass")
+        if new.kind == "Job" and new.key[1:] in was_read.keys() & is_read.keys():
+            paths = _fixed_in_job(old, new, was_read[new.key[1:]], is_read[new.key[1:]])
+            yield from (RefusedUpdate(old, new, path, "another name for the Job") for path in paths)
+
+
+def _fixed_in_job(old: WrittenObject, new: WrittenObject, was_read: Any, as_read: Any) -> Iterator[str]:
+    """The changed fields of a Job that may not change. Source: pkg/apis/batch/validation (ValidateJobSpecUpdate)"""
+    is_elastic = as_read.indexed and as_read.completions == as_read.parallelism
+    for path in _changed("Job", was_read, as_read):
+        # Parts of a suspended Job's template may change, and which ones depends on the version.
+        may_change = (path == "spec.completions" and is_elastic) or (path == "spec.template" and was_read.suspend)
+        is_default = (
+            is_part_of(new.value(path), old.value(path)) if old.is_stored else not (old.has(path) or new.has(path))
+        )
+        if not (may_change or is_default):
+            yield path
 
 
 def refuse_changed_fields(applied: Sequence[Manifests], version: str) -> None:
@@ -72,18 +113,23 @@ def _refuse_immutable(old: WrittenObject, new: WrittenObject, version: str) -> N
 
 
 def _refuse_growth(old: WrittenObject, new: WrittenObject, written: Sequence[WrittenObject]) -> None:
-    """A claim grows only if its storage class allows that; a class that is not in the files is assumed to.
+    if (found := _class_without_expansion(old, new, written)) is not None:
+        says = f"StorageClass/{found.metadata.name} does not set allowVolumeExpansion ({found.place('kind')})"
+        raise _error(new, "spec.resources.requests", f"may not grow: {says}; write what it was")
+
+
+def _class_without_expansion(
+    old: WrittenObject, new: WrittenObject, written: Sequence[WrittenObject]
+) -> WrittenObject | None:
+    """The storage class that keeps a claim from growing. A class that is not in the files is assumed to allow it.
 
     Source: plugin/pkg/admission/storage/persistentvolume/resize/admission.go
     """
-    if new.kind != "PersistentVolumeClaim" or requested_storage(old) == requested_storage(new):
-        return
+    if new.kind != "PersistentVolumeClaim" or (requested_storage(new) or 0) <= (requested_storage(old) or 0):
+        return None
     named = new.value("spec.storageClassName")
     classes = (each for each in written if each.kind == "StorageClass" and each.metadata.name == named)
-    for each in classes:
-        if each.value("allowVolumeExpansion") is not True:
-            says = f"may not grow: StorageClass/{named} does not set allowVolumeExpansion ({each.place('kind')})"
-            raise _error(new, "spec.resources.requests", f"{says}; write what it was")
+    return next((each for each in classes if each.value("allowVolumeExpansion") is not True), None)
 
 
 def _refuse_unsupported(old: WrittenObject, new: WrittenObject, was_read: object, as_read: object) -> None:

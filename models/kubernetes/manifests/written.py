@@ -171,6 +171,15 @@ def items_of(value: object) -> Sequence[object]:
     return value if isinstance(value, list) else ()
 
 
+def is_part_of(written: object, stored: object) -> bool:
+    """Whether a stored value has all that a manifest writes. The API server adds defaults, and omits zero values."""
+    if isinstance(written, Mapping):
+        return all(is_part_of(value, at(stored, name)) for name, value in written.items())
+    if isinstance(written, list):
+        return len(written) == len(items_of(stored)) and all(map(is_part_of, written, items_of(stored)))
+    return written is None or written == stored or (not written and stored is None)
+
+
 def canonical(value: object) -> str:
     """The same text for equal plain values."""
     return json.dumps(value, sort_keys=True, default=str)
