@@ -11,7 +11,7 @@ from clusterproof.checker.drill.fixes.application_drill import (
 )
 from clusterproof.checker.drill.model.events import EVENTS, Event, with_zone_count
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling
-from clusterproof.checker.drill.outcomes.entry_points import dead_ends
+from clusterproof.checker.drill.outcomes.unsimulated import too_large, with_dead_ends
 from clusterproof.checker.drill.plan.annotations import check_annotations
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
 from clusterproof.checker.drill.plan.coverage import Coverage, coverage_of
@@ -75,10 +75,15 @@ def planned_drill(request: Request) -> DrillPlan:
         cluster,
         needs=simulated_needs(manifests, dependencies, applications),
         traffic=traffic,
+        dependencies=dependencies.edges,
+        startup_given="startup" in request.settings,
         pools=pools_of(request, inputs.topology.nodes, written, is_asked="node-replacement" in choice.events),
     )
     events = tuple(event for event in events if choice.events or event.may_add_harm(cluster.site))
-    wrong, unserved = dead_ends(never_answering(manifests, [each.name for each in events]), backends, addresses)
+    names = [each.name for each in events]
+    wrong = with_dead_ends(never_answering(manifests, names), backends, addresses)
+    large = (row for each in applications if each not in cluster.applications for row in too_large(each, names))
+    cluster = attrs.evolve(cluster, unsimulated=(*wrong, *large))
     setting = Setting(
         topology=inputs.topology,
         labels_known=labels_known,
@@ -95,7 +100,6 @@ def planned_drill(request: Request) -> DrillPlan:
         sampling=Sampling(seed=choice.seed or 0, placements=choice.placements),
         coverage=coverage,
         events=with_zone_count(inputs.topology.nodes, events),
-        wrong_selectors=wrong,
         accepted=accepted,
         setting=setting,
         facts=Facts(
@@ -110,7 +114,6 @@ def planned_drill(request: Request) -> DrillPlan:
         ),
         written=written,
         request=request,
-        addresses=[*addresses, *unserved],
     )
 
 

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from collections.abc import Callable, Iterator, Mapping, Sequence
 
 import attrs
 from attrs import Factory
@@ -12,35 +11,29 @@ from clusterproof.checker.drill.fixes.application_drill import (
     ApplicationResult,
     Setting,
     application_result,
-    with_slow_starts,
 )
-from clusterproof.checker.drill.fixes.causes import with_remaining_outages
 from clusterproof.checker.drill.fixes.confirmation import confirmed
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
-from clusterproof.checker.drill.fixes.quota_fixes import with_shared_quotas
 from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Severity
-from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Sampling, drill_cluster, with_scenes
-from clusterproof.checker.drill.outcomes.dependents import results_with_dependencies
-from clusterproof.checker.drill.outcomes.entry_points import with_entry_points
-from clusterproof.checker.drill.outcomes.excuses import shown_events, with_excuses, with_only
+from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
 from clusterproof.checker.drill.outcomes.merging import INTERRUPTED
 from clusterproof.checker.drill.outcomes.player import Player
-from clusterproof.checker.drill.plan.addresses import Address
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.report.notes import note_answer
-from clusterproof.checker.drill.rules.limit_ranges import with_refused_pods
 from clusterproof.checker.drill.rules.rule import Facts
 from clusterproof.checker.drill.rules.table import notes_of
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.subjects import subjects_of
+from clusterproof.checker.drill.simulate.subjects import all_subjects, subjects_of
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
+from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_of
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.acceptance import Accepted, with_accepted
 from clusterproof.checker.search.processes.tasks import cores
@@ -61,11 +54,8 @@ class DrillPlan:
     setting: Setting
     facts: Facts
     """The inputs of the rules."""
-    wrong_selectors: Sequence[ApplicationResult] = ()
-    """The results for Services with a wrong selector, which need no simulation."""
     written: Sequence[WrittenObject] = ()
     request: Request | None = None
-    addresses: Sequence[Address] = ()
     coverage: Coverage = Factory(Coverage)
     dependencies: Sequence[Dependency] = ()
     are_named: bool = False
@@ -74,9 +64,8 @@ class DrillPlan:
     @property
     def services(self) -> list[str]:
         """The addresses, the Services, and the workloads without a Service, that get answers."""
-        drilled = (subject.name for application in self.applications for subject in subjects_of(application))
-        wrong = (row.name for one in self.wrong_selectors for row in one.rows)
-        return [*dict.fromkeys((*(each.name for each in self.addresses), *wrong, *drilled))]
+        drilled = (subject.name for subject in all_subjects(self.applications))
+        return [*dict.fromkeys((*(row.name for row in self.cluster.unsimulated), *drilled))]
 
     def run(
         self,
@@ -95,11 +84,9 @@ class DrillPlan:
         runner, player, simulated = runner or Runner(cores=cores()), Player(self.cluster), self.cluster.applications
         found = drill_cluster(player, self.events, self.sampling, runner) if simulated else ClusterResult(rows={})
         by_name = with_scenes(player, found.rows, runner) if has_scenes else found.rows
-        rows = [
-            with_slow_starts(each, (by_name[s.name] for s in subjects_of(each)), self.setting) for each in simulated
-        ]
-        plan, with_all_cells = self._with_shown_events(rows)
-        rows = [with_only(each, plan.events) for each in rows]
+        complete = {row.name: row for row in self.cluster.unsimulated} | dict(by_name)
+        plan, with_all_cells = self._with_shown_events(complete)
+        rows = [with_only((by_name[s.name] for s in subjects_of(each)), plan.events) for each in simulated]
 
         def result(results: Sequence[ApplicationResult]) -> DrillResult:
             whole = attrs.evolve(plan.result(results, found, runner), played=self.events, with_all_cells=with_all_cells)
@@ -129,33 +116,27 @@ class DrillPlan:
         return [application_result(e, own, own, ()) for e, own in zip(self.cluster.applications, rows, strict=True)]
 
     def _with_shown_events(
-        self, rows: Sequence[tuple[ServiceResult, ...]]
+        self, complete: Mapping[str, ServiceResult]
     ) -> tuple[DrillPlan, Mapping[str, ServiceResult]]:
         """Return the plan without the further events that add no harm, and the complete rows with all events."""
         if self.are_named or not any(event.compared_with for event in self.events):
             return self, {}
-        drilled = self._completed(self._without_fixes(rows))
-        complete = {row.name: row for one in drilled for row in (*one.entry_points, *one.rows)}
         events = shown_events(self.events, complete.values())
-        wrong = [
-            attrs.evolve(one, rows=with_only(one.rows, events), fixed_rows=with_only(one.fixed_rows, events))
-            for one in self.wrong_selectors
-        ]
-        return attrs.evolve(self, events=events, wrong_selectors=wrong), complete
+        return attrs.evolve(self, events=events), complete
 
-    def _completed(self, results: Sequence[ApplicationResult]) -> list[ApplicationResult]:
-        """The results of all applications, completed with their dependencies and their addresses."""
-        known = dict(zip(self.cluster.applications, results, strict=True))
-        quotas = [quota for each in self.applications for quota in each.as_written.resource_quotas]
-        corrected = [with_refused_pods(known.get(each) or self._too_large(each), each) for each in self.applications]
-        fixes = with_shared_quotas([one.fixes for one in corrected], quotas)
-        corrected = [attrs.evolve(one, fixes=own) for one, own in zip(corrected, fixes, strict=True)]
-        drilled = results_with_dependencies([*self.wrong_selectors, *corrected], self.dependencies)
-        return with_remaining_outages([*map(_excused, with_entry_points(drilled, self.addresses))])
+    def _unsimulated(self) -> Iterator[ApplicationResult]:
+        """The results that need no simulation: one for each Service, with its addresses."""
+        sources = {full_name(each): each.source for each in workloads_of(self.facts.manifests)}
+        rows = with_only(self.cluster.unsimulated, self.events)
+        for name in (row.name for row in rows if not row.is_address):
+            own = tuple(row for row in rows if name in (row.name, *row.services[:1]))
+            yield ApplicationResult(
+                all_rows=own, all_fixed_rows=own, sources={each: sources[each] for each in own[0].workloads}
+            )
 
     def result(self, results: Sequence[ApplicationResult], found: ClusterResult, runner: Runner) -> DrillResult:
         """The answers, from the results of the applications that were simulated."""
-        known, drilled = dict(zip(self.cluster.applications, results, strict=True)), self._completed(results)
+        known, drilled = dict(zip(self.cluster.applications, results, strict=True)), [*self._unsimulated(), *results]
         answers = list(drill_answers(drilled, self.events, self.written))
         left = [each for each, result in known.items() if any(INTERRUPTED in r.outcomes.values() for r in result.rows)]
         return DrillResult(
@@ -171,20 +152,3 @@ class DrillPlan:
             dependencies=self.dependencies,
             coverage=self.coverage.without(left),
         )
-
-    def _too_large(self, application: Application) -> ApplicationResult:
-        unknown = Outcome(grade=Grade.NO_ANSWER, action="it has too many pods to be simulated")
-        outcomes = {event.name: unknown for event in self.events}
-        rows = tuple(
-            ServiceResult(
-                name=s.name, workloads=s.workloads, pods=s.pods, needed=s.needed, outcomes=outcomes, services=s.services
-            )
-            for s in subjects_of(application)
-        )
-        return application_result(application, rows, rows, ())
-
-
-def _excused(one: ApplicationResult) -> ApplicationResult:
-    fields = ("rows", "fixed_rows", "entry_points", "fixed_entry_points")
-    rows: dict[str, Any] = {field: tuple(map(with_excuses, getattr(one, field))) for field in fields}
-    return attrs.evolve(one, **rows)

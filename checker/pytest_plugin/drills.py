@@ -13,6 +13,7 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Outcome
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.planning import planned_drill
+from clusterproof.checker.drill.report.story import action_text, line_text
 from clusterproof.checker.drill.report.words import cell, circumstances, duration
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -66,7 +67,8 @@ class DrillItem(pytest.Item):
         result = self.drill.result
         if self.event not in result.events:
             pytest.skip("the event tells nothing that the others do not")
-        answer = next(each for each in result.answers if (each.about, each.name) == (self.service, self.event.name))
+        own = [each for each in result.answers if (each.about, each.name) == (self.service, self.event.name)]
+        answer = next((each for each in own if each.state in ("finding", "no answer")), own[0])
         if answer.state == "not checked":
             pytest.skip(printable(answer.text))
         if answer.state in ("finding", "no answer"):
@@ -76,9 +78,8 @@ class DrillItem(pytest.Item):
     def _lines(self, result: DrillResult, outcome: Outcome) -> Iterator[str]:
         """The outage, its steps, and the changes that help."""
         yield printable(f"when {circumstances(self.event, [outcome])}, {self.service}: {cell(outcome)}")
-        if outcome.action:
-            yield f"  {printable(outcome.action)}"
-        yield from (f"{duration(line.seconds):>8}  {printable(line.text)}" for line in outcome.story)
+        yield from (f"  {printable(text)}" for text in map(action_text, outcome.facts) if text)
+        yield from (f"{duration(line.seconds):>8}  {printable(line_text(line))}" for line in outcome.story)
         for one in result.drilled:
             for fix in one.fixes:
                 if any((e.service, e.event) == (self.service, self.event.name) for e in fix.effects):

@@ -45,6 +45,13 @@ class Answer:
     """Why it is accepted, or no longer is."""
     event: str = ""
     """The event in words that follow "when"; empty for a property."""
+    is_stuck: bool = False
+    """Whether it says that the event does not end. An outage in the same event is another finding."""
+
+    @property
+    def key(self) -> tuple[str, str, bool]:
+        """What identifies it across runs."""
+        return self.name, self.about, self.is_stuck
 
     def __str__(self) -> str:
         return f"{self.name}[{self.about}]" if self.about else self.name
@@ -62,6 +69,7 @@ class Answer:
             "file": self.file or None,
             "line": self.line or None,
             "seconds": None if self.seconds == inf else int(self.seconds),
+            "stuck": self.is_stuck,
         }
 
 

@@ -12,19 +12,19 @@ from attrs import evolve
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
-from clusterproof.checker.reports.answers import Answer, alerts, findings
+from clusterproof.checker.reports.answers import Answer, alerts, all_findings, findings
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import counted
 
 COLUMN = 10
 
-EarlierFindings = Mapping[tuple[str, str], Answer]
-"""The findings of an earlier run, by name and object."""
+EarlierFindings = Mapping[tuple[str, str, bool], Answer]
+"""The findings of an earlier run, by their keys."""
 
 
 def read_baseline(paths: Iterable[str]) -> EarlierFindings:
     """The findings in the JSON of an earlier run, with a file for each of its parts. Raises UsageError in one line."""
-    return {(answer.name, answer.about): answer for path in paths for answer in _findings_in(path)}
+    return {answer.key: answer for path in paths for answer in _findings_in(path)}
 
 
 def _findings_in(path: str) -> list[Answer]:
@@ -56,13 +56,19 @@ def _finding(item: Reader) -> Answer:
         event=item.optional_text("event") or "",
         seconds=inf if seconds is None else seconds,
         note=item.optional_text("accepted") or "",
+        is_stuck="stuck" in item and item.flag("stuck"),
     )
+
+
+def _before(answer: Answer, earlier: EarlierFindings) -> Answer | None:
+    """The same finding in the earlier run. Older files list a stuck event as an outage that does not end."""
+    return earlier.get(answer.key) or earlier.get((answer.name, answer.about, False))
 
 
 def with_known(answers: Iterable[Answer], earlier: EarlierFindings) -> Iterator[Answer]:
     """Mark the findings of the earlier run as known. A finding that was accepted then counts as new."""
     for answer in answers:
-        before = earlier.get((answer.name, answer.about))
+        before = _before(answer, earlier)
         is_known = before is not None and not before.note and before.seconds >= answer.seconds
         yield evolve(answer, state="known") if is_known and answer.state == "finding" else answer
 
@@ -82,14 +88,19 @@ def changes(
     """
     since = printable(", ".join(paths))
     current = {(answer.name, answer.about): answer for answer in answers}
+    kept = {before.key for each in all_findings(answers) if (before := _before(each, earlier))}
     found = findings(answers)
-    longer = [each for each in found if (each.name, each.about) in earlier and not earlier[each.name, each.about].note]
+    longer = {each: before for each in found if (before := _before(each, earlier)) and not before.note}
     new = [each for each in found if each not in longer]
     missing = earlier.items() if complete else ()
-    gone = [each for key, each in missing if key not in current]
-    fixed = [each for key, each in missing if key in current and current[key].state == "holds"]
+    gone = [each for key, each in missing if key[:2] not in current]
+    fixed = [
+        each
+        for key, each in missing
+        if key not in kept and key[:2] in current and current[key[:2]].state not in ("no answer", "not checked")
+    ]
     rows = [("new", f"{alert.first.cause}: {alert.what_happens}") for alert in alerts(new)]
-    rows += [("longer", f"{each.text}; before: {earlier[each.name, each.about].text}") for each in longer]
+    rows += [("longer", f"{each.text}; before: {before.text}") for each, before in longer.items()]
     for heading, group in (("fixed", fixed), ("gone", gone)):
         rows += [(heading, f"{alert.first.cause}: {alert.what_happens}") for alert in alerts(group)]
     same = counted(sum(answer.state == "known" for answer in answers), "finding")

@@ -34,6 +34,9 @@ def report(found: dict[str, Any], screen: str) -> Iterator[str]:
             now = cell["likelihood"] and cell["likelihood"]["now"] and "now"
             parts = [cell["outcome"], seconds and f"{seconds}s", often, now, cell["action"], cell["excuse"]]
             yield f"  {event}: {', '.join(filter(None, parts))}"
+            yield from (
+                [f"  {event}: also stuck, {cell['stuck']}"] if cell["stuck"] not in (None, cell["action"]) else []
+            )
             yield from (f"  {line['seconds']:6}s {line['text']}" for line in cell["story"])
     yield from (f"change {each['workload']}: {each['kind']}" for each in found["changes"])
     yield from (f"question {each['workload']}: {each['kind']}" for each in found["questions"])

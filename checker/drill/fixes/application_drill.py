@@ -4,19 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME, applied
-from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.second_pods import Evidence, may_run_twice
-from clusterproof.checker.drill.rules.slow_starts import killed_while_starting
 from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects
-from clusterproof.system import Diagnosis
 
 
 @frozen(kw_only=True)
@@ -37,9 +34,10 @@ class Setting:
 class ApplicationResult:
     """The rows of one application before and after its fixes."""
 
-    rows: tuple[ServiceResult, ...]
-    fixed_rows: tuple[ServiceResult, ...]
-    """The rows with all `fixes` applied."""
+    all_rows: tuple[ServiceResult, ...]
+    """The rows of its Services, workloads and addresses."""
+    all_fixed_rows: tuple[ServiceResult, ...]
+    """The same rows with all `fixes` applied."""
     fixes: tuple[ProposedFix, ...] = ()
     sources: Mapping[str, objects.Source] = Factory(dict)
     """The file and line of each workload."""
@@ -47,30 +45,26 @@ class ApplicationResult:
     """The workloads that have one pod and should not get another, each with the reason."""
     questions: tuple[ProposedFix, ...] = ()
     """Fixes that help but may do harm, so the user has to decide. `fixed_rows` does not include them."""
-    entry_points: tuple[ServiceResult, ...] = ()
-    """The rows of its addresses. They stay in `rows` until `with_entry_points` completes them."""
-    fixed_entry_points: tuple[ServiceResult, ...] = ()
 
+    @property
+    def rows(self) -> tuple[ServiceResult, ...]:
+        """The rows of its Services and workloads."""
+        return tuple(row for row in self.all_rows if not row.is_address)
 
-def never_started(row: ServiceResult, why: Diagnosis, action: str) -> ServiceResult:
-    """The row of a Service whose containers never listen. action: what users have to do."""
-    down = Outcome(grade=Grade.NEVER, seconds=FOREVER, partly_seconds=FOREVER, action=action)
-    return attrs.evolve(row, broken=why, outcomes=dict.fromkeys(row.outcomes, down))
+    @property
+    def fixed_rows(self) -> tuple[ServiceResult, ...]:
+        """The same with all fixes."""
+        return tuple(row for row in self.all_fixed_rows if not row.is_address)
 
+    @property
+    def entry_points(self) -> tuple[ServiceResult, ...]:
+        """The rows of its addresses."""
+        return tuple(row for row in self.all_rows if row.is_address)
 
-def with_slow_starts(
-    application: Application, rows: Iterable[ServiceResult], setting: Setting
-) -> tuple[ServiceResult, ...]:
-    """Mark a Service as never answering if a probe kills the containers of all its workloads while they start."""
-    startup_seconds = setting.startup_seconds if setting.startup_given else None
-    found = {full_name(each): killed_while_starting(each, startup_seconds) for each in application.workloads}
-    killed = {name: why for name, why in found.items() if why is not None}
-    return tuple(
-        never_started(row, killed[row.workloads[0]], "give its containers more time")
-        if killed.keys() >= {*row.workloads}
-        else row
-        for row in rows
-    )
+    @property
+    def fixed_entry_points(self) -> tuple[ServiceResult, ...]:
+        """The same with all fixes."""
+        return tuple(row for row in self.all_fixed_rows if row.is_address)
 
 
 def application_result(
@@ -92,7 +86,7 @@ def application_result(
             return application_result(application, rows, rows, ())
         fix = again[0]
         fixed = fixed if fix.question else again[1]
-        endless = any(effect.before.grade is Grade.UNFINISHED or effect.before.was_forced for effect in effects)
+        endless = any(effect.before.stuck or effect.before.was_forced for effect in effects)
         fixes.append(
             ProposedFix(
                 rule=name,
@@ -114,8 +108,8 @@ def application_result(
     }
     sources = {full_name(each): each.source for each in application.workloads}
     return ApplicationResult(
-        rows=rows,
-        fixed_rows=fixed_rows,
+        all_rows=rows,
+        all_fixed_rows=fixed_rows,
         fixes=tuple(each for each in fixes if not each.question),
         questions=tuple(each for each in fixes if each.question),
         sources=sources,

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
-from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.data_classes import frozen
 
@@ -72,7 +72,7 @@ def _weight(effects: Sequence[Effect], addresses: Sequence[ServiceResult]) -> tu
 
 
 def _lost(outcome: Outcome) -> float:
-    return STUCK_SECONDS if outcome.grade is Grade.UNFINISHED else min(outcome.seconds, UNTIL_SOMEBODY_ACTS)
+    return STUCK_SECONDS * bool(outcome.stuck) + min(outcome.seconds, UNTIL_SOMEBODY_ACTS)
 
 
 def with_remaining_outages(drilled: Sequence[ApplicationResult]) -> list[ApplicationResult]:

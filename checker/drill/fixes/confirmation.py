@@ -7,6 +7,8 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.fixes.causes import with_remaining_outages
+from clusterproof.checker.drill.fixes.quota_fixes import with_shared_quotas
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, Reach, applied
 from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
 from clusterproof.checker.drill.model.events import BY_NAME, Event
@@ -40,6 +42,19 @@ def confirmed(
 
     A fix that may have made something worse becomes a question. After Ctrl-C, all fixes become questions.
     """
+    quotas = [quota for each in cluster.applications for quota in each.as_written.resource_quotas]
+    found = _confirmed(cluster, results, events, sampling, runner)
+    fixes = with_shared_quotas([one.fixes for one in found], quotas)
+    return with_remaining_outages([attrs.evolve(one, fixes=own) for one, own in zip(found, fixes, strict=True)])
+
+
+def _confirmed(
+    cluster: DrilledCluster,
+    results: Sequence[ApplicationResult],
+    events: Sequence[Event],
+    sampling: Sampling,
+    runner: Runner,
+) -> list[ApplicationResult]:
     results, question = list(results), ""
     for _ in range(MAX_ROUNDS):
         if not any(one.fixes for one in results):
@@ -57,7 +72,7 @@ def confirmed(
         seen = [_with_observed_outcomes(one, rows) for one in results]
         if all(len(new.fixes) == len(old.fixes) for new, old in zip(seen, results, strict=True)):
             return seen
-        results = [new if new.fixes else attrs.evolve(new, fixed_rows=new.rows) for new in seen]
+        results = [new if new.fixes else attrs.evolve(new, all_fixed_rows=new.all_rows) for new in seen]
     else:
         question = "does it help together with the other changes? The drill could not confirm that."
     return [_as_questions(one, one.fixes, question) for one in results]
@@ -75,10 +90,13 @@ def _after_fixes(
     is_loose = not (before.is_coupled or after.is_coupled or after.needs) and are_independent(after.applications)
     if not (is_loose and is_large(before)):
         return _drilled(after, events, sampling, runner)
-    fixed = after.with_applications(each for each, one in zip(after.applications, results, strict=True) if one.fixes)
+    wanted = after.calls.around({row.name for one in results if one.fixes for row in one.all_rows})
+    pairs = zip(after.applications, results, strict=True)
+    fixed = after.with_applications(each for each, one in pairs if any(row.name in wanted for row in one.all_rows))
     fixed = attrs.evolve(fixed, topology=with_unlimited_room(fixed.topology, fixed.manifests))
     rows = _drilled(fixed, events, attrs.evolve(sampling, reverses=False), runner)
-    return None if rows is None else {**{row.name: row for one in results for row in one.rows}, **rows}
+    known = {row.name: row for one in results for row in one.all_rows}
+    return None if rows is None else known | {name: row for name, row in rows.items() if name in wanted}
 
 
 def _drilled(cluster: DrilledCluster, events: Sequence[Event], sampling: Sampling, runner: Runner) -> Rows | None:
@@ -104,14 +122,19 @@ def _fixed(application: Application, result: ApplicationResult) -> Application:
 
 def _regressions(result: ApplicationResult, rows: Rows) -> list[Effect]:
     """The outages of an application that are new or clearly longer, and that its own trials did not show."""
-    seen = [rows[row.name] for row in result.rows if row.broken is None]
-    both = zip(effects_between(result.rows, seen), effects_between(result.fixed_rows, seen), strict=True)
+    seen = [rows[row.name].own for row in result.all_rows if row.own.broken is None]
+    before, tried = ([row.own for row in each] for each in (result.all_rows, result.all_fixed_rows))
+    both = zip(effects_between(before, seen), effects_between(tried, seen), strict=True)
     return [pair[0] for pair in both if all(is_worse(each) and not _is_nearly_equal(each) for each in pair)]
 
 
 def _is_nearly_equal(effect: Effect) -> bool:
     before, after = effect.before, effect.after
-    return before.grade is after.grade is Grade.DOWN and after.seconds <= before.seconds + TAINT_SECONDS
+    return (
+        before.grade is after.grade is Grade.DOWN
+        and after.badness[0] <= before.badness[0]
+        and after.seconds <= before.seconds + TAINT_SECONDS
+    )
 
 
 def _regression_question(effect: Effect) -> str:
@@ -153,23 +176,24 @@ def _as_questions(result: ApplicationResult, fixes: Sequence[ProposedFix], quest
         return result
     asked = (attrs.evolve(each, question=question) for each in fixes)
     left = tuple(each for each in result.fixes if each not in fixes)
-    return attrs.evolve(result, fixes=left, questions=(*asked, *result.questions), fixed_rows=result.rows)
+    return attrs.evolve(result, fixes=left, questions=(*asked, *result.questions), all_fixed_rows=result.all_rows)
 
 
 def _with_observed_outcomes(result: ApplicationResult, rows: Rows) -> ApplicationResult:
     """Replace the outcomes of the trials by those of the whole cluster, and drop the fixes that no longer help."""
-    if not result.fixes and not any(each.fails_with for row in result.rows for each in row.outcomes.values()):
+    cells = ((each, row.own.outcomes[event]) for row in result.all_rows for event, each in row.outcomes.items())
+    if not result.fixes and not any(each.fails_with or each != own for each, own in cells):
         return result  # otherwise the fix of a Service that it needs may have helped it
-    fixed_rows = tuple(rows[row.name] if row.broken is None else row for row in result.fixed_rows)
+    fixed_rows = tuple(rows[row.name] if row.own.broken is None else row for row in result.all_rows)
     fixes = (_with_true_effects(each, rows) for each in result.fixes)
-    return attrs.evolve(result, fixes=tuple(each for each in fixes if each), fixed_rows=fixed_rows)
+    return attrs.evolve(result, fixes=tuple(each for each in fixes if each), all_fixed_rows=fixed_rows)
 
 
 def _with_true_effects(fix: ProposedFix, rows: Rows) -> ProposedFix | None:
     """Limit the effects of a fix to what all fixes reach together. Return None if no effect is left."""
     effects = []
     for effect in fix.effects:
-        seen = rows[effect.service].outcomes[effect.event]
+        seen = rows[effect.service].own.outcomes[effect.event]
         is_true = (seen.badness[:2], seen.lacks_pods) <= (effect.after.badness[:2], effect.after.lacks_pods)
         if is_true or helps(attrs.evolve(effect, after=seen)):
             effects.append(effect if is_true else attrs.evolve(effect, after=seen))

@@ -166,7 +166,7 @@ def effects_between(before: Sequence[ServiceResult], after: Sequence[ServiceResu
 
 
 def _is_endless(outcome: Outcome) -> bool:
-    return outcome.grade is Grade.UNFINISHED
+    return outcome.stuck is not None
 
 
 def _stays_degraded(outcome: Outcome) -> bool:
@@ -177,21 +177,23 @@ def _stays_degraded(outcome: Outcome) -> bool:
 def helps(effect: Effect, *, only_ends: bool = False) -> bool:
     """Whether an outage is over, or clearly shorter."""
     before, after = effect.before, effect.after
-    if after.grade is Grade.NO_ANSWER:
+    if after.grade is Grade.NO_ANSWER or loses_answer(effect):
         return False
     if not before.is_outage:
         was, stays = (_stays_degraded(each) or each.lacks_pods for each in (before, after))
         return was and not after.badness[0] and not stays
     if after.grade in (Grade.OK, Grade.SOME) or (after.excuse and before.grade is Grade.NEVER is not after.grade):
         return True
-    if after.grade is not Grade.DOWN:
+    if after.grade is Grade.NEVER or (after.stuck and not before.stuck):
         return False
-    return _is_endless(before) or (not only_ends and after.seconds <= before.seconds * MUCH_SHORTER)
+    if (before.stuck and not after.stuck) or (before.seconds and not after.seconds):
+        return True
+    return not only_ends and 0 < after.seconds <= before.seconds * MUCH_SHORTER
 
 
 def loses_answer(effect: Effect) -> bool:
     """Whether a cell has an answer only without the fix. The fix may then do any harm there."""
-    return effect.after.grade is Grade.NO_ANSWER and effect.before.grade is not Grade.NO_ANSWER
+    return effect.after.unknown is not None and effect.before.unknown is None
 
 
 def is_worse(effect: Effect) -> bool:

@@ -11,6 +11,7 @@ from functools import lru_cache
 import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, application_result
+from clusterproof.checker.drill.fixes.renaming import Renaming, is_copied_whole
 from clusterproof.checker.drill.fixes.search import applicable_fixes_key, find_fixes
 from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
@@ -20,7 +21,6 @@ from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cl
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application, parts_of
-from clusterproof.checker.drill.plan.renaming import Renaming
 from clusterproof.checker.drill.plan.shape import shape_of
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -63,14 +63,17 @@ def with_fixes(
     player: Player, rows: Sequence[Rows], events: Sequence[Event], sampling: Sampling, runner: Runner
 ) -> list[ApplicationResult]:
     """The result for each application of a cluster, given its rows. After Ctrl-C some have no fixes."""
-    applications, nodes = player.cluster.applications, player.cluster.topology.nodes
+    applications = player.cluster.applications
     left_out = _SIZES if player.cluster.has_ample_room else ()
     alike: dict[object, list[_Part]] = {}
     for number, (application, own) in enumerate(zip(applications, rows, strict=True)):
-        for part in _parts(number, application, own):
+        for part in _parts(number, application, tuple(row.own for row in own)):
             cells = [each for row in part.rows for each in row.outcomes.values()]
             if any(map(_is_harm, cells)):
-                grades = tuple((each.grade, _is_harm(each)) for each in cells), tuple(not r.broken for r in part.rows)
+                grades = (
+                    tuple((each.grade, bool(each.stuck), _is_harm(each)) for each in cells),
+                    tuple(not r.broken for r in part.rows),
+                )
                 key = shape_of(part.application, left_out), applicable_fixes_key(part.application), grades
                 alike.setdefault(key, []).append(part)
     groups = sorted(alike.values(), key=lambda parts: _size(parts[0].application), reverse=True)
@@ -82,7 +85,7 @@ def with_fixes(
         first, *others = groups[position]
         found.setdefault(first.number, []).append(fixes)
         for part in others:
-            renaming = Renaming(first.application, part.application, nodes)
+            renaming = Renaming(first.application, part.application)
             found.setdefault(part.number, []).append(_renamed(fixes, renaming, first.rows, part.rows))
     return [_joined(each, rows[number], found.get(number, ())) for number, each in enumerate(applications)]
 
@@ -113,7 +116,8 @@ def _parts(number: int, application: Application, rows: Rows) -> list[_Part]:
 def _joined(application: Application, rows: Rows, found: Sequence[_PartFixes]) -> ApplicationResult:
     changed = {row.name: row for each in found for row in each.fixed_rows}
     fixes = [fix for each in found for fix in each.fixes]
-    return application_result(application, rows, tuple(changed.get(row.name, row) for row in rows), fixes)
+    result = application_result(application, rows, tuple(changed.get(row.name, row) for row in rows), fixes)
+    return result if result.fixes else attrs.evolve(result, all_fixed_rows=rows)
 
 
 def _is_harm(outcome: Outcome) -> bool:
@@ -144,7 +148,7 @@ def _renamed(found: _PartFixes, renaming: Renaming, theirs: Rows, ours: Rows) ->
         attrs.evolve(row, outcomes={event: kept(row.name, event, each) for event, each in changed.outcomes.items()})
         for row, changed in zip(ours, renaming.rows(found.fixed_rows), strict=True)
     )
-    fixes = [(rule, renaming.workloads[name], tuple(map(effect, effects))) for rule, name, effects in found.fixes]
+    fixes = [(rule, renaming.names[name], tuple(map(effect, effects))) for rule, name, effects in found.fixes]
     return _PartFixes(fixes, tuple(changed))
 
 
@@ -193,7 +197,13 @@ def _missed(rows: Rows, baseline: Rows) -> list[Outcome]:
     known = {(row.name, event): each for row in baseline for event, each in row.outcomes.items()}
     cells = ((each, known.get((row.name, event))) for row in rows for event, each in row.outcomes.items())
     own = ((each, small) for each, small in cells if each.is_outage and not each.fails_with)
-    return [each for each, small in own if small is None or small.badness[0] < each.badness[0]]
+    return [each for each, small in own if small is None or not {f.grade for f in each.facts} <= _grades_up_to(small)]
+
+
+def _grades_up_to(outcome: Outcome) -> set[Grade]:
+    """The grades of facts that an outcome has, or that are less bad than one of these."""
+    own = {each.grade for each in outcome.facts}
+    return set(Grade) if Grade.NEVER in own else {*own, Grade.NO_ANSWER}
 
 
 class _SmallCluster:
@@ -220,18 +230,20 @@ class _SmallCluster:
         key = shape, namespaces, tuple(each.name for each in events)
         if key in self._known:
             like, rows = self._known[key]
-            return Renaming(like, application, self._around.topology.nodes).rows(rows)
+            return Renaming(like, application).rows(rows)
         rows = self._drilled(application, events)
-        if not any(row.broken or row.lacks for row in rows):  # the reasons name places in the files
+        if all(map(is_copied_whole, rows)):
             self._known[key] = application, rows
         return rows
 
     def _drilled(self, application: Application, events: Sequence[Event]) -> Rows:
         found = drill_cluster(self._player(application), events, self._sampling, Runner(is_nested=True)).rows
-        return tuple(found[each.name] for each in subjects_of(application))
+        return tuple(found[each.name].own for each in subjects_of(application))
 
     def _new_player(self, application: Application) -> Player:
-        small = attrs.evolve(self._around, applications=(application,), rest=objects.Manifests())
+        small = attrs.evolve(
+            self._around, applications=(application,), rest=objects.Manifests(), dependencies=(), unsimulated=()
+        )
         if self._known is not None:
             topology = with_unlimited_room(fewer_nodes(small.manifests, small.topology), small.manifests)
             small = attrs.evolve(small, topology=topology, running_on={})

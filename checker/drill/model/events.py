@@ -11,6 +11,7 @@ import attrs
 from clusterproof.checker.drill.model.script import EventStep, Script, Site
 from clusterproof.checker.drill.model.scripts import workloads
 from clusterproof.checker.drill.model.scripts.nodes import REBOOT, START, replacement, upgrade
+from clusterproof.checker.drill.model.story import Happening
 from clusterproof.checker.inputs.clusters.workers import zones_of
 from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
@@ -58,8 +59,8 @@ class Event:
     """The release that the step `apply` rolls out."""
     after: str = ""
     """The name of an event that is played to its end first."""
-    also_after: str = ""
-    """The name of an event that moves pods, so that this one is tried both before and after it."""
+    also_after: tuple[str, ...] = ()
+    """The names of events that move pods, so that this one is tried both before and after each."""
     compared_with: tuple[str, ...] = ()
     """The names of other events. If there are any, this is a further event, which counts only if it does more harm."""
     may_add_harm: Callable[[Site], bool] = lambda _: True
@@ -82,8 +83,8 @@ class Event:
         return frozenset({self.kind, *(BY_NAME[self.after].kinds if self.after else ())})
 
 
-_LOSE = EventStep(action=faults.crash_node, says="{0} is lost", says_of_many="{n} workers are lost")
-_BREAK = EventStep(action=faults.break_images, says="new pods no longer start")
+_LOSE = EventStep(action=faults.crash_node, tells=Happening.NODE_LOST)
+_BREAK = EventStep(action=faults.break_images, tells=Happening.IMAGES_BREAK)
 
 EVENTS: tuple[Event, ...] = (
     Event(
@@ -107,7 +108,7 @@ EVENTS: tuple[Event, ...] = (
         kind=Kind.CRASH,
         heading=("container", "crashes"),
         says="a container crashes",
-        scripts=lambda _: [(EventStep(action=faults.crash_container, says="a container of {0} crashes"),)],
+        scripts=lambda _: [(EventStep(action=faults.crash_container, tells=Happening.CONTAINER_CRASHES),)],
         strikes="pod",
     ),
     Event(
@@ -124,7 +125,7 @@ EVENTS: tuple[Event, ...] = (
         says="a worker reboots",
         scripts=lambda _: [(REBOOT, START)],
         strikes="worker",
-        also_after="rollout",
+        also_after=("rollout",),
     ),
     Event(
         name="worker-lost",
@@ -133,7 +134,7 @@ EVENTS: tuple[Event, ...] = (
         says="a worker is lost",
         scripts=lambda _: [(_LOSE,)],
         strikes="worker",
-        also_after="rollout",
+        also_after=("rollout",),
     ),
     Event(
         name="zone-lost",
@@ -142,7 +143,7 @@ EVENTS: tuple[Event, ...] = (
         says="a zone is lost",
         scripts=lambda site: [tuple(map(_LOSE.on, zone)) for zone in zones_of(site.nodes).values()],
         strikes="zone",
-        also_after="rollout",
+        also_after=("rollout",),
     ),
     Event(
         name="worker-lost-after-upgrade",
@@ -160,11 +161,11 @@ EVENTS: tuple[Event, ...] = (
         says="the control plane is away for 10 minutes",
         scripts=lambda _: [
             (
-                EventStep(action=faults.stop_control_plane, says="the control plane stops"),
+                EventStep(action=faults.stop_control_plane, tells=Happening.CONTROL_PLANE_STOPS),
                 EventStep(
                     action=faults.start_control_plane,
                     after_seconds=CONTROL_PLANE_SECONDS,
-                    says="the control plane is back",
+                    tells=Happening.CONTROL_PLANE_BACK,
                 ),
             )
         ],

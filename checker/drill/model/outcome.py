@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from enum import Enum
 
+import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.model.placement import Placement
+from clusterproof.checker.drill.model.story import Line, Reason, Scene
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.explain.picture import Picture
-from clusterproof.system import Diagnosis
 
 FOREVER = float("inf")
 """The length of an outage that does not end by itself."""
@@ -18,7 +18,7 @@ BLIP_SECONDS = 5
 
 
 class Grade(Enum):
-    """The answer for one Service and one event, from good to bad."""
+    """The worst fact about one Service and one event."""
 
     NOT_POSSIBLE = "not possible"
     """The event cannot happen here: there are no two zones, or nothing can be rolled out."""
@@ -35,28 +35,6 @@ class Grade(Enum):
 
 
 DOWN_GRADES = (Grade.DOWN, Grade.NEVER)
-FAILING_GRADES = (*DOWN_GRADES, Grade.SOME, Grade.NO_ANSWER)
-"""The grades that pass from a Service to its callers and addresses."""
-
-
-@frozen
-class Line:
-    """One line of a story, with the seconds since the story began."""
-
-    seconds: int
-    text: str
-
-
-@frozen
-class Scene:
-    """The cluster some seconds after a story begins."""
-
-    seconds: int
-    text: str
-    """The things that have just happened."""
-    picture: Picture
-    struck: bool = False
-    """Whether this was a fault."""
 
 
 @frozen
@@ -66,6 +44,8 @@ class Origin:
     placement: Placement
     path: tuple[tuple[str, int], ...]
     """Each event since the cluster was deployed, with the number of its strike."""
+    spare_names: int = 0
+    """See `DrilledCluster.spare_names`."""
 
 
 @frozen
@@ -78,24 +58,38 @@ class Likelihood:
     """Whether it occurs with the pods where a dump says that they are."""
 
 
+@frozen
+class Stuck:
+    """The fact that an event does not end: a drain waits forever, or a rollout does."""
+
+    why: Reason
+    likelihood: Likelihood | None = None
+    """None if it is stuck in every placement."""
+
+
 @frozen(kw_only=True)
 class Outcome:
-    """The effect of one event on one Service, or on a workload that has none."""
+    """The effect of one event on one Service, or on a workload that has none.
 
-    grade: Grade
+    Its facts are separate: each is the worst of all runs, and none replaces another. `likelihood`, `origin`, `story`
+    and `scenes` belong to the fact that gives the grade.
+    """
+
     seconds: float = 0
-    """The longest time for which all requests fail; infinite for Grade.NEVER."""
+    """The longest time for which all requests fail; infinite if that lasts until somebody acts."""
     partly_seconds: float = 0
     """The longest time for which some or all requests fail."""
-    action: str = ""
-    """The action that the user has to take, even if only to get all pods back.
-
-    For Grade.UNFINISHED and Grade.NO_ANSWER it is the reason.
-    """
+    stuck: Stuck | None = None
+    unknown: Reason | None = None
+    """The reason why some run has no answer, so that the truth may be worse."""
+    remedy: Reason | None = None
+    """What the user has to do to end a permanent outage, or only to get all pods back."""
+    is_possible: bool = True
+    """False if the event cannot happen here: there are no two zones, or nothing can be rolled out."""
     likelihood: Likelihood | None = None
     """None if the outage occurs in every placement."""
     needs_pods_together: bool = False
-    """Whether the event took several of its pods, which could have been apart."""
+    """Whether the event took several pods of a Service, which could have been apart."""
     was_forced: bool = False
     """Whether a drain waited for its pods until its time limit, and then deleted them."""
     origin: Origin | None = None
@@ -106,13 +100,35 @@ class Outcome:
     """The Services that it certainly needs, and whose outage takes it down."""
     may_fail_with: tuple[str, ...] = ()
     """The Services that are down, and that it is only guessed to need. They do not change the grade."""
-    excuse: str = ""
-    """The reason why the grade does not count as an outage; empty if it counts."""
+    excuse: Reason | None = None
+    """The reason why the outcome does not count as an outage."""
+
+    @property
+    def grade(self) -> Grade:
+        """The worst of its facts."""
+        if self.seconds:
+            return Grade.NEVER if self.seconds == FOREVER else Grade.DOWN
+        if self.stuck or self.unknown:
+            return Grade.UNFINISHED if self.stuck else Grade.NO_ANSWER
+        return Grade.SOME if self.partly_seconds else Grade.OK if self.is_possible else Grade.NOT_POSSIBLE
+
+    @property
+    def facts(self) -> tuple[Outcome, ...]:
+        """One outcome for each fact that needs an answer of its own: an outage, a stuck event, a run without answer."""
+        if not (self.stuck or self.unknown):
+            return (self,)
+        found = [attrs.evolve(self, stuck=None, unknown=None)] if self.seconds else []
+        if self.stuck:
+            alone = Outcome(stuck=self.stuck, likelihood=self.stuck.likelihood, excuse=self.excuse)
+            found.append(alone if found else attrs.evolve(self, unknown=None))
+        if self.unknown:
+            found.append(Outcome(unknown=self.unknown, excuse=self.excuse) if found else self)
+        return tuple(found)
 
     @property
     def is_outage(self) -> bool:
         """Whether all requests fail for a time, or the event does not end, and that counts."""
-        return self.grade in (Grade.DOWN, Grade.NEVER, Grade.UNFINISHED) and not self.excuse
+        return bool(self.seconds or self.stuck) and not self.excuse
 
     @property
     def is_blip(self) -> bool:
@@ -122,14 +138,18 @@ class Outcome:
     @property
     def lacks_pods(self) -> bool:
         """Whether requests are answered, but a pod stays missing until somebody does something."""
-        return self.grade in (Grade.OK, Grade.SOME) and bool(self.action)
+        return self.grade in (Grade.OK, Grade.SOME) and self.remedy is not None
 
     @property
     def badness(self) -> tuple[int, float, float]:
         """A sort key, which is larger for a worse outcome."""
-        if self.grade in (Grade.NEVER, Grade.UNFINISHED, Grade.NO_ANSWER):
-            return 2 + (self.grade is Grade.NEVER), FOREVER, FOREVER
-        return int(self.grade is Grade.DOWN), self.seconds, self.partly_seconds
+        level = 3 if self.seconds == FOREVER else 2 if self.stuck or self.unknown else int(self.seconds > 0)
+        return level, self.seconds, self.partly_seconds
+
+
+def permanent_outage(remedy: Reason) -> Outcome:
+    """The outcome in which all requests fail until the user acts."""
+    return Outcome(seconds=FOREVER, partly_seconds=FOREVER, remedy=remedy)
 
 
 @frozen(kw_only=True)
@@ -146,14 +166,21 @@ class ServiceResult:
     """The number of pods that have to run for any of them to answer."""
     outcomes: Mapping[str, Outcome] = Factory(dict)
     """By the name of the event."""
-    broken: Diagnosis | None = None
+    broken: Reason | None = None
     """The reason why it does not answer even before any event; None if it answers."""
-    lacks: Diagnosis | None = None
+    lacks: Reason | None = None
     """The reason why some of its pods do not run before any event, although it answers; None if all run."""
     services: tuple[str, ...] = ()
     """For an address, the Services behind it."""
     controllers: tuple[str, ...] = ()
     """For an address, the Services of the proxies on the way."""
+    without_calls: ServiceResult | None = None
+    """See `own`; None if its requests need nothing else."""
+
+    @property
+    def own(self) -> ServiceResult:
+        """The row as if its proxies, and the Services that it calls, always answered. Its own fixes can change that."""
+        return self.without_calls or self
 
     @property
     def is_address(self) -> bool:

@@ -8,6 +8,7 @@ import attrs
 from attrs import Factory
 
 from clusterproof import Action
+from clusterproof.checker.drill.model.story import Happening
 from clusterproof.checker.inputs.clusters.node_pools import Pools
 from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
@@ -45,10 +46,8 @@ class EventStep:
     """Whether it waits until nothing else happens."""
     is_optional: bool = False
     """Whether it is left out if it is not possible when it is due."""
-    says: str = ""
-    """Its clause in a story, where {0} is its worker or pod; empty if stories leave it out."""
-    says_of_many: str = ""
-    """The same for {n} such steps at one instant."""
+    tells: Happening | None = None
+    """Its clause in a story; None if stories leave it out."""
 
     def on(self, *arguments: Hashable) -> EventStep:
         """The same step with these arguments."""

@@ -9,8 +9,7 @@ import attrs
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event, Kind
 from clusterproof.checker.drill.model.outcome import Origin, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
-from clusterproof.checker.drill.outcomes.excuses import with_excuses
-from clusterproof.checker.drill.outcomes.merging import PlacementResult, row_of
+from clusterproof.checker.drill.outcomes.merging import Merging, PlacementResult
 from clusterproof.checker.drill.outcomes.player import Assignment, Player, earlier_events
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -65,7 +64,8 @@ def drill_cluster(
     if runner.interrupted and not drill.found:
         raise KeyboardInterrupt
     rows = drill.rows()
-    disagree = any(each.likelihood for row in rows.values() for each in row.outcomes.values())
+    cells = (each for row in rows.values() for each in row.own.outcomes.values())
+    disagree = any(fact.likelihood for each in cells for fact in each.facts)
     if drawn[first:] and (disagree or not player.cluster.has_ample_room):
         drill.play(drawn[first:])
         rows = drill.rows()
@@ -120,8 +120,8 @@ class _Drill:
 
     def rows(self) -> dict[str, ServiceResult]:
         """The row of each subject."""
-        found = list(self.found.values())
-        return {each.name: with_excuses(row_of(each, self.names, found, self.missing)) for each in self.subjects}
+        merging = Merging(self.player.cluster, self.names, list(self.found.values()), self.missing)
+        return {each.name: merging.row(each) for each in self.subjects}
 
     def _assignments(self, placement: Placement) -> list[Assignment]:
         """Divide a placement into tasks: one for each first event if every strike is played, otherwise a single one."""

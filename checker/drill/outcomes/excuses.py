@@ -1,4 +1,4 @@
-"""Decides which outages of the further events do not count, and which of these events the report shows."""
+"""Hides an outage of a conditional event if a standard event already reports it, or if it is expected."""
 
 from __future__ import annotations
 
@@ -7,34 +7,40 @@ from collections.abc import Collection, Iterable, Sequence
 import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME, Event
-from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.model.story import EVENT, Reason, Why
 
 _ORDER = (Grade.OK, Grade.SOME, Grade.UNFINISHED, Grade.DOWN, Grade.NEVER)
-_EXPECTED = "only an outage that does not end counts for this event"
 
 
 def with_excuses(row: ServiceResult) -> ServiceResult:
-    """Excuse the outages of further events that no manifest can prevent, or that another event already shows."""
-    further = (BY_NAME[name] for name in row.outcomes if BY_NAME[name].compared_with)
-    found = {each.name: attrs.evolve(row.outcomes[each.name], excuse=_excuse(row, each)) for each in further}
+    """Excuse the outages of conditional events that no manifest can prevent, or that another event already shows."""
+    conditional = (BY_NAME[name] for name in row.outcomes if BY_NAME[name].compared_with)
+    found = {each.name: attrs.evolve(row.outcomes[each.name], excuse=_excuse(row, each)) for each in conditional}
     return attrs.evolve(row, outcomes={**row.outcomes, **found}) if found else row
 
 
-def _excuse(row: ServiceResult, event: Event) -> str:
+def _excuse(row: ServiceResult, event: Event) -> Reason | None:
     outcome = row.outcomes[event.name]
-    if row.broken is None and _level(outcome) < _level(Outcome(grade=Grade.UNFINISHED)):
-        return ""
+    if row.broken is None and not (outcome.seconds or outcome.stuck):
+        return None
     if row.broken is None and event.only_endless and outcome.grade is not Grade.NEVER:
-        return _EXPECTED
+        return Reason(Why.UNAVOIDABLE)
     same = _as_bad(row, event)
-    return f"this counts as the finding of {same}" if same else ""
+    return Reason(Why.SAME_AS, (Ref(EVENT, same),)) if same else None
 
 
 def _as_bad(row: ServiceResult, event: Event) -> str:
     """The first event in `compared_with` that does the same harm, even if for a shorter time; empty if none does."""
-    least = _level(row.outcomes[event.name])
-    known = (name for name in event.compared_with if name in row.outcomes)
-    return next((name for name in known if row.broken is not None or _level(row.outcomes[name]) >= least), "")
+    outcome = row.outcomes[event.name]
+    for name in (name for name in event.compared_with if name in row.outcomes):
+        other = row.outcomes[name]
+        if row.broken or (
+            _level(other) >= _level(outcome) and (other.stuck or not outcome.stuck or other.seconds == FOREVER)
+        ):
+            return name
+    return ""
 
 
 def _level(outcome: Outcome) -> float:
@@ -51,7 +57,7 @@ def shown_events(events: Sequence[Event], rows: Collection[ServiceResult]) -> li
 
 
 def _adds_harm(row: ServiceResult, event: Event) -> bool:
-    """Whether a further event does more harm to a row than the others, or may, because only it has no answer."""
+    """Whether a conditional event does more harm to a row than the others, or may, because only it has no answer."""
     outcome = row.outcomes[event.name]
     if outcome.grade is Grade.NO_ANSWER:
         compared = (each for name, each in row.outcomes.items() if name in event.compared_with)
@@ -61,4 +67,9 @@ def _adds_harm(row: ServiceResult, event: Event) -> bool:
 
 def with_only(rows: Iterable[ServiceResult], events: Sequence[Event]) -> tuple[ServiceResult, ...]:
     """The rows with the cells of some events."""
-    return tuple(attrs.evolve(row, outcomes={each.name: row.outcomes[each.name] for each in events}) for row in rows)
+
+    def cut(row: ServiceResult) -> ServiceResult:
+        outcomes = {each.name: row.outcomes[each.name] for each in events}
+        return attrs.evolve(row, outcomes=outcomes, without_calls=row.without_calls and cut(row.without_calls))
+
+    return tuple(map(cut, rows))

@@ -1,125 +1,182 @@
-"""Merges the outcomes of many placements into one row for each Service: the worst outcome, and how often it occurs."""
+"""Merges the facts of many runs into one row for each subject: the worst of each fact, and how often it occurs."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
-from clusterproof.checker.drill.outcomes.rows import NOT_POSSIBLE, Defect
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.outcomes.excuses import with_excuses
+from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE, Fact
+from clusterproof.checker.drill.simulate.calls import Share
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.drill.simulate.defects import Defect
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.data_classes import define
-from clusterproof.system import Diagnosis
 
-INTERRUPTED = Outcome(grade=Grade.NO_ANSWER, action="the drill was interrupted")
+INTERRUPTED = Outcome(unknown=Reason(Why.INTERRUPTED))
 
-SEVERITY = {Grade.UNFINISHED: 1, Grade.DOWN: 2, Grade.NEVER: 3}
-"""The order in which outages win a cell. A stuck event comes last, because its cell says that no request fails."""
-
-Cell = tuple[str, str]
-"""The names of a subject and an event."""
+Key = tuple[str, str, Fact]
+"""A fact about a subject and an event."""
 
 
 @define(eq=False)
 class PlacementResult:
-    """The outcomes in one placement."""
+    """The facts of the runs in one placement."""
 
     placement: Placement
     defects: Mapping[str, Defect] = Factory(dict)
     events: set[str] = Factory(set)
-    """The events that were tried. A cell has no outcome if all its strikes were skipped."""
-    outcomes: dict[Cell, Outcome] = Factory(dict)
-    """The worst outcome of each cell."""
-    unavoidable: dict[Cell, int] = Factory(dict)
-    """For each cell, the highest severity of an outage that did not need several pods in one place."""
-    at_once: dict[Cell, int] = Factory(dict)
-    """For each cell, the highest severity of an outage without an earlier event."""
+    """The events that were tried. A cell has no facts if all its strikes were skipped."""
+    outcomes: dict[Key, Outcome] = Factory(dict)
+    """The worst outcome for each fact."""
+    unavoidable: set[tuple[Key, Grade]] = Factory(set)
+    """The outages that did not need several pods in one place."""
+    at_once: set[tuple[Key, Grade]] = Factory(set)
+    """The outages without an earlier event."""
 
     def add(self, other: PlacementResult) -> None:
-        """Merge in the outcomes of other events in the same placement."""
+        """Merge in the facts of other events in the same placement."""
         self.defects = {**self.defects, **other.defects}
         self.events |= other.events
-        for cell, outcome in other.outcomes.items():
-            if self.is_worse(cell, outcome):
-                self.outcomes[cell] = outcome
-        for own, others in ((self.unavoidable, other.unavoidable), (self.at_once, other.at_once)):
-            own |= {cell: max(severity, own.get(cell, 0)) for cell, severity in others.items()}
+        self.unavoidable |= other.unavoidable
+        self.at_once |= other.at_once
+        for key, outcome in other.outcomes.items():
+            self.keep(key, outcome)
 
-    def is_worse(self, cell: Cell, outcome: Outcome) -> bool:
+    def keep(self, key: Key, outcome: Outcome) -> None:
+        """Merge in the outcome of one run."""
+        known = self.outcomes.setdefault(key, outcome)
+        if known is not outcome:
+            self.outcomes[key] = _worst(key[2], (known, outcome))
+
+    def is_worse(self, key: Key, outcome: Outcome) -> bool:
         """Whether an outcome is worse than the known one."""
-        return cell not in self.outcomes or _rank(outcome) > _rank(self.outcomes[cell])
+        return key not in self.outcomes or _rank(outcome) > _rank(self.outcomes[key])
 
 
 def _rank(outcome: Outcome) -> tuple[object, ...]:
     """The sort key of an outcome. A tie goes to the outcome after fewer events, which has the simpler story."""
     events = len(outcome.origin.path) if outcome.origin else 0
-    severity = 2.5 if outcome.grade is Grade.NO_ANSWER else SEVERITY.get(outcome.grade, 0)
-    return severity, outcome.badness, outcome.lacks_pods, outcome.grade is not Grade.NOT_POSSIBLE, -events
+    return outcome.badness, outcome.lacks_pods, outcome.is_possible, -events
 
 
-def row_of(
-    subject: Subject, events: Sequence[str], found: Sequence[PlacementResult], missing: set[str]
-) -> ServiceResult:
-    """The row of a subject. missing: the events that an interruption has cut short.
-
-    A placement in which some of its pods do not run is reported, but its outcomes count only if all placements are like
-    that. Users make sure that their pods run.
-    """
-    working = [each for each in found if subject.name not in each.defects]
-    answering = [each for each in found if each in working or not each.defects[subject.name].is_down]
-    used = working or answering or found
-    outcomes = {event: _merged((subject.name, event), used, found) for event in events}
-    outcomes |= {event: INTERRUPTED for event in missing if not outcomes[event].is_outage}
-    defect, is_broken = _defect(subject.name, found), _is_broken(subject.name, found)
-    return ServiceResult(
-        name=subject.name,
-        workloads=subject.workloads,
-        pods=subject.pods,
-        needed=subject.needed,
-        services=subject.services,
-        outcomes=outcomes,
-        broken=defect if is_broken else None,
-        lacks=None if is_broken else defect,
-    )
+def _worst(fact: Fact, outcomes: Sequence[Outcome]) -> Outcome:
+    """The first of the worst outcomes. A caller fails with what it fails with in any of them."""
+    worst = max(outcomes, key=_rank, default=NOT_POSSIBLE)
+    if fact is not Fact.CALLS or not any(each.fails_with or each.may_fail_with for each in outcomes):
+        return worst
+    certain = dict.fromkeys(name for each in (worst, *outcomes) for name in each.fails_with)
+    guessed = dict.fromkeys(name for each in (worst, *outcomes) for name in each.may_fail_with if name not in certain)
+    return attrs.evolve(worst, fails_with=tuple(certain), may_fail_with=tuple(guessed))
 
 
-def _is_broken(name: str, found: Sequence[PlacementResult]) -> bool:
-    """Whether a subject is down in the real placement or, without one, in a placement that no other dominates."""
-    real = [each for each in found if each.placement.source is Source.REAL]
-    down = [each for each in real or found if name in each.defects and each.defects[name].is_down]
-    best = (each for each in down if not any(other.defects.keys() < each.defects.keys() for other in found))
-    return any(best)
+@define(eq=False)
+class Merging:
+    """Makes rows from the results of placements."""
 
+    cluster: DrilledCluster
+    events: Sequence[str]
+    found: Sequence[PlacementResult]
+    missing: Collection[str] = ()
+    """The events that an interruption has cut short."""
 
-def _defect(name: str, found: Sequence[PlacementResult]) -> Diagnosis | None:
-    having = [each for each in found if name in each.defects]
-    if not having:
+    def row(self, subject: Subject) -> ServiceResult:
+        """The complete row of a subject."""
+        name, calls = subject.name, self.cluster.calls
+        defect, is_broken = self._defect(name), self._is_broken(name)
+        own = subject.row(self._cells(name, Fact.OWN, ()))
+        own = attrs.evolve(own, broken=defect) if is_broken else attrs.evolve(own, lacks=defect)
+        if name not in calls.of:
+            return with_excuses(own)
+        whole = attrs.evolve(
+            own,
+            outcomes=self._cells(name, Fact.CALLS, calls.certain(name)),
+            broken=own.broken or self._broken_call(name),
+            controllers=tuple(
+                each for each in subject.controllers if any(c.proxy == each for c in calls.of[name].values())
+            ),
+            without_calls=with_excuses(own),
+        )
+        return with_excuses(whole)
+
+    def _cells(self, name: str, fact: Fact, called: Collection[str]) -> dict[str, Outcome]:
+        """A placement in which pods of the subject, or of what it calls, do not run counts only if none is better.
+
+        It is reported as a defect, and users make sure that their pods run.
+        """
+
+        def defects(result: PlacementResult) -> tuple[int, int]:
+            own, *others = (
+                1 + result.defects[each].is_down if each in result.defects else 0 for each in (name, *called)
+            )
+            return own, sum(others)
+
+        fewest = min(map(defects, self.found), default=None)
+        used = [each for each in self.found if defects(each) == fewest]
+        is_unknown = any(row.name in called and not row.broken for row in self.cluster.unsimulated)
+        unknown = Reason(Why.TOO_LARGE) if is_unknown else None
+        cells = {event: self._cell(name, event, fact, used, unknown) for event in self.events}
+        return cells | {event: INTERRUPTED for event in self.missing if not cells[event].is_outage}
+
+    def _cell(
+        self, name: str, event: str, fact: Fact, used: Sequence[PlacementResult], unknown: Reason | None
+    ) -> Outcome:
+        key = name, event, fact
+        outcome, end = _merged(key, used), _merged((name, event, Fact.STUCK), used)
+        unknown = _merged((name, event, Fact.UNKNOWN), used).unknown or unknown
+        is_untried = not any(key in each.outcomes for each in used)
+        if is_untried and any(each.outcomes.get(key, NOT_POSSIBLE).is_possible for each in self.found):
+            unknown = unknown or Reason(Why.LACKS_PODS)
+        if end.stuck:
+            outcome = (
+                outcome if outcome.seconds else attrs.evolve(outcome, origin=end.origin, likelihood=end.likelihood)
+            )
+            outcome = attrs.evolve(outcome, stuck=attrs.evolve(end.stuck, likelihood=end.likelihood))
+        if unknown and outcome.grade is not Grade.NEVER:
+            origin = outcome.origin if outcome.is_outage else None
+            outcome = attrs.evolve(outcome, unknown=unknown, is_possible=True, origin=origin)
+        return outcome
+
+    def _is_broken(self, name: str) -> bool:
+        """Whether a subject is down in the real placement or, without one, in a placement that no other dominates."""
+        real = [each for each in self.found if each.placement.source is Source.REAL]
+        down = [each for each in real or self.found if name in each.defects and each.defects[name].is_down]
+        return any(not any(other.defects.keys() < each.defects.keys() for other in self.found) for each in down)
+
+    def _broken_call(self, name: str) -> Reason | None:
+        for other, call in self.cluster.calls.certain(name, Share.ALL).items():
+            if other in self.cluster.dead or self._is_broken(other):
+                if call.proxy:
+                    return Reason(Why.PROXY_BROKEN, (Ref.named(call.proxy),))
+                return Reason(Why.NEEDS_BROKEN, (Ref.named(other),), evidence=call.path[0])
         return None
-    why = having[0].defects[name].why
-    if len(having) == len(found):
-        return why
-    often = f"in {len(having)} of {len(found)} placements"
-    return attrs.evolve(why, happened=tuple(f"{often}, {text}" for text in why.happened[:1]) + why.happened[1:])
+
+    def _defect(self, name: str) -> Reason | None:
+        having = [each.defects[name].why for each in self.found if name in each.defects]
+        if having and len(having) < len(self.found):
+            return attrs.evolve(having[0], placements=(len(having), len(self.found)))
+        return next(iter(having), None)
 
 
-def _merged(cell: Cell, used: Sequence[PlacementResult], everything: Sequence[PlacementResult]) -> Outcome:
-    having = [each for each in used if cell in each.outcomes]
-    if not having and any(each.outcomes.get(cell, NOT_POSSIBLE) != NOT_POSSIBLE for each in everything):
-        return Outcome(grade=Grade.NO_ANSWER, action="its pods do not all run where this event was tried")
-    worst = max((each.outcomes[cell] for each in having), key=_rank, default=NOT_POSSIBLE)
+def _merged(key: Key, used: Sequence[PlacementResult]) -> Outcome:
+    """The worst outcome for a fact, with its likelihood if some placements do not have it."""
+    having = [each for each in used if key in each.outcomes]
+    worst = _worst(key[2], [each.outcomes[key] for each in having])
     if not worst.is_outage:
         return worst
-    severity = SEVERITY[worst.grade]
-    alike = [each for each in having if each.outcomes[cell].grade is worst.grade]
-    if any(each.unavoidable.get(cell, 0) >= severity for each in alike):
+    alike = [each for each in having if each.outcomes[key].grade is worst.grade]
+    if any((key, worst.grade) in each.unavoidable for each in alike):
         return worst
-    tried = [each for each in used if cell[1] in each.events]
+    tried = [each for each in used if key[1] in each.events]
     drawn = [each for each in tried if each.placement.source is Source.RANDOM]
     count = sum(each in alike for each in drawn)
     if count == len(drawn) and (drawn or (len(alike) == len(tried) and not worst.needs_pods_together)):
         return worst
-    now = any(each.placement.source is Source.REAL and each.at_once.get(cell, 0) >= severity for each in alike)
+    now = any(each.placement.source is Source.REAL and (key, worst.grade) in each.at_once for each in alike)
     return attrs.evolve(worst, likelihood=Likelihood(count, len(drawn), now))

@@ -8,21 +8,26 @@ from contextlib import suppress
 import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event
-from clusterproof.checker.drill.model.outcome import Grade, Line, Origin, Outcome, Scene
+from clusterproof.checker.drill.model.outcome import FOREVER, Origin, Outcome
 from clusterproof.checker.drill.model.placement import Placement, Source
+from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.script import Script
-from clusterproof.checker.drill.outcomes.merging import SEVERITY, PlacementResult
-from clusterproof.checker.drill.outcomes.rows import defects_of, outcomes_of, unanswered
+from clusterproof.checker.drill.model.story import EVENT, Reason, Scene, Why
+from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
+from clusterproof.checker.drill.outcomes.merging import PlacementResult
 from clusterproof.checker.drill.outcomes.scenes import scenes_of
 from clusterproof.checker.drill.outcomes.story import story_of
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.drill.simulate.defects import defects_of, known_defects
 from clusterproof.checker.drill.simulate.strikes import Strike, strikes_of
 from clusterproof.checker.drill.simulate.subjects import all_subjects
-from clusterproof.checker.drill.simulate.world import Run, World
+from clusterproof.checker.drill.simulate.world import World, why_unanswered
 from clusterproof.checker.search.simulator.simulator import LimitError
 from clusterproof.data_classes import frozen
 
 MANY_NEIGHBOURS = 8
+SPARE_NAMES = (0, 2, 6)
+"""The attempts of an assignment that runs out of pod names. More names slow the simulation down."""
 
 
 @frozen(kw_only=True)
@@ -42,7 +47,7 @@ class Assignment:
 
 def earlier_events(event: Event) -> list[str]:
     """The events that have to be played before an event."""
-    own = [name for name in (event.after, event.also_after) if name]
+    own = [name for name in (event.after, *event.also_after) if name]
     return [*own, *(name for each in own for name in earlier_events(BY_NAME[each]))]
 
 
@@ -51,12 +56,12 @@ class Player:
 
     def __init__(self, cluster: DrilledCluster) -> None:
         self.cluster = cluster
-        self._worlds: dict[tuple[bool, bool], World] = {}
+        self._worlds: dict[tuple[bool, bool, int], World] = {}
 
     def __reduce__(self) -> tuple[type[Player], tuple[DrilledCluster]]:
         return Player, (self.cluster,)
 
-    def deployed(self, placement: Placement, events: Iterable[str] = ()) -> World:
+    def deployed(self, placement: Placement, events: Iterable[str] = (), spare_names: int = 0) -> World:
         """Return the deployed, quiet cluster in which these events can be played. Raises LimitError.
 
         With many applications and ample room, the worst placements ignore how full nodes are, because any neighbour
@@ -66,9 +71,10 @@ class Player:
         is_crowded = len(self.cluster.applications) >= min(len(nodes), MANY_NEIGHBOURS)
         is_limited = any(node.allocatable for node in nodes)
         unlimited = is_limited and is_crowded and placement.source is Source.WORST and self.cluster.has_ample_room
-        key = unlimited, bool(self.cluster.pools) and any(BY_NAME[name].replaces_nodes for name in events)
+        key = unlimited, bool(self.cluster.pools) and any(BY_NAME[name].replaces_nodes for name in events), spare_names
         if key not in self._worlds:
-            self._worlds[key] = World(self.cluster, unlimited=unlimited, has_new_nodes=key[1])
+            cluster = attrs.evolve(self.cluster, spare_names=spare_names) if spare_names else self.cluster
+            self._worlds[key] = World(cluster, unlimited=unlimited, has_new_nodes=key[1])
         self._worlds[key].deploy(placement)
         return self._worlds[key]
 
@@ -78,13 +84,21 @@ class Player:
             self.deployed(placement)
 
     def play(self, assignment: Assignment) -> PlacementResult:
-        """The outcomes of an assignment."""
+        """The facts of an assignment. It is played again with more pod names if it runs out of them."""
+        for spare_names in SPARE_NAMES:
+            found = self._play(assignment, spare_names)
+            if not any(each.unknown and each.unknown.kind is Why.OUT_OF_NAMES for each in found.outcomes.values()):
+                break
+        return found
+
+    def _play(self, assignment: Assignment, spare_names: int) -> PlacementResult:
         try:
-            world = self.deployed(assignment.placement, assignment.first)
+            world = self.deployed(assignment.placement, assignment.first, spare_names)
         except LimitError as error:
-            cells = ((each.name, event) for each in all_subjects(self.cluster.simulated) for event in assignment.wanted)
-            outcomes = dict.fromkeys(cells, unanswered(error))
-            return PlacementResult(assignment.placement, events=set(assignment.wanted), outcomes=outcomes)
+            subjects = all_subjects(self.cluster.simulated)
+            keys = ((each.name, event, Fact.UNKNOWN) for each in subjects for event in assignment.wanted)
+            outcomes = dict.fromkeys(keys, Outcome(unknown=why_unanswered(error)))
+            return PlacementResult(assignment.placement, known_defects(self.cluster), set(assignment.wanted), outcomes)
         playing = _AssignmentRun(world, assignment)
         for name in assignment.first:
             playing.strike(BY_NAME[name], (), frozenset())
@@ -92,7 +106,7 @@ class Player:
 
     def before(self, origin: Origin) -> tuple[World, Script]:
         """The cluster just before the run that an outcome comes from, and its script. Raises LimitError."""
-        world = self.deployed(origin.placement, (name for name, _ in origin.path))
+        world = self.deployed(origin.placement, (name for name, _ in origin.path), origin.spare_names)
         *earlier, last = origin.path
         for name, number in earlier:
             pod_nodes = world.pod_nodes()
@@ -129,7 +143,7 @@ class _AssignmentRun:
         left_out: the subjects for which an earlier event has not ended.
         """
         world, pod_nodes = self.world, self.world.pod_nodes()
-        is_again = bool(path) and path[-1][0] == event.also_after
+        is_again = bool(path) and path[-1][0] in event.also_after
         self.found.events |= {event.name} & self.assignment.wanted
         for number, strike in enumerate(
             strikes_of(event, world, pod_nodes, one_by_one=not self.assignment.skips_strikes)
@@ -138,13 +152,12 @@ class _AssignmentRun:
                 continue
             here = (*path, (event.name, number))
             with world.undone():
-                run = world.play(event, strike.script, pod_nodes)
-                outcomes = outcomes_of(run, world)
+                outcomes = RunOutcomes(world.play(event, strike.script, pod_nodes), world, left_out)
                 if event.name in self.assignment.wanted:
-                    counted = {name: each for name, each in outcomes.items() if name not in left_out}
-                    self._record(run, strike, counted, Origin(self.assignment.placement, here), is_again=is_again)
+                    origin = Origin(self.assignment.placement, here, world.cluster.spare_names)
+                    self._record(outcomes, strike, origin, earlier=path[-1][0] if is_again else "")
                 if not strike.is_part:
-                    self._play_later_events(run, outcomes, here, left_out)
+                    self._play_later_events(outcomes, here, left_out)
 
     def _is_worth_playing(self, event: Event, strike: Strike, *, is_again: bool) -> bool:
         """Whether a strike may give a new outcome.
@@ -159,48 +172,42 @@ class _AssignmentRun:
         is_wanted = self.world.cluster.is_coupled or (self.assignment.every_strike and not is_again)
         return not strike.is_repetition and (is_wanted or bool(strike.exposed))
 
-    def _record(
-        self, run: Run, strike: Strike, outcomes: Mapping[str, Outcome], origin: Origin, *, is_again: bool
-    ) -> None:
-        found, world = self.found, self.world
-        by_strike = run.event.strikes in ("worker", "zone") and not world.cluster.is_coupled
-        for name, outcome in outcomes.items():
-            cell = name, run.event.name
-            if outcome.is_outage and by_strike and name not in strike.exposed:
-                found.unavoidable[cell] = max(SEVERITY[outcome.grade], found.unavoidable.get(cell, 0))
-            if outcome.is_outage and len(origin.path) == 1:
-                found.at_once[cell] = max(SEVERITY[outcome.grade], found.at_once.get(cell, 0))
-            is_harm = outcome.is_outage or outcome.grade is Grade.SOME
-            placed = (
-                attrs.evolve(outcome, origin=origin, needs_pods_together=name in strike.exposed) if is_harm else outcome
-            )
-            if not found.is_worse(cell, placed):
+    def _record(self, outcomes: RunOutcomes, strike: Strike, origin: Origin, earlier: str) -> None:
+        found, event = self.found, outcomes.run.event
+        by_strike = event.strikes in ("worker", "zone") and not self.world.cluster.is_coupled
+        for name, fact, outcome in outcomes.facts():
+            key = name, event.name, fact
+            if not (outcome.partly_seconds or outcome.stuck):
+                found.keep(key, outcome)
                 continue
-            if outcome.grade in (Grade.DOWN, Grade.NEVER) and name not in found.defects:
-                first, *story = story_of(run, world.subjects[name], outcome, world)
-                first = Line(0, f"after a {run.event.also_after}, {first.text}") if is_again else first
-                placed = attrs.evolve(placed, story=(first, *story))
-            found.outcomes[cell] = placed
+            together = bool(outcome.seconds) and strike.exposed.issuperset(outcomes.culprits(name, fact, outcome))
+            if outcome.is_outage and by_strike and not together:
+                found.unavoidable.add((key, outcome.grade))
+            if outcome.is_outage and len(origin.path) == 1:
+                found.at_once.add((key, outcome.grade))
+            placed = attrs.evolve(outcome, origin=origin, needs_pods_together=together)
+            if outcome.seconds and name not in found.defects and found.is_worse(key, placed):
+                placed = attrs.evolve(placed, story=story_of(outcomes, name, fact, outcome, earlier))
+            found.keep(key, placed)
 
     def _counts(self, event: Event) -> bool:
         """Whether the outcomes of an event are wanted, and it can happen in this cluster."""
         return event.name in self.assignment.wanted and bool(event.scripts(self.world.cluster.site))
 
-    def _play_later_events(
-        self, run: Run, outcomes: Mapping[str, Outcome], path: Path, left_out: frozenset[str]
-    ) -> None:
+    def _play_later_events(self, outcomes: RunOutcomes, path: Path, left_out: frozenset[str]) -> None:
         """Play the events that follow the event of a run. If the run did not end, they have no answer."""
+        run, subjects = outcomes.run, outcomes.subjects
         for event in EVENTS:
-            if event.name not in self._needed or run.event.name not in (event.after, event.also_after):
+            if event.name not in self._needed or run.event.name not in (event.after, *event.also_after):
                 continue
-            subjects = self.world.subjects.values()
-            stuck = {each.name for each in subjects if not run.stuck.keys().isdisjoint(each.workloads)}
-            if run.event.name == event.also_after:
-                stuck |= {name for name, each in outcomes.items() if each.grade in (Grade.UNFINISHED, Grade.NEVER)}
+            stuck = {name for name, each in subjects.items() if not run.stuck.keys().isdisjoint(each.workloads)}
+            if run.event.name in event.also_after:
+                stuck |= {*outcomes.stuck, *(name for name, each in outcomes.own.items() if each.seconds == FOREVER)}
             if not run.limit and run.done == len(run.script):
                 self.strike(event, path, left_out | stuck)
             elif (run.limit or event.after) and self._counts(event):
-                unfinished = Outcome(grade=Grade.NO_ANSWER, action=f"the {run.event.name} does not end")
-                unknown = unanswered(run.limit) if run.limit else unfinished
-                cells = ((name, event.name) for name in outcomes if name not in stuck)
-                self.found.outcomes |= {cell: unknown for cell in cells if self.found.is_worse(cell, unknown)}
+                why = (
+                    why_unanswered(run.limit) if run.limit else Reason(Why.EARLIER_STUCK, (Ref(EVENT, run.event.name),))
+                )
+                for name in (name for name in subjects if name not in stuck):
+                    self.found.keep((name, event.name, Fact.UNKNOWN), Outcome(unknown=why))

@@ -7,15 +7,16 @@ from collections.abc import Mapping, Sequence
 import attrs
 
 from clusterproof.checker.drill.model.events import Event
-from clusterproof.checker.drill.model.outcome import Outcome, Scene
+from clusterproof.checker.drill.model.outcome import Grade, Outcome
 from clusterproof.checker.drill.model.script import Script
+from clusterproof.checker.drill.model.story import Clause, Happening, Scene
+from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
 from clusterproof.checker.drill.outcomes.story import Moment, moments
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.models.kubernetes.explain.picture import Picture, picture
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 
-BEFORE = "before"
 MAX_NODES = 8
 """A larger cluster is shown without the nodes that have none of the pods."""
 
@@ -24,60 +25,60 @@ def scenes_of(
     world: World, event: Event, script: Script, outcomes: Mapping[str, Outcome]
 ) -> dict[str, tuple[Scene, ...]]:
     """Play a script and return the scenes of some subjects. A first run finds the instants, a second takes pictures."""
-    pod_nodes = world.pod_nodes()
-    subjects = [world.subjects[name] for name in outcomes]
-    instants: list[int] = []
+    pod_nodes, instants = world.pod_nodes(), list[int]()
+    by_subject, shown = dict[str, list[Moment]](), dict[str, list[Subject]]()
     with world.undone():
         run = world.play(event, script, pod_nodes, instants.append)
         run.require_end()
-        by_subject = {each.name: moments(run, each, outcomes[each.name], world) for each in subjects}
-    before = {each.name: _picture(world, each) for each in subjects}
+        found = RunOutcomes(run, world)
+        for name, outcome in outcomes.items():
+            fact = Fact.STUCK if outcome.grade is Grade.UNFINISHED else Fact.CALLS
+            stretches = [each for each in found.stretches(name, fact, outcome) if each[0] in world.subjects]
+            if stretches:
+                by_subject[name] = moments(found, stretches, outcome.facts[0])
+                shown[name] = [world.subjects[each] for each, _ in stretches]
+    before = {name: _picture(world, each) for name, each in shown.items()}
     pictures: dict[tuple[str, int], Picture] = {}
 
     def instant(moment: Moment) -> int:
         """A failover can end between two instants of the simulation."""
         return max((each for each in instants if each <= moment.seconds), default=0)
 
-    wanted = {name: set(map(instant, found)) for name, found in by_subject.items()}
+    wanted = {name: set(map(instant, own)) for name, own in by_subject.items()}
 
     def observe(seconds: int) -> None:
-        for each in subjects:
-            if seconds in wanted[each.name] and (each.name, seconds) not in pictures:
-                pictures[each.name, seconds] = _picture(world, each)
+        for name, subjects in shown.items():
+            if seconds in wanted[name] and (name, seconds) not in pictures:
+                pictures[name, seconds] = _picture(world, subjects)
 
     with world.undone():
         world.play(event, script, pod_nodes, observe)
     return {
-        name: _scenes(before[name], [(each, pictures[name, instant(each)]) for each in found])
-        for name, found in by_subject.items()
+        name: _scenes(before[name], [(each, pictures[name, instant(each)]) for each in own])
+        for name, own in by_subject.items()
     }
 
 
 def _scenes(before: Picture, instants: Sequence[tuple[Moment, Picture]]) -> tuple[Scene, ...]:
-    begins = next(each.seconds for each, _ in instants if each.text)
-    scenes = [Scene(0, BEFORE, before)]
+    begins = next(each.seconds for each, _ in instants if each.clauses)
+    scenes = [Scene(0, (Clause(Happening.BEFORE),), before)]
     for each, shown in instants:
-        if each.seconds >= begins and (each.text or shown != scenes[-1].picture):
+        if each.seconds >= begins and (each.clauses or shown != scenes[-1].picture):
             struck = any(step.action is not None and step.action.fault for step in each.steps)
-            scenes.append(Scene(each.seconds - begins, each.text or _filler_text(each), shown, struck))
+            filler = Clause(Happening.POD_READY, count=each.ready) if each.ready else Clause(Happening.OTHER_REACTION)
+            scenes.append(Scene(each.seconds - begins, each.clauses or (filler,), shown, struck))
     return tuple(scenes)
 
 
-def _picture(world: World, subject: Subject) -> Picture:
-    """The pods of a subject now. A Service without its quorum does not answer."""
-    shown = dict(picture(Instant(cluster=world.part(subject.workloads))))
+def _picture(world: World, subjects: Sequence[Subject]) -> Picture:
+    """The pods of some subjects now. A Service without its quorum does not answer."""
+    shown = dict(picture(Instant(cluster=world.part([name for each in subjects for name in each.workloads]))))
     if len(shown["Nodes"]) > MAX_NODES:
         shown["Nodes"] = tuple(each for each in shown["Nodes"] if each.inside)
-    if subject.needed > 1 and not subject.services and subject.running(world.state) < subject.needed:
+    quorums = (each for each in subjects if each.needed > 1 and not each.services)
+    if lost := {each.name for each in quorums if each.running(world.state) < each.needed}:
         shown["Services"] = tuple(
-            attrs.evolve(each, really="no quorum", grade="bad") if subject.name == f"Service/{each.name}" else each
+            attrs.evolve(each, really="no quorum", grade="bad") if f"Service/{each.name}" in lost else each
             for each in shown["Services"]
         )
     return shown
-
-
-def _filler_text(moment: Moment) -> str:
-    """Text for an instant that the short story leaves out."""
-    if moment.ready:
-        return "a pod is ready" if moment.ready == 1 else f"{moment.ready} pods are ready"
-    return "the cluster reacts"

@@ -4,56 +4,49 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Line, Outcome
+from clusterproof.checker.drill.model.outcome import FOREVER, Outcome
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.model.story import EVENT, Clause, Happening, Line
+from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
+from clusterproof.checker.drill.simulate.calls import Call
 from clusterproof.checker.drill.simulate.subjects import Subject
-from clusterproof.checker.drill.simulate.timeline import DOWN, FAILING, Span
+from clusterproof.checker.drill.simulate.timeline import Span
 from clusterproof.checker.drill.simulate.world import Run, World
-from clusterproof.checker.inputs.clusters.workloads import bare_name, owners_of
+from clusterproof.checker.inputs.clusters.workloads import owners_of
 from clusterproof.checker.search.simulator.simulator import Taken
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.state.names import pod_name
 
 MAX_LINES = 5
-
 LONG_SECONDS = 60
-LATE_PROBE = "a readiness probe succeeds for the first time"
-"""The clause for a pod that became ready at least LONG_SECONDS after its start."""
+"""A story mentions the readiness probe of a pod that became ready this long after its start."""
 
-Clause = tuple[str, str]
-"""The texts for one step, where {0} is its node or pod, and for {n} steps."""
-
-_STOPPED = "an old pod is stopped", "{n} old pods are stopped"
 _NOTICED, _EVICTED, _PREEMPTED = "node-lifecycle.mark_unreachable", "kubectl.evict", "scheduler.preempt"
 _KILLED = "kubelet.kill_unhealthy_container"
-_DELETED = "user.delete_pod"
-_FORCED = "the drain has waited too long and deletes its pod", "the drain has waited too long and deletes {n} pods"
 _STARTS = ("kubelet.start_container", "kubelet.restart_container")
 _READY = ("application.listen", "kubelet.become_ready")
-_FOLLOWS: Mapping[str, Clause] = {
-    _NOTICED: ("the cluster notices that {0} is gone", "the cluster notices that {n} workers are gone"),
-    _EVICTED: ("its pod is evicted", "its {n} pods are evicted"),
-    _PREEMPTED: ("{0} needs the room and has a higher priority", "pods with a higher priority need the room"),
-    "dependency.go_away": ("{0}, which it needs, stops answering", "{n} Services that it needs stop answering"),
-    "dependency.come": ("{0} answers again", "{n} Services that it needs answer again"),
-    _KILLED: ("a failed probe restarts its container", "failed probes restart its containers"),
-    "taint-eviction.delete": ("its pod is deleted", "its {n} pods are deleted"),
-    "replicaset-controller.delete_pod": _STOPPED,
-    "statefulset-controller.delete_pod": _STOPPED,
-    "daemonset-controller.delete_pod": _STOPPED,
-    "kubelet.restart_container": ("it is started again", "{n} containers are started again"),
-    "kubelet.start_container": ("a new pod starts", "{n} new pods start"),
+_REACTIONS: Mapping[str, Happening] = {
+    _NOTICED: Happening.NODE_NOTICED,
+    _EVICTED: Happening.POD_EVICTED,
+    _PREEMPTED: Happening.POD_PREEMPTS,
+    _KILLED: Happening.CONTAINER_KILLED,
+    "dependency.go_away": Happening.NEED_GOES,
+    "dependency.come": Happening.NEED_BACK,
+    "taint-eviction.delete": Happening.POD_DELETED,
+    "replicaset-controller.delete_pod": Happening.POD_STOPPED,
+    "statefulset-controller.delete_pod": Happening.POD_STOPPED,
+    "daemonset-controller.delete_pod": Happening.POD_STOPPED,
+    "kubelet.restart_container": Happening.CONTAINER_RESTARTS,
+    "kubelet.start_container": Happening.POD_STARTS,
 }
-"""The clauses for the reactions of the cluster that explain an outage."""
+"""The actions of the cluster that explain an outage."""
+_BEGINNINGS = (Happening.STOPS_ANSWERING, Happening.QUORUM_LOST, Happening.STOPS_RUNNING)
 
 
-@frozen(kw_only=True)
-class Moment:
-    """The steps that concern a subject at one instant."""
+@frozen
+class Moment(Line):
+    """The steps that concern a subject at one instant, in seconds since the run began. It may have no clauses."""
 
-    seconds: int
-    """The time since the run began."""
-    text: str
-    """The line of the story; empty if the story leaves the instant out."""
     steps: Sequence[Taken]
 
     @property
@@ -62,57 +55,69 @@ class Moment:
         return len({step.arguments[-1] for step in self.steps if str(step.action) in _READY})
 
 
-def story_of(run: Run, subject: Subject, outcome: Outcome, world: World) -> tuple[Line, ...]:
-    """The story of the longest outage of a subject in a run."""
-    described = [each for each in moments(run, subject, outcome, world) if each.text]
-    lines = [Line(each.seconds - described[0].seconds, each.text) for each in described]
-    return tuple(_shortened(lines, _edges(subject, outcome)[0]))
+def story_of(found: RunOutcomes, name: str, fact: Fact, outcome: Outcome, earlier: str = "") -> tuple[Line, ...]:
+    """The story of the longest outage of a subject in a run. earlier: the event that has moved the pods before."""
+    stretches, calls = found.stretches(name, fact, outcome), found.world.cluster.calls
+    told = [each for each in moments(found, stretches, outcome) if each.clauses]
+    lines = [Line(each.seconds - told[0].seconds, each.clauses) for each in told]
+    if earlier:
+        lines[0] = Line(0, (Clause(Happening.AFTER_EVENT, (Ref(EVENT, earlier),)), *lines[0].clauses))
+    others = dict.fromkeys(other for other, _ in stretches if other != name)
+    return *(line for other in others for line in _way(calls.of[name][other])), *_shortened(lines)
 
 
-def moments(run: Run, subject: Subject, outcome: Outcome, world: World) -> list[Moment]:
-    """Every instant that concerns a subject, until its outage is over or the event is stuck."""
-    span, (begins, ends) = _span(run, subject, outcome), _edges(subject, outcome)
-    instants: dict[int, list[Taken]] = {span.begins: []}
-    instants |= {} if span.ends == FOREVER else {int(span.ends): []}
-    last = span.begins if outcome.fails_with and span.ends == FOREVER else span.ends  # a crash loop never ends
-    for step in _first_kill_only(_steps_about(run, subject, span, world, outcome.fails_with)):
-        if step.time - run.began <= last:
-            instants.setdefault(step.time - run.began, []).append(step)
-    clauses = {str(step.action): (step.says, step.says_of_many or step.says) for step in run.script if step.says}
-    clauses |= {_DELETED: _FORCED} if any(step.forces for step in run.script) else {}
-    found: list[Moment] = []
+def _way(call: Call) -> Iterator[Line]:
+    """The lines that say why a subject needs another one."""
+    if call.proxy:
+        yield Line(0, (Clause(Happening.THROUGH_PROXY, (Ref.named(call.proxy),)),))
+    kinds = (Happening.NEEDS, *[Happening.WHICH_NEEDS] * len(call.path))
+    needs = (
+        Clause(kind, (Ref.named(each.workload), Ref.named(each.service)), evidence=each)
+        for kind, each in zip(kinds, call.path, strict=False)
+    )
+    if call.path:
+        yield Line(0, tuple(needs))
+
+
+def moments(found: RunOutcomes, stretches: Sequence[tuple[str, Span]], outcome: Outcome) -> list[Moment]:
+    """Every instant that concerns the stretches of an outage, until it is over or the event is stuck."""
+    run, world, numbers = found.run, found.world, set[int]()
+    edges: dict[int, list[Clause]] = {}
+    for name, span in (each for each in stretches if each[0] in world.subjects):
+        subject, needed = world.subjects[name], found.own[name].fails_with
+        for seconds, kind in zip((span.begins, span.ends), _edges(subject, outcome), strict=False):
+            if seconds != FOREVER:
+                edges.setdefault(int(seconds), []).append(Clause(kind, (subject.ref,)))
+        last = span.begins if needed and span.ends == FOREVER else span.ends  # a crash loop never ends
+        numbers |= {
+            n for n in _steps_about(run, subject, span, world, needed) if run.history[n].time - run.began <= last
+        }
+    instants: dict[int, list[Taken]] = {seconds: [] for seconds in edges}
+    for step in _first_kill_only([run.history[number] for number in sorted(numbers)]):
+        instants.setdefault(step.time - run.began, []).append(step)
+    kinds = {**_REACTIONS, **{str(step.action): step.tells for step in run.script if step.tells}}
+    kinds |= {"user.delete_pod": Happening.POD_FORCED} if any(step.forces for step in run.script) else {}
+    told: list[Moment] = []
     for seconds, steps in sorted(instants.items()):
-        parts = [*_clauses(steps, {**_FOLLOWS, **clauses}), *([begins] if seconds == span.begins else [])]
-        if seconds == span.ends and ends:
-            parts += [LATE_PROBE, ends] if _waited_for_probe(found, steps, seconds) else [ends]
-        found.append(Moment(seconds=seconds, text=", ".join(parts), steps=steps))
-    return found
+        is_late = seconds == stretches[-1][1].ends and not outcome.stuck and _waited_for_probe(told, steps, seconds)
+        late = [Clause(Happening.LATE_PROBE)] if is_late else []
+        told.append(Moment(seconds, (*_clauses(steps, kinds, world), *late, *edges.get(seconds, ())), steps))
+    return told
 
 
-def _span(run: Run, subject: Subject, outcome: Outcome) -> Span:
-    if outcome.grade is Grade.UNFINISHED:
-        stuck = [run.stuck[name].seconds for name in subject.workloads if name in run.stuck]
-        seconds = min(stuck, default=run.history[-1].time - run.began)
-        return Span(seconds, seconds)
-    return run.timeline(subject).longest(FAILING if outcome.grade is Grade.SOME else DOWN)
-
-
-def _edges(subject: Subject, outcome: Outcome) -> tuple[str, str]:
-    """The clauses for the first and the last instant of an outage."""
-    name = subject.short_name
-    if outcome.grade is Grade.UNFINISHED:
-        return "nothing more happens", ""
-    if outcome.grade is Grade.SOME:
-        return f"some requests to {name} fail", f"every request to {name} is answered again"
+def _edges(subject: Subject, outcome: Outcome) -> tuple[Happening, ...]:
+    """What happens at the first and the last instant of an outage."""
+    if not outcome.seconds:
+        return (Happening.STANDSTILL,) if outcome.stuck else (Happening.SOME_FAIL, Happening.ALL_ANSWERED)
     if subject.takes_requests:
-        return f"{name} stops answering", f"{name} answers again"
+        return Happening.STOPS_ANSWERING, Happening.ANSWERS_AGAIN
     if subject.needed > 1:
-        return f"{name} loses its quorum", f"{name} has its quorum again"
-    return f"no pod of {name} runs", f"{name} runs again"
+        return Happening.QUORUM_LOST, Happening.QUORUM_BACK
+    return Happening.STOPS_RUNNING, Happening.RUNS_AGAIN
 
 
-def _steps_about(run: Run, subject: Subject, span: Span, world: World, needed: Sequence[str]) -> list[Taken]:
-    """The steps of a run that concern the pods of a subject, their nodes, or these Services, in order."""
+def _steps_about(run: Run, subject: Subject, span: Span, world: World, needed: Sequence[str]) -> set[int]:
+    """The positions of the steps that concern the pods of a subject, their nodes, or these Services."""
     about, history = run.steps_about, run.history
     pods, scope = world.pods_behind(subject), world.sim.scope
     owners = [owner for name in subject.workloads if name in world.pods_of for owner in owners_of(scope, name)]
@@ -129,7 +134,7 @@ def _steps_about(run: Run, subject: Subject, span: Span, world: World, needed: S
     if world.sim.scope.preempting_pods:
         then = (n for n, step in enumerate(history) if step.time - run.began == span.begins and n not in own)
         found |= {n for n in then if str(history[n].action) == _PREEMPTED}
-    return [history[number] for number in sorted(found)]
+    return found
 
 
 def _first_kill_only(steps: Sequence[Taken]) -> list[Taken]:
@@ -145,32 +150,29 @@ def _waited_for_probe(before: Sequence[Moment], steps: Sequence[Taken], seconds:
     return ready and bool(started) and seconds - started[-1] >= LONG_SECONDS
 
 
-def _clauses(steps: Sequence[Taken], clauses: Mapping[str, Clause]) -> Iterator[str]:
-    """The clauses for the steps of an instant, one for each action that has one."""
-    about: dict[str, list[str]] = {}
+def _clauses(steps: Sequence[Taken], kinds: Mapping[str, Happening], world: World) -> Iterator[Clause]:
+    """The clauses for the steps of an instant, one for each action that has a kind."""
+    alike: dict[str, list[Taken]] = {}
     for step in steps:
-        if str(step.action) in clauses:
-            about.setdefault(str(step.action), []).append(_name(step))
-    yield from (clauses[action][len(names) > 1].format(names[0], n=len(names)) for action, names in about.items())
+        if str(step.action) in kinds:
+            alike.setdefault(str(step.action), []).append(step)
+    return (Clause(kinds[action], _about(same[0], world), len(same)) for action, same in alike.items())
 
 
-def _name(step: Taken) -> str:
-    """The pod or node that a step is about. A machine loses its domain, unless its name is an IP address."""
+def _about(step: Taken, world: World) -> tuple[Ref, ...]:
+    """The node, Service or workload that a step is about. The names of pods are invented, so they say no more."""
     if not step.arguments or step.action is None:
-        return ""
-    name = str(step.arguments[-1])
-    if [*step.action.parameters][-1] == "p":
-        return pod_name(step.arguments[-1])
-    if [*step.action.parameters][-1] == "target":
-        return bare_name(name)
-    host = name.partition(".")[0]
-    return name if host.isdecimal() else host
+        return ()
+    parameter, name = [*step.action.parameters][-1], step.arguments[-1]
+    if parameter == "p":
+        return (Ref.named(world.workload_of[name]) if name in world.workload_of else Ref("Pod", pod_name(name)),)
+    return (Ref.named(name),) if parameter == "target" else (Ref("Node", name),) if parameter == "n" else ()
 
 
-def _shortened(lines: Sequence[Line], kept: str) -> Sequence[Line]:
+def _shortened(lines: Sequence[Line]) -> Sequence[Line]:
     """Keep at most MAX_LINES lines: the first, the last, and those around the beginning of the outage."""
     if len(lines) <= MAX_LINES:
         return lines
-    begin = next((n for n, line in enumerate(lines) if kept in line.text), 0)
+    begin = next((n for n, line in enumerate(lines) if any(each.kind in _BEGINNINGS for each in line.clauses)), 0)
     first = min(max(begin - 1, 1), len(lines) - MAX_LINES + 1)
     return [lines[0], *lines[first : first + MAX_LINES - 2], lines[-1]]

@@ -47,15 +47,8 @@ _NO_DIFFERENCE = {
 _PORTS = {"port", "target_port", "container_port", "host_port", "environment"}
 """The fields that contain ports. A simplified environment has only the variable that names a port."""
 
-_WORDS = (
-    "a act again allow an and answer answers are as available back because bring broken budget by change client "
-    "clouds cluster container containers control crashes create data delete deployment do drain eviction exceeded "
-    "find first fit fits for forbids forever gone good has healthy is it its kubectl kubernetes limit lost many "
-    "must namespace needed never new no node nodes not of old on one other out plane pod pods probe quota "
-    "readiness release replica requested room run runs service set start state that the there time to volume "
-    "waits webhook which why worker workers zone"
-)
-"""Words that reports also use with another meaning, so that such a name cannot be replaced in their text."""
+_OF_NODES = {"node_selector", "required_node_affinity", "preferred_node_affinity", "tolerations"}
+"""The fields about nodes. Their names stay, even if the application gives the same ones."""
 
 
 def shape_of(application: Application, left_out: Collection[str] = ()) -> object:
@@ -63,7 +56,7 @@ def shape_of(application: Application, left_out: Collection[str] = ()) -> object
 
     left_out: further fields that make no difference.
     """
-    own = frozenset(_own_names(application)) - {"", *_WORDS.split()}
+    own = frozenset(_own_names(application)) - {""}
     anonymizer = _Anonymizer(own, frozenset(_used_ports(application)), _NO_DIFFERENCE.union(left_out))
     own_services = {name_of(each): number for number, each in enumerate(application.manifests.services)}
     addresses = tuple(
@@ -124,6 +117,8 @@ class _Anonymizer:
             return self.of(value.target_port or value.port, "target_port"), value.protocol
         if isinstance(value, ContainerPort) and value.name not in self.ports:
             value = attrs.evolve(value, name="")
+        if field in _OF_NODES:
+            return repr(value)
         if field == "cluster_ip":
             return value == "None"
         if attrs.has(type(value)):

@@ -13,6 +13,7 @@ from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResu
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
 from clusterproof.checker.drill.report.places import places_of_fix
+from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, reason_text
 from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import cell, circumstances, duration
 from clusterproof.checker.inputs.clusters.workloads import bare_name
@@ -44,19 +45,23 @@ def drill_answers(
     rows = {name: row for name, (_, row) in found.items()}
     names, public = names_of([*rows.values()]), _addresses(rows.values())
     for one, row in found.values():
-        for event in events:
-            answer = _answer(one, row, event, names[row.name], written)
-            outcome = row.outcomes[event.name]
-            if answer.state == "finding" and row.is_address and (same := same_outage(row, event.name, rows)):
+        for event, outcome in (
+            (e, fact) for e in events for fact in row.outcomes[e.name].facts[: 1 if row.broken else None]
+        ):
+            answer = _answer(one, row, event, outcome, names[row.name], written)
+            if answer.state == "finding" and row.is_address and (same := same_outage(row, event.name, rows, outcome)):
                 text = f"{answer.text}; this counts as the finding of {names[same]}"
                 answer = Answer(name=event.name, about=row.name, state="not checked", text=text, objects=answer.objects)
-            elif answer.state == "finding" and outcome.fails_with and row.broken is None:
-                causes = [_answer(*found[name], event, names[name], written) for name in outcome.fails_with]
+            elif answer.state == "finding" and outcome.seconds and outcome.fails_with and row.broken is None:
+                causes = [
+                    _answer(*found[name], event, rows[name].outcomes[event.name].facts[0], names[name], written)
+                    for name in outcome.fails_with
+                ]
                 answer = _caused_by(answer, causes, some_names([names[name] for name in outcome.fails_with]))
             elif answer.state == "holds" and outcome.may_fail_with:
                 needed = some_names([names[name] for name in outcome.may_fail_with])
                 answer = attrs.evolve(answer, text=f"{answer.text.removesuffix('*')}, but may fail with {needed}")
-            yield _with_addresses(answer, public.get(row.name, ()), names)
+            yield answer if outcome.stuck else _with_addresses(answer, public.get(row.name, ()), names)
 
 
 def _addresses(rows: Iterable[ServiceResult]) -> Mapping[str, Sequence[ServiceResult]]:
@@ -89,20 +94,26 @@ def _caused_by(answer: Answer, causes: Sequence[Answer], needed: str) -> Answer:
 
 
 def _answer(
-    one: ApplicationResult, row: ServiceResult, event: Event, shown: str, written: Sequence[WrittenObject]
+    one: ApplicationResult,
+    row: ServiceResult,
+    event: Event,
+    outcome: Outcome,
+    shown: str,
+    written: Sequence[WrittenObject],
 ) -> Answer:
-    outcome = row.outcomes[event.name]
     state = "finding" if row.broken is not None else _STATES.get(outcome.grade, "holds")
     objects = row.name, *row.services, *row.workloads
     if outcome.excuse:
-        text = f"{cell(outcome)}; {outcome.excuse}"
+        text = f"{cell(outcome)}; {reason_text(outcome.excuse)}"
         return Answer(name=event.name, about=row.name, state="holds", text=text, objects=objects)
     if state != "finding":
-        text = {"no answer": outcome.action, "not checked": "the event cannot happen here"}.get(state, cell(outcome))
+        text = {"no answer": action_text(outcome), "not checked": "the event cannot happen here"}.get(
+            state, cell(outcome)
+        )
         return Answer(name=event.name, about=row.name, state=state, text=text, objects=objects)
-    fix = fix_for(one, row, event)
+    fix = fix_for(one, row, event, is_stuck=bool(outcome.stuck))
     file, line = _place(one, row, fix, written)
-    broken = row.broken
+    broken = row.broken and diagnosis_of(row.broken)
     return Answer(
         name=event.name,
         about=row.name,
@@ -112,11 +123,12 @@ def _answer(
         cause="Never answers" if broken else fix.cause if fix else "Outage",
         help=_what_to_do(fix),
         change="; ".join(broken.change) if broken else _what_to_do(fix),
-        story=tuple(f"{duration(line.seconds):>8}  {line.text}" for line in outcome.story),
+        story=tuple(f"{duration(line.seconds):>8}  {line_text(line)}" for line in outcome.story),
         file=file,
         line=line,
         objects=objects,
         event=event.says,
+        is_stuck=bool(outcome.stuck),
         seconds=inf if outcome.grade is not Grade.DOWN else outcome.seconds,
     )
 
@@ -127,11 +139,16 @@ def _what_to_do(fix: ProposedFix | None) -> str:
     return f"{fix.question} If so, {fix.what_to_do}" if fix.question else str(fix.what_to_do)
 
 
-def fix_for(one: ApplicationResult, row: ServiceResult, event: Event) -> ProposedFix | None:
-    """The first fix that helps against an outage; None if there is none."""
+def fix_for(one: ApplicationResult, row: ServiceResult, event: Event, *, is_stuck: bool = False) -> ProposedFix | None:
+    """The first fix that helps against an outage, or ends a stuck event; None if there is none."""
     wanted = (row.name, event.name)
     return next(
-        (a for a in (*one.fixes, *one.questions) if any((e.service, e.event) == wanted for e in a.effects)), None
+        (
+            a
+            for a in (*one.fixes, *one.questions)
+            if any((e.service, e.event) == wanted and not (is_stuck and e.after.stuck) for e in a.effects)
+        ),
+        None,
     )
 
 
@@ -155,8 +172,8 @@ def outage_text(row: ServiceResult, event: Event, outcome: Outcome, shown: str) 
     """Describe the outage of a Service, in a sentence without its full stop."""
     when = circumstances(event, [outcome])
     if outcome.grade is Grade.UNFINISHED:
-        return f"{shown}: when {when}, {outcome.action}"
+        return f"{shown}: when {when}, {action_text(outcome)}"
     stops = f"{shown} stops {'answering' if row.takes_requests else 'running'}"
     if outcome.grade is Grade.NEVER:
-        return f"{stops} when {when}, until you {outcome.action}"
+        return f"{stops} when {when}, until you {action_text(outcome)}"
     return f"{stops} for {duration(outcome.seconds)} when {when}"

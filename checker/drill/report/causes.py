@@ -10,6 +10,7 @@ from clusterproof.checker.drill.model.outcome import Grade
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.report.places import places_of
+from clusterproof.checker.drill.report.story import action_text, line_text, reason_text
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.report.words import NEARLY, duration, length
 from clusterproof.checker.inputs.clusters.workloads import bare_name
@@ -46,12 +47,12 @@ def title(cause: Cause, result: DrillResult) -> str:
 def _story(effect: Effect, terminal: Terminal, *, was_shown: bool) -> Iterator[str]:
     """The lines of an outage. was_shown: whether the steps of this event were shown for another cause."""
     outage = effect.before
-    if outage.grade is Grade.UNFINISHED:
-        yield from terminal.row("", printable(outage.action), COLUMN)
+    if outage.stuck:
+        yield from terminal.row("", printable(reason_text(outage.stuck.why)), COLUMN)
     for line in () if was_shown else outage.story:
-        yield from terminal.row(f"{duration(line.seconds):>8}", printable(line.text), COLUMN)
+        yield from terminal.row(f"{duration(line.seconds):>8}", printable(line_text(line)), COLUMN)
     if outage.grade is Grade.NEVER and not was_shown:
-        yield from terminal.row("", printable(f"it stays down until you {outage.action}"), COLUMN)
+        yield from terminal.row("", printable(f"it stays down until you {action_text(outage)}"), COLUMN)
 
 
 def fix_facts(cause: Cause, events: Sequence[Event], *, yaml_follows: bool = True) -> list[tuple[str, str]]:

@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.report.story import action_text
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.report.words import NEARLY, circumstances, duration
 from clusterproof.checker.reports.words import counted
@@ -133,7 +134,7 @@ def _how_long(outcomes: Sequence[Outcome]) -> str:
     """The words for the duration of outages, of which only some may end by themselves."""
     endless = [outcome for outcome in outcomes if outcome.grade is Grade.NEVER]
     ending = [outcome.seconds for outcome in outcomes if outcome.grade is Grade.DOWN]
-    actions = {outcome.action for outcome in endless}
+    actions = {action_text(outcome) for outcome in endless}
     until = f" until you {min(actions) if len(actions) == 1 else 'act'}" if endless else ""
     if not ending:
         return until

@@ -19,6 +19,7 @@ from clusterproof.checker.drill.report.pauses import pause_change, pause_title, 
 from clusterproof.checker.drill.report.remaining_outages import remaining_outages
 from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.report.service_map import Accepted, accepted_outages, service_map
+from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text
 from clusterproof.checker.drill.report.table import harmful, names_of, short_names, some_names
 from clusterproof.checker.drill.report.words import cell, duration
 from clusterproof.checker.inputs.targets.request import Request
@@ -88,7 +89,7 @@ def _headline(result: DrillResult, names: Mapping[str, str], broken: Sequence[st
 def _story(one: ApplicationResult, row: ServiceResult, event: Event, name: str, asked: Request) -> Story:
     outcome, fix = row.outcomes[event.name], fix_for(one, row, event)
     frames = tuple(
-        Frame(text=scene.text, seconds=scene.seconds, struck=scene.struck, state=picture_state(scene.picture))
+        Frame(text=line_text(scene), seconds=scene.seconds, struck=scene.struck, state=picture_state(scene.picture))
         for scene in outcome.scenes
     )
     some = f"Some requests to {name} fail for {duration(outcome.partly_seconds)} when {event.says}"
@@ -153,8 +154,8 @@ def _broken(result: DrillResult, names: Mapping[str, str]) -> Iterator[Card]:
     """The Services that do not answer even before any event."""
     for row in _rows(result):
         if row.broken is not None:
-            happened = tuple(row.broken.happened) or ("its pods do not answer",)
-            facts = (("Why", happened), ("Change", tuple(row.broken.change)))
+            why = diagnosis_of(row.broken)
+            facts = (("Why", why.happened), ("Change", why.change))
             yield Card(title=f"{names[row.name]} never answers", facts=facts)
 
 
@@ -200,8 +201,8 @@ def _pauses(result: DrillResult) -> Iterator[Card]:
 def _why(outcome: Outcome) -> Facts:
     """The reason why an event is stuck, or the action that ends an endless outage."""
     if outcome.grade is Grade.UNFINISHED:
-        return (("Why", (outcome.action,)),)
-    return (("Ends", (f"when you {outcome.action}",)),) if outcome.grade is Grade.NEVER else ()
+        return (("Why", (action_text(outcome),)),)
+    return (("Ends", (f"when you {action_text(outcome)}",)),) if outcome.grade is Grade.NEVER else ()
 
 
 def _facts(result: DrillResult, names: Mapping[str, str]) -> Iterator[tuple[str, tuple[str, ...]]]:

@@ -13,6 +13,7 @@ from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
 from clusterproof.checker.drill.report.notes import joined, note_json, says, sentences
 from clusterproof.checker.drill.report.places import places_of_fix
+from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, reason_text
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.reports.answers import all_findings
 from clusterproof.models.kubernetes.manifests.routes import routes
@@ -74,7 +75,7 @@ def _entry_point(
         "controllers": list(row.controllers),
         "workloads": list(row.workloads),
         "pods": row.pods,
-        "broken": None if row.broken is None else "; ".join(row.broken.happened),
+        "broken": None if row.broken is None else "; ".join(diagnosis_of(row.broken).happened),
         "events": events,
     }
 
@@ -98,8 +99,8 @@ def _row(row: ServiceResult, unaccepted: Collection[tuple[str, str]], addresses:
         "workloads": list(row.workloads),
         "pods": row.pods,
         "addresses": list(addresses),
-        "broken": None if row.broken is None else "; ".join(row.broken.happened),
-        "lacks": None if row.lacks is None else "; ".join(row.lacks.happened),
+        "broken": None if row.broken is None else "; ".join(diagnosis_of(row.broken).happened),
+        "lacks": None if row.lacks is None else "; ".join(diagnosis_of(row.lacks).happened),
         "events": {
             name: {**_outcome(outcome), "accepted": (row.name, name) not in unaccepted}
             for name, outcome in row.outcomes.items()
@@ -113,14 +114,16 @@ def _outcome(outcome: Outcome) -> dict[str, Any]:
         "outcome": outcome.grade.value,
         "seconds": _seconds(outcome.seconds),
         "partly_seconds": _seconds(outcome.partly_seconds),
-        "action": outcome.action,
-        "excuse": outcome.excuse or None,
+        "action": action_text(outcome),
+        "stuck": outcome.stuck and reason_text(outcome.stuck.why),
+        "no_answer": reason_text(outcome.unknown) or None,
+        "excuse": reason_text(outcome.excuse) or None,
         "sampled": outcome.likelihood is not None,
         "first": "",
         "likelihood": _likelihood(outcome.likelihood),
         "fails_with": list(outcome.fails_with),
         "may_fail_with": list(outcome.may_fail_with),
-        "story": [{"seconds": line.seconds, "text": line.text} for line in outcome.story],
+        "story": [{"seconds": line.seconds, "text": line_text(line)} for line in outcome.story],
     }
 
 

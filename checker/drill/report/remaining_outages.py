@@ -10,6 +10,7 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
 from clusterproof.checker.drill.plan.second_pods import Twice
+from clusterproof.checker.drill.report.story import action_text
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.report.words import duration, length
 from clusterproof.checker.render.escape import printable
@@ -80,7 +81,7 @@ def remaining_hints(
         for row in (*one.fixed_entry_points, *one.fixed_rows):
             outages = [o for event, o in row.outcomes.items() if o.is_outage and (row.name, event) in refused]
             if outages and row.broken is None:
-                left[row.name] = max(o.seconds if o.grade is Grade.DOWN else inf for o in outages)
+                left[row.name] = max(inf if o.stuck else o.seconds for o in outages)
                 reasons = [one.single_pods[name] for name in row.workloads if name in one.single_pods]
                 hints |= dict.fromkeys(_HINTS.get(why.answer, "") for why in reasons)
                 hints |= dict.fromkeys(_MAY_KEEP_NO_DATA for why in reasons if why.detail)
@@ -95,12 +96,12 @@ def remaining_hints(
 def _outages(row: ServiceResult, events: Sequence[Event]) -> str:
     """The outages of a Service, the longest first; events of the same length together."""
     alike: dict[str, list[str]] = {}
-    left = [(row.outcomes[event.name], " ".join(event.heading)) for event in events]
+    left = [(fact, " ".join(event.heading)) for event in events for fact in row.outcomes[event.name].facts]
     for outcome, name in sorted(left, key=lambda each: each[0].badness, reverse=True):
         if outcome.is_outage:
             endless = {
-                Grade.NEVER: f"until you {outcome.action}",
-                Grade.UNFINISHED: f"does not end: {outcome.action.rstrip('.')}",
+                Grade.NEVER: f"until you {action_text(outcome)}",
+                Grade.UNFINISHED: f"does not end: {action_text(outcome).rstrip('.')}",
             }
             lasts = endless.get(outcome.grade) or length(outcome)
             alike.setdefault(lasts, []).append(name)

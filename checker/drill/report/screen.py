@@ -15,6 +15,7 @@ from clusterproof.checker.drill.report.needs import dependency_lines
 from clusterproof.checker.drill.report.notes import joined, sentences, warns
 from clusterproof.checker.drill.report.pauses import pause_lines
 from clusterproof.checker.drill.report.remaining_outages import remaining_hints, remaining_outages
+from clusterproof.checker.drill.report.story import action_text, diagnosis_of
 from clusterproof.checker.drill.report.table import harmful, names_of, some_names, table_lines
 from clusterproof.checker.drill.report.words import duration, how_often
 from clusterproof.checker.drill.rules.table import RULES
@@ -99,9 +100,9 @@ class Screen:
 
     def _broken(self, names: Mapping[str, str]) -> Iterator[str]:
         """List the rows that do not work even before an event."""
-        never = [(row, row.broken) for row in self._all_rows if row.broken is not None]
+        never = [(row, diagnosis_of(row.broken)) for row in self._all_rows if row.broken is not None]
         yield from self._alike(never, names, ("never answers", "never answer"))
-        lacking = [(row, row.lacks) for row in self._rows if row.lacks is not None]
+        lacking = [(row, diagnosis_of(row.lacks)) for row in self._rows if row.lacks is not None]
         fewer = [(row, why) for row, why in lacking if not row.is_address]
         known = {row.name for row, _ in fewer}
         unlucky = [(row, why) for row, why in lacking if row.is_address and known.isdisjoint(row.services)]
@@ -191,7 +192,9 @@ class Screen:
     def _why_no_answer(self, columns: Sequence[Event]) -> str:
         """The first reason; all of them if the report is verbose."""
         outcomes = (row.outcomes[event.name] for row in self._rows for event in columns)
-        reasons = list(dict.fromkeys(each.action.rstrip(".") for each in outcomes if each.grade is Grade.NO_ANSWER))
+        reasons = list(
+            dict.fromkeys(action_text(each).rstrip(".") for each in outcomes if each.grade is Grade.NO_ANSWER)
+        )
         return printable("; ".join(reasons if self.verbose else reasons[:1]))
 
     def _likelihoods(self, columns: Sequence[Event]) -> Iterator[str]:
@@ -216,10 +219,10 @@ class Screen:
             if (
                 outcome is not None
                 and outcome.grade in (Grade.OK, Grade.SOME)
-                and outcome.action
+                and outcome.remedy
                 and not row.is_address
             ):
-                found.setdefault(outcome.action, []).append(names[row.name])
+                found.setdefault(action_text(outcome), []).append(names[row.name])
         return found
 
     def _is_harmless(self, event: Event) -> bool:

@@ -12,6 +12,7 @@ from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResu
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
 from clusterproof.checker.drill.report.needs import NEEDED_FOR
+from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import cell, how_often
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
@@ -94,8 +95,7 @@ def _status(row: ServiceResult, event: str, names: Mapping[str, str], accepted: 
         level, text = "accepted", f"{text}, {word}"
     for verb, others in (("fails", outcome.fails_with), ("may fail", outcome.may_fail_with)):
         notes += [f"{verb} with {some_names([names.get(name, name) for name in others])}"] if others else []
-    notes += [outcome.action] if outcome.grade in (Grade.NO_ANSWER, Grade.UNFINISHED) else []
-    notes += filter(None, [outcome.excuse])
+    notes += filter(None, map(reason_text, (outcome.stuck and outcome.stuck.why, outcome.unknown, outcome.excuse)))
     return Status(
         event=event, level=level, text=text, seconds=None if seconds == inf else int(seconds), note="; ".join(notes)
     )

@@ -12,8 +12,9 @@ from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import Origin
 from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.result import DrillResult
-from clusterproof.checker.drill.outcomes.player import Player
+from clusterproof.checker.drill.outcomes.player import SPARE_NAMES, Player
 from clusterproof.checker.drill.planning import planned_drill
+from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.table import short_names, some_names
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -82,7 +83,7 @@ def _traced(player: Player, origin: Origin) -> tuple[Trace, Run]:
         world, script = player.before(origin)
         compiled, path = world.on_rows(BY_NAME[origin.path[-1][0]], script)
     except LimitError as error:
-        raise ReplayError(f"the run cannot be simulated to its end: {why_unanswered(error)}") from None
+        raise ReplayError(f"the run cannot be simulated to its end: {reason_text(why_unanswered(error))}") from None
     shown = [0, *shown_steps(compiled, path.steps, None)]
     run = Run(compiled=compiled, steps=path.steps, rows=path.rows, shown=shown)
     trace = build_run(compiled, path, is_replayed=False)
@@ -92,15 +93,16 @@ def _traced(player: Player, origin: Origin) -> tuple[Trace, Run]:
 
 def _to_json(origin: Origin) -> dict[str, object]:
     placement = origin.placement
-    return {"placement": placement.source.value, "number": placement.number, "events": [*map(list, origin.path)]}
+    found = {"placement": placement.source.value, "number": placement.number, "events": [*map(list, origin.path)]}
+    return found | ({"spare_names": origin.spare_names} if origin.spare_names else {})
 
 
 def _from_json(data: Mapping[str, Any]) -> Origin:
     """Raises TraceFileError for anything that `_to_json` does not write."""
     try:
         path = tuple((BY_NAME[name].name, int(number)) for name, number in data["events"])
-        if 0 < len(path) <= len(BY_NAME):
-            return Origin(Placement(Source(data["placement"]), int(data["number"])), path)
+        if 0 < len(path) <= len(BY_NAME) and (spare_names := data.get("spare_names", 0)) in SPARE_NAMES:
+            return Origin(Placement(Source(data["placement"]), int(data["number"])), path, int(spare_names))
     except (KeyError, TypeError, ValueError):
         pass
     raise TraceFileError("'drill' does not name a placement and events; write the trace again with drill --out DIR")

@@ -61,4 +61,4 @@ def cell(outcome: Outcome) -> str:
         Grade.UNFINISHED: "STUCK",
         Grade.NO_ANSWER: "?",
     }
-    return words[outcome.grade] + marks
+    return words[outcome.grade] + marks + (", STUCK" if outcome.stuck and outcome.seconds else "")

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
-from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import ServiceResult, permanent_outage
+from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.plan.selecting import services_by_workload, services_without_workload
 from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
@@ -40,9 +40,9 @@ def wrong_selectors(manifests: objects.Manifests) -> Iterator[tuple[objects.Serv
             yield service, workload
 
 
-def never_answering(manifests: objects.Manifests, events: Iterable[str]) -> list[ApplicationResult]:
-    """The results for Services with a wrong selector, which are down in every event."""
-    outcome = Outcome(grade=Grade.NEVER, seconds=FOREVER, partly_seconds=FOREVER, action="correct its selector")
+def never_answering(manifests: objects.Manifests, events: Iterable[str]) -> list[ServiceResult]:
+    """The rows of Services with a wrong selector, which are down in every event."""
+    outcome = permanent_outage(Reason(Why.CORRECT_SELECTOR))
     outcomes = dict.fromkeys(events, outcome)
     found = []
     for service, workload in wrong_selectors(manifests):
@@ -52,7 +52,8 @@ def never_answering(manifests: objects.Manifests, events: Iterable[str]) -> list
             happened=(f"it selects no pod, because {full_name(workload)} does not have the labels {labels}",),
             change=(change(service.source, name, selector_advice(selector_of(workload).match_labels)),),
         )
-        pods = replicas_of(workload)
-        row = ServiceResult(name=name, workloads=(full_name(workload),), pods=pods, outcomes=outcomes, broken=broken)
-        found.append(ApplicationResult(rows=(row,), fixed_rows=(row,), sources={full_name(workload): workload.source}))
+        why, behind = Reason(Why.DIAGNOSED, quoted=broken), (full_name(workload),)
+        found.append(
+            ServiceResult(name=name, workloads=behind, pods=replicas_of(workload), outcomes=outcomes, broken=why)
+        )
     return found

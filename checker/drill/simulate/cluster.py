@@ -11,14 +11,20 @@ import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.model.events import EVENTS, Release
+from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.script import Scaler, Site
 from clusterproof.checker.drill.model.scripts.workloads import released_replicas, sizes
+from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.plan.failing_starts import failing_starts
 from clusterproof.checker.drill.plan.fewer_pods import with_fewer_pods
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.related_objects import disk_users
 from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.drill.simulate.calls import Calls
 from clusterproof.checker.drill.simulate.room import has_ample_room
+from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.inputs.clusters.assumed_labels import without_labels
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.clusters.dependencies.modelled import with_needs
 from clusterproof.checker.inputs.clusters.node_pools import Pools
 from clusterproof.checker.inputs.clusters.workers import workers_of
@@ -44,6 +50,7 @@ from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state.names import ServiceId
+from clusterproof.system import Diagnosis
 
 RELEASED = "clusterproof/release"
 """The annotation that makes a template a new one."""
@@ -57,6 +64,8 @@ class DrilledCluster:
     topology: objects.Topology
     startup_seconds: int = 10
     """The time from the start of a container until it listens."""
+    startup_given: bool = False
+    """Whether the user gave `startup_seconds`. Otherwise containers are assumed to start before a probe kills them."""
     rest: objects.Manifests = Factory(objects.Manifests)
     """Objects without a row that take room or limit others: load generators, running Jobs, quotas and LimitRanges."""
     background: tuple[FixedPod, ...] = ()
@@ -71,6 +80,12 @@ class DrilledCluster:
     """The delays of proxies and load balancers. The addresses come from the applications."""
     pools: Pools = Factory(dict)
     """The workers whose way of replacement is known."""
+    dependencies: Sequence[Dependency] = ()
+    """The Services that the requests to each workload need, certainly or by a guess."""
+    unsimulated: Sequence[ServiceResult] = ()
+    """The rows that are known without a simulation, because they have too many pods or select none."""
+    spare_names: int = 0
+    """The further pod names for each replica, which a run gets once it has run out of them."""
 
     def with_applications(self, applications: Iterable[Application]) -> DrilledCluster:
         """The same cluster with changed applications."""
@@ -93,6 +108,28 @@ class DrilledCluster:
     def manifests(self) -> objects.Manifests:
         """All objects that are simulated."""
         return with_needs(self._merged(self.simulated), self.needs)
+
+    @cached_property
+    def calls(self) -> Calls:
+        """The Services and proxies that the requests to each subject pass."""
+        return Calls([*self.unsimulated, *all_subjects(self.applications)], self.dependencies)
+
+    @cached_property
+    def failing_starts(self) -> Mapping[str, tuple[Diagnosis, Why]]:
+        """The diagnosis and the remedy for each workload whose manifest shows that its pods never start."""
+        seconds = self.startup_seconds if self.startup_given else None
+        return {
+            name: (why, remedy) for each in self.applications for name, why, remedy in failing_starts(each, seconds)
+        }
+
+    @cached_property
+    def dead(self) -> Mapping[str, Reason]:
+        """The remedy for each subject of which the manifests show that it never answers."""
+        found = {row.name: Reason(Why.CORRECT_SELECTOR) for row in self.unsimulated if row.broken}
+        for each in all_subjects(self.applications) if self.failing_starts else ():
+            if self.failing_starts.keys() >= {*each.workloads}:
+                found[each.name] = Reason(self.failing_starts[each.workloads[0]][1])
+        return found
 
     @cached_property
     def site(self) -> Site:
@@ -192,7 +229,7 @@ def _pods_per_replica(cluster: DrilledCluster) -> int:
     """
     users = (each for same in disk_users(cluster.site.workloads, cluster.manifests) for each in same)
     may_wait = any(isinstance(each, objects.Deployment) and each.strategy != "Recreate" for each in users)
-    return REPLACED_TWICE if may_wait else REPLACED_ONCE
+    return (REPLACED_TWICE if may_wait else REPLACED_ONCE) + cluster.spare_names
 
 
 def _joined(parts: Iterable[WebhookConfiguration]) -> tuple[WebhookConfiguration, ...]:
@@ -241,7 +278,7 @@ def scope_of(cluster: DrilledCluster, new_nodes: Sequence[objects.NodeSpec] = ()
     names = dict.fromkeys(step.action.name.replace("_", "-") for step in steps)
     replaced = tuple(node.name for node in (*nodes, *new_nodes)) if new_nodes else ()
     targets = {"delete_node": replaced, "exclude_from_balancers": replaced}
-    # The cells of a proxy are copied to its addresses afterwards, so that the fixes of applications need no proxy.
+    # `Calls` adds the outages of a proxy to its addresses, so that the fixes of applications need no proxy.
     backends = tuple(attrs.evolve(b, controller="") for each in cluster.applications for b in each.backends)
     return Scope(
         traffic=cluster.traffic and attrs.evolve(cluster.traffic, backends=backends),

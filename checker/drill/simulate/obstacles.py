@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
-from itertools import chain
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import chain, islice
 
 from clusterproof.checker.drill.model.events import Event, Kind
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.inputs.clusters.workers import workers_of
-from clusterproof.models.kubernetes.components import images, volumes
+from clusterproof.models.kubernetes.components import images, volumes, webhooks
+from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unreachable, services_out_of_reach
 from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refused
 from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
@@ -19,36 +22,39 @@ from clusterproof.models.kubernetes.explain.diagnosis.references import pods_wit
 from clusterproof.models.kubernetes.explain.diagnosis.scheduling import pods_without_node
 from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
 from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_never_started
-from clusterproof.models.kubernetes.explain.refused_pods import owners_lacking_pods
+from clusterproof.models.kubernetes.explain.refused_pods import owners_lacking_pods, refusals
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import AddressId, NodeId, PodId, ServiceId
 from clusterproof.system import Diagnosis
 
-SHARE_VOLUME = (
-    "keep the pods that share the volume on one worker with a required podAffinity, "
-    "or use a volume that several nodes can mount at a time (ReadWriteMany)"
-)
 
-
-def recovery_action(event: Event, c: Cluster) -> str:
-    """The action that ends an outage which does not end by itself. c: the final state of the run."""
+def remedy_for(event: Event, c: Cluster) -> Reason:
+    """What ends an outage that does not end by itself. c: the final state of the run."""
     if any(p not in c.pods or c.pods[p].deleting for p in c.scope.bare_pods):
-        return "create the pod again, which a Deployment would do by itself"
+        return Reason(Why.CREATE_POD)
     if event.release == "bad":
-        return "roll the release back" + (" and delete its broken pods" if _waits_for_broken_pods(c) else "")
+        return Reason(Why.ROLL_BACK_AND_DELETE if _waits_for_broken_pods(c) else Why.ROLL_BACK)
     if images.are_broken(c):
-        return "repair the release"
+        return Reason(Why.REPAIR_RELEASE)
     if _waits_for_quorum(c):
-        return "set podManagementPolicy: Parallel, because OrderedReady waits for a first pod that needs the second"
-    if event.kind is Kind.RESTART and (why := _first(pods_without_dependencies(c))):
-        return f"let one of them start alone ({why})"
+        return Reason(Why.START_IN_PARALLEL)
+    if event.kind is Kind.RESTART and (cycle := _quoting(Why.START_ONE_ALONE, pods_without_dependencies(c))):
+        return cycle
     if event.replaces_nodes and _has_lost_its_disk(c):
-        return "restore a backup, because its data was on a worker that is gone"
+        return Reason(Why.RESTORE_BACKUP)
     lost = {n for n, machine in c.machines.items() if machine.lost and not event.replaces_nodes}
     if lost.issuperset(workers_of(c.scope.nodes.values())):
-        return "bring a worker back"
-    if any("failed calling webhook" in why for each in pods_refused(c) for why in each.happened):
-        return "delete its webhook configuration, which refuses every new pod"
+        return Reason(Why.RETURN_ANY_WORKER)
+    if _is_refused_by_a_webhook(c):
+        return Reason(Why.DELETE_WEBHOOK)
+    if kind := _remedy_for_lost_workers(c, lost):
+        return Reason(kind)
+    others = chain(drains_blocked(c), pods_without_node(c), pods_refused(c), _not_mounted(c))
+    found = _quoting(Why.INVESTIGATE, chain(others, pods_without_dependencies(c), services_out_of_reach(c)))
+    return found or Reason(Why.INVESTIGATE)
+
+
+def _remedy_for_lost_workers(c: Cluster, lost: set[NodeId]) -> Why | None:
     stuck = {p: pod for p, pod in c.pods.items() if pod.node in lost and (pod.deleting or keeps_its_name(c, pod))}
     for p, pod in stuck.items():
         claims = c.scope.claims_of(p, pod.owner)
@@ -56,23 +62,21 @@ def recovery_action(event: Event, c: Cluster) -> str:
             if usable.nodes and lost.issuperset(usable.nodes):
                 volume = c.claims[claim].volume
                 is_zonal = volume is not None and c.scope.volumes[volume].reach == "zone"
-                if is_zonal or len(usable.nodes) > 1:
-                    return "bring a worker of that zone back, because its data is there"
-                return "bring the worker back or restore a backup, because its data is there"
+                return Why.RETURN_ZONE if is_zonal or len(usable.nodes) > 1 else Why.RETURN_DATA
     held = {claim for p, pod in stuck.items() for claim in c.scope.claims_of(p, pod.owner)}
     waiting = [c.scope.claims_of(p, pod.owner) for p, pod in c.pods.items() if pod.node is None]
-    if lost and any(held.isdisjoint(claims) for claims in waiting) and _first(pods_without_node(c)):
-        return "bring the worker back, because its pods fit on no other"
+    if lost and any(held.isdisjoint(claims) for claims in waiting) and any(pods_without_node(c)):
+        return Why.RETURN_CAPACITY
     if stuck:
-        return "delete the Node, as many clouds do by themselves"
-    if _first(pods_that_never_leave(c)):
-        return "delete its pods on the lost worker, which tolerate that for good"
-    why = (
-        why_drained_for_ever(c)
-        or why_pending(c)
-        or _first(chain(pods_without_dependencies(c), services_out_of_reach(c)))
+        return Why.DELETE_NODE
+    return Why.DELETE_PODS if any(pods_that_never_leave(c)) else None
+
+
+def _is_refused_by_a_webhook(c: Cluster) -> bool:
+    return any(
+        webhooks.refusals(c, "CREATE", "Pod", c.scope.namespace(p, owner), c.scope.template(p, owner).labels)
+        for _, p, owner in refusals(c)
     )
-    return f"act ({why})" if why else "find out why its pods do not answer"
 
 
 def _waits_for_quorum(c: Cluster) -> bool:
@@ -102,16 +106,21 @@ def _waits_for_broken_pods(c: Cluster) -> bool:
     return any(p in c.pods and not c.pods[p].ready for each in ordered for p in each.all_pods)
 
 
-def why_drained_for_ever(c: Cluster) -> str:
-    """The reason why a drain does not end; empty if all drains end."""
-    return _first(drains_blocked(c))
+def why_drain_waits(c: Cluster, workload: str) -> Reason:
+    """The reason why the pods of a workload keep a drain from ending. c: the part of the cluster with these pods."""
+    budgets = dict.fromkeys(
+        b for p, pod in c.pods.items() if pod.awaited and not pod.deleting for b in budgets_of(c, p)
+    )
+    about = tuple(Ref.named(f"PodDisruptionBudget/{b}") for b in budgets) or (Ref.named(workload),)
+    return Reason(Why.BUDGET_BLOCKS if budgets else Why.DRAIN_WAITS, about, next(drains_blocked(c), Diagnosis()))
 
 
-def why_pending(c: Cluster) -> str:
-    """The reason why a pod is not created, or gets no node or no volume; empty if all pods run."""
-    not_mounted = _why_not_mounted(c)
-    return _first(chain(pods_without_node(c), pods_refused(c))) or (
-        f"a new pod never starts: {not_mounted}" if not_mounted else ""
+def why_pending(c: Cluster) -> Reason | None:
+    """The reason why a pod is not created, or gets no node or no volume; None if all pods run."""
+    return (
+        _quoting(Why.NO_NODE, pods_without_node(c))
+        or _quoting(Why.POD_REFUSED, pods_refused(c))
+        or _quoting(Why.NOT_MOUNTED, _not_mounted(c))
     )
 
 
@@ -121,19 +130,16 @@ def workloads_lacking_pods(c: Cluster, workload_of: Mapping[PodId, str]) -> set[
     return {workload_of[p] for p in (*missing, *(p for p, pod in c.pods.items() if not pod.ready)) if p in workload_of}
 
 
-def _why_not_mounted(c: Cluster) -> str:
-    """The reason why a pod cannot use its volumes; empty if all pods can."""
+def _not_mounted(c: Cluster) -> Iterator[Diagnosis]:
+    """The diagnosis of the first pod that cannot use its volumes."""
     bound = [(p, pod) for p, pod in c.pods.items() if pod.node is not None and not pod.deleting]
-    return next((why for p, pod in bound for why in volumes.why_not_mounted(c, p, pod)), "")
+    return islice((Diagnosis(happened=(why,)) for p, pod in bound for why in volumes.why_not_mounted(c, p, pod)), 1)
 
 
-def why_lacking(c: Cluster) -> Diagnosis:
-    """Diagnose pods that do not run before any event."""
-    found = [*pods_without_node(c), *pods_refused(c)]
-    not_mounted = _why_not_mounted(c)
-    if not_mounted:
-        found.append(Diagnosis(happened=(not_mounted,), change=(SHARE_VOLUME,)))
-    return _joined(found)
+def why_lacking(c: Cluster) -> Reason:
+    """The reason why pods do not run before any event."""
+    found = _joined([*pods_without_node(c), *pods_refused(c), *_not_mounted(c)])
+    return Reason(Why.NOT_MOUNTED if any(_not_mounted(c)) else Why.DIAGNOSED, quoted=found)
 
 
 def _joined(found: Sequence[Diagnosis]) -> Diagnosis:
@@ -143,16 +149,16 @@ def _joined(found: Sequence[Diagnosis]) -> Diagnosis:
     )
 
 
-def _first(found: Iterable[Diagnosis]) -> str:
-    return next((happened for each in found for happened in each.happened), "")
+def _quoting(kind: Why, found: Iterable[Diagnosis]) -> Reason | None:
+    return next((Reason(kind, quoted=each) for each in found), None)
 
 
-def why_never_answered(c: Cluster, subject: Subject) -> Diagnosis:
-    """Diagnose a subject that does not work before any event."""
+def why_never_answered(c: Cluster, subject: Subject) -> Reason:
+    """The reason why a subject does not work before any event."""
     found = [*pods_refused(c), *pods_without_node(c), *pods_without_keys(c), *pods_never_ready(c)]
     if subject.services and not found:
         found = list(address_unreachable(c, AddressId(subject.name)))
     if subject.takes_requests and not found:
         name = subject.services[0] if subject.services else subject.name
         found = list(service_unanswered(c, ServiceId(name.removeprefix("Service/")), ()))
-    return _joined(found or [*pods_never_started(c)])
+    return Reason(Why.DIAGNOSED, quoted=_joined(found or [*pods_never_started(c)]))

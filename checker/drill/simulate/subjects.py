@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 
+from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
+from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.plan.addresses import Address
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import pods_selected, selects
 from clusterproof.checker.drill.simulate.failover import Candidates, Leader
 from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
-    bare_name,
     full_name,
     pods_of,
     replicas_of,
@@ -44,6 +45,8 @@ class Subject:
     """Whether a release replaces no pod here: Argo Rollouts, an operator or a person decides when."""
     services: tuple[str, ...] = ()
     """For an address, the Services behind it."""
+    controllers: tuple[str, ...] = ()
+    """For an address, the Services of the proxies on the way."""
     leader: Leader | None = None
     """None if requests go to all of its pods."""
 
@@ -53,9 +56,20 @@ class Subject:
         return bool(self.services) or self.name.startswith("Service/")
 
     @property
-    def short_name(self) -> str:
-        """Its name in a story."""
-        return self.name if self.services else bare_name(self.name)
+    def ref(self) -> Ref:
+        """The reference to it."""
+        return Ref(ADDRESS, self.name) if self.services else Ref.named(self.name)
+
+    def row(self, outcomes: Mapping[str, Outcome]) -> ServiceResult:
+        """Its row with some outcomes."""
+        return ServiceResult(
+            name=self.name,
+            workloads=self.workloads,
+            pods=self.pods,
+            needed=self.needed,
+            services=self.services,
+            outcomes=outcomes,
+        )
 
 
 def all_subjects(applications: Sequence[Application]) -> list[Subject]:
@@ -95,6 +109,7 @@ def _address(address: Address, services: Mapping[str, Subject]) -> Subject:
         needed=own[0].needed,
         has_own_releases=all(each.has_own_releases for each in own),
         services=address.services,
+        controllers=tuple(each for each in address.controllers if each not in address.services),
         leader=own[0].leader if len(own) == 1 else None,
     )
 

@@ -17,10 +17,11 @@ from clusterproof.checker.drill.model.events import Event, Release
 from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.script import EventStep, Script
 from clusterproof.checker.drill.model.scripts.nodes import new_nodes, without_machine
+from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster, scope_of
 from clusterproof.checker.drill.simulate.failover import with_failovers
 from clusterproof.checker.drill.simulate.needs import NeededServices
-from clusterproof.checker.drill.simulate.obstacles import why_drained_for_ever
+from clusterproof.checker.drill.simulate.obstacles import why_drain_waits
 from clusterproof.checker.drill.simulate.part import part_of
 from clusterproof.checker.drill.simulate.placements import Colocation, real_nodes
 from clusterproof.checker.drill.simulate.room import with_unlimited_room
@@ -45,19 +46,17 @@ LOOP_SECONDS = 1800
 LOOP_INSTANTS = 3
 
 
-def why_unanswered(error: LimitError) -> str:
-    """The reason that a report gives for a run that reached a limit of the simulator."""
-    if isinstance(error, OutOfIdsError):
-        return "a workload needs more pods at once than the model has names for"
-    return "the cluster does not come to rest"
+def why_unanswered(error: LimitError) -> Reason:
+    """The reason why a run has reached a limit of the simulator."""
+    return Reason(Why.OUT_OF_NAMES if isinstance(error, OutOfIdsError) else Why.RESTLESS)
 
 
 @frozen
-class Stuck:
+class Blockage:
     """The second at which the pods of a workload kept an event from going on, and the reason."""
 
     seconds: int
-    why: str
+    why: Reason
 
 
 @define(kw_only=True, eq=False, slots=False)
@@ -70,7 +69,7 @@ class Run:
     """The time on the clock of the simulator."""
     done: int = 0
     """The number of steps of the script that were taken."""
-    stuck: dict[str, Stuck] = Factory(dict)
+    stuck: dict[str, Blockage] = Factory(dict)
     """By workload."""
     forced: set[str] = Factory(set)
     """The workloads whose pods a drain has deleted after its time limit."""
@@ -327,8 +326,7 @@ class World:
             if step.forces and step.limit_seconds is not None:
                 run.forced.add(name)
             elif name not in run.stuck:
-                why = why_drained_for_ever(self.part([name])) or f"the pods of {name} never leave their worker"
-                run.stuck[name] = Stuck(self.sim.now - run.began, why)
+                run.stuck[name] = Blockage(self.sim.now - run.began, why_drain_waits(self.part([name]), name))
         deleted = [self.sim.do(kubectl.delete_pod, p) for p in pods if not self.state.pods[p].deleting]
         return any(deleted)
 

@@ -12,17 +12,19 @@ from support.kubernetes.notes import noted
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
-from clusterproof.checker.drill.outcomes.dependents import with_dependencies
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.screen import Screen
+from clusterproof.checker.drill.report.story import line_text
+from clusterproof.checker.drill.simulate.calls import Calls, Share
 from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.components.endpoints import Availability
 
-OK, DOWN = Outcome(grade=Grade.OK), Outcome(grade=Grade.DOWN, seconds=60, partly_seconds=60)
 TWICE = {"replicas": 2}
 
 
@@ -47,41 +49,40 @@ def screen(result: DrillResult) -> str:
     return " ".join(Screen(result=result, terminal=Terminal()).text().split())
 
 
-def copied(*edges: str, workloads: tuple[str, ...] = ("a",)) -> Outcome:
-    """Return the cell of a when c is down. An edge is `a b`, or `a b?` for a guess."""
+def called(*edges: str, workloads: tuple[str, ...] = ("a",)) -> Calls:
+    """Return the calls among the Services a, b and c. An edge is `a b`, or `a b?` for a guess."""
     own = {"a": workloads, "b": ("b",), "c": ("c",)}
-    rows = [
-        ServiceResult(name=f"Service/{name}", workloads=own[name], pods=2, outcomes={"e": DOWN if name == "c" else OK})
-        for name in own
-    ]
+    rows = [ServiceResult(name=f"Service/{name}", workloads=own[name], pods=2) for name in own]
     place = {"purpose": Purpose.REQUESTS, "origin": Origin.DECLARED, "evidence": "", "source": Source("f", 1)}
     found = [Dependency(workload=e[0], service=f"Service/{e[2]}", is_certain="?" not in e, **place) for e in edges]
-    return with_dependencies(rows, found)[0].outcomes["e"]
+    return Calls(rows, found)
 
 
 @pytest.mark.parametrize(
-    ("edges", "expected"),
+    ("edges", "share"),
     [
-        (["a b", "b c"], (Grade.DOWN, ("Service/c",), ())),
-        (["a b", "b a", "b c"], (Grade.DOWN, ("Service/c",), ())),
-        (["a b", "b c?"], (Grade.OK, (), ("Service/c",))),
-        (["a b?", "b c"], (Grade.OK, (), ("Service/c",))),
-        (["a c?", "a b", "b c"], (Grade.DOWN, ("Service/c",), ())),
-        (["c a", "a b"], (Grade.OK, (), ())),
+        (["a b", "b c"], Share.ALL),
+        (["a b", "b a", "b c"], Share.ALL),
+        (["a b", "b c?"], Share.GUESS),
+        (["a b?", "b c"], Share.GUESS),
+        (["a c?", "a b", "b c"], Share.ALL),
+        (["c a", "a b"], None),
     ],
 )
-def test_an_outage_is_copied_only_along_certain_edges(edges: list[str], expected: object) -> None:
+def test_an_outage_passes_only_along_certain_edges(edges: list[str], share: Share | None) -> None:
     """One guess on the way makes the whole way a guess."""
-    found = copied(*edges)
+    calls = called(*edges)
+    call = calls.of["Service/a"].get("Service/c")
 
-    assert (found.grade, found.fails_with, found.may_fail_with) == expected
+    assert (call and call.share) == share
+    assert any(calls.timeline("Service/a", {"Service/c": ALWAYS_DOWN}).spans(DOWN)) == (share is Share.ALL)
 
 
 def test_a_part_of_the_requests_fails_with_one_of_two_workloads() -> None:
     """A Service goes down only if all workloads behind it need the other one."""
-    found = copied("a c", workloads=("a", "canary"))
+    timeline = called("a c", workloads=("a", "canary")).timeline("Service/a", {"Service/c": ALWAYS_DOWN})
 
-    assert (found.grade, found.partly_seconds) == (Grade.SOME, 60)
+    assert timeline.changes == ((0, Availability.SOME_FAIL),)
 
 
 def test_a_guess_fails_no_build() -> None:
@@ -93,7 +94,7 @@ def test_a_guess_fails_no_build() -> None:
 
     assert (guessed.exit_code, declared.exit_code) == (0, 1)
     assert "web may fail with db (DATABASE_URL, all.yaml:1)." in screen(guessed)
-    assert cell(declared, "web").story[0].text == "web needs db (declared, all.yaml:1)"
+    assert line_text(cell(declared, "web").story[0]) == "web needs db (declared, all.yaml:1)"
     assert [row["events"]["rollout"]["fails_with"] for row in json_report(declared)["services"]] == [["Service/db"], []]
 
 
@@ -130,8 +131,8 @@ def test_a_crash_loop_without_end_stays_down() -> None:
     web = app("web", probe("liveness", "curl", "cache"), **TWICE)
     result = drilled("worker-lost", web, app("cache", kind="StatefulSet"))
 
-    assert (cell(result, "web").grade, cell(result, "web").action) == (Grade.NEVER, cell(result, "cache").action)
-    assert "cache, which it needs, stops answering" in cell(result, "web").story[0].text
+    assert (cell(result, "web").grade, cell(result, "web").remedy) == (Grade.NEVER, cell(result, "cache").remedy)
+    assert "cache, which it needs, stops answering" in line_text(cell(result, "web").story[0])
 
 
 def test_a_need_at_the_start_matters_only_to_new_pods() -> None:

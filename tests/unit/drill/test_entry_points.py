@@ -81,7 +81,7 @@ def test_an_accepted_outage_of_a_service_covers_its_address(accept: str) -> None
 def test_a_baseline_without_addresses_still_passes() -> None:
     """The findings with an Ingress are those without it."""
     pods = deployment(container=PROBE)
-    earlier = {(each.name, each.about): each for each in findings(drilled(CRASH, pods, service()).answers)}
+    earlier = {each.key: each for each in findings(drilled(CRASH, pods, service()).answers)}
 
     assert earlier
     assert findings(with_known(drilled(CRASH, pods, *NGINX).answers, earlier)) == []

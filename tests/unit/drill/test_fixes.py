@@ -17,6 +17,7 @@ from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, app
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.shape import shape_of
+from clusterproof.checker.drill.report.story import action_text, diagnosis_of
 from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
@@ -283,7 +284,7 @@ def test_what_never_ends_is_changed_first() -> None:
     found = fixes_for(web(1, budget="minAvailable: 80%"), ("upgrade",), 3)
 
     assert list(found) == ["budget", "second-pod"]
-    assert "needed: 1" in found["budget"].effects[0].before.action
+    assert "needed: 1" in action_text(found["budget"].effects[0].before)
 
 
 @pytest.mark.parametrize(
@@ -358,7 +359,7 @@ def test_pods_that_share_a_disk() -> None:
 
     assert row.broken is None
     assert row.lacks is not None
-    assert "Multi-Attach error" in row.lacks.happened[0]
+    assert "Multi-Attach error" in diagnosis_of(row.lacks).happened[0]
 
 
 def test_the_cause_of_a_recreated_deployment() -> None:
@@ -396,7 +397,7 @@ def test_a_full_quota() -> None:
     effects = fixes_for(text + quota, ("bad-release", "rollout"), 2)["no-surge"].effects
 
     assert [effect.event for effect in effects] == ["rollout"]
-    assert effects[0].before.action.endswith("used: requests.cpu=1000m, limited: requests.cpu=1000m")
+    assert action_text(effects[0].before).endswith("used: requests.cpu=1000m, limited: requests.cpu=1000m")
 
 
 def test_a_second_pod_in_a_full_quota() -> None:
@@ -428,7 +429,7 @@ def test_pods_that_tolerate_everything() -> None:
     found = fixes_for(web(1, image="redis", spec=TOLERANT), ("worker-lost",), 2)
     [effect] = found["leave-lost-nodes"].effects
 
-    assert effect.before.action == "delete its pods on the lost worker, which tolerate that for good"
+    assert action_text(effect.before) == "delete its pods on the lost worker, which tolerate that for good"
     assert effect.after.seconds == 360
     assert "leave-lost-nodes" in fixes_for(web(spec=TOLERANT), ("worker-lost",), 2)  # one of two pods stays missing
 
@@ -446,7 +447,7 @@ def test_pods_of_a_stateful_set_that_tolerate_everything(more: str, action: str)
     [application] = applications(load_document_texts([("web.yaml", text)], None))
     [row] = drilled(application, in_zones(4), ("zone-lost",)).rows
 
-    assert row.outcomes["zone-lost"].action == action
+    assert action_text(row.outcomes["zone-lost"]) == action
 
 
 @pytest.mark.parametrize("spec", ["", "tolerations: [{key: arch, operator: Exists}], "])

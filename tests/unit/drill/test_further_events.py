@@ -182,7 +182,7 @@ def test_a_wrong_setting_is_named(key: str, value: str) -> None:
 def test_further_events_do_not_make_the_table_too_wide() -> None:
     """They get a table of their own below the others."""
     events = [*EVENTS[:6], *FURTHER]
-    outcomes = {event.name: Outcome(grade=Grade.NEVER) for event in events}
+    outcomes = {event.name: Outcome(seconds=float("inf")) for event in events}
     row = ServiceResult(name="Service/checkout", workloads=(), pods=2, outcomes=outcomes)
 
     lines = list(table_lines([row], events, everything=False))

@@ -47,8 +47,8 @@ def test_only_the_workload_with_too_large_requests_is_refused(limits: str, tmp_p
 
     broken = rows["Deployment/large"].broken
     assert broken is not None
-    assert broken.happened[0].startswith("LimitRange/small refuses new pods: ")
-    assert "LimitRange/small: change its amounts" in broken.change[0]
+    assert broken.quoted.happened[0].startswith("LimitRange/small refuses new pods: ")
+    assert "LimitRange/small: change its amounts" in broken.quoted.change[0]
     assert rows["Deployment/little"].broken is None
     assert not rows["Deployment/little"].outcomes["rollout"].is_outage
 

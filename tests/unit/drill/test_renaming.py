@@ -9,6 +9,7 @@ from support.kubernetes.drills import drilled_together
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.plan.grouping import applications
+from clusterproof.checker.drill.report.story import line_text
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 
@@ -47,14 +48,14 @@ def test_names_that_are_words_are_not_replaced(other: str) -> None:
     _, mailer = drilled(**{other: "app", "mailer": "app"})
 
     begin, *_, end = mailer.rows[0].outcomes["worker-lost"].story
-    assert begin.text == "worker-3 is lost, no pod of mailer runs"
-    assert end.text == "its pod is deleted, a new pod starts, mailer runs again"
+    assert line_text(begin) == "worker-3 is lost, no pod of mailer runs"
+    assert line_text(end) == "its pod is deleted, a new pod starts, mailer runs again"
 
 
 def test_changes_tell_of_the_right_service() -> None:
     """What a change brings is told with the names of the application that it is for."""
     _, mailer = drilled(api="app", mailer="app")
 
-    stories = [line.text for fix in mailer.fixes for effect in fix.effects for line in effect.before.story]
+    stories = [line_text(line) for fix in mailer.fixes for effect in fix.effects for line in effect.before.story]
     assert any("mailer" in text for text in stories)
     assert not any("api" in text for text in stories)

@@ -9,8 +9,8 @@ from support.kubernetes.drills import drilled, drilled_together
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.outcome import Scene
-from clusterproof.checker.drill.outcomes.scenes import BEFORE
 from clusterproof.checker.drill.plan.grouping import applications
+from clusterproof.checker.drill.report.story import action_text, line_text
 from clusterproof.models.kubernetes.explain.picture import PictureItem
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
@@ -55,7 +55,7 @@ def test_scenes_show_the_outage() -> None:
     """
     before, lost, *_, last = scenes(result())
 
-    assert (before.text, [pod.really for pod in pods(before)]) == (BEFORE, ["runs"])
+    assert (line_text(before), [pod.really for pod in pods(before)]) == ("before", ["runs"])
     assert (lost.struck, [(pod.really, pod.reported) for pod in pods(lost)]) == (True, [("dead", "1/1 Running")])
     assert lost.picture["Services"][0].really == "every request fails"
     assert last.seconds == 360
@@ -66,7 +66,7 @@ def test_scenes_agree_with_the_story() -> None:
     """Each line of the story has a scene at the same time."""
     outcome = result().rows[0].outcomes["worker-lost"]
 
-    assert {(line.seconds, line.text) for line in outcome.story} <= {(s.seconds, s.text) for s in outcome.scenes}
+    assert {(line.seconds, line.clauses) for line in outcome.story} <= {(s.seconds, s.clauses) for s in outcome.scenes}
 
 
 def test_scenes_are_made_when_asked_for() -> None:
@@ -101,7 +101,7 @@ spec: {minAvailable: 1, selector: {matchLabels: {app: web}}}
     outcome = drilled(application, managed_topology(3), ("upgrade",), has_scenes=True).rows[0].outcomes["upgrade"]
 
     [drained] = [node for node in outcome.scenes[-1].picture["Nodes"] if "SchedulingDisabled" in node.reported]
-    assert f"kubectl drain {drained.name} waits" in outcome.action
+    assert f"kubectl drain {drained.name} waits" in action_text(outcome)
     assert [pod.name for pod in drained.inside] == ["web-a"]
 
 

@@ -7,16 +7,17 @@ import pytest
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import BY_NAME
-from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, ServiceResult, Stuck, permanent_outage
+from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.plan.second_pods import Evidence, Twice
 from clusterproof.checker.drill.report.headline import headline
 from clusterproof.checker.drill.report.remaining_outages import remaining_hints, remaining_outages
 from clusterproof.checker.drill.report.table import short_names
 from clusterproof.checker.reports.terminal import Terminal
 
-SIX_MINUTES = Outcome(grade=Grade.DOWN, seconds=360)
-FOR_GOOD = Outcome(grade=Grade.NEVER, seconds=float("inf"), action="delete the Node")
-FINE = Outcome(grade=Grade.OK)
+SIX_MINUTES = Outcome(seconds=360)
+FOR_GOOD = permanent_outage(Reason(Why.RETURN_ANY_WORKER))
+FINE = Outcome()
 
 
 def told(event: str, **outcomes: Outcome) -> str:
@@ -34,13 +35,13 @@ def told(event: str, **outcomes: Outcome) -> str:
         ({"web": SIX_MINUTES}, "web stops answering for 6m."),
         ({"web": SIX_MINUTES, "db": SIX_MINUTES}, "both Services can stop answering for up to 6m."),
         ({"web": SIX_MINUTES, "db": FINE}, "web can stop answering for 6m."),
-        ({"web": FOR_GOOD, "db": FINE}, "web can stop answering until you delete the Node."),
+        ({"web": FOR_GOOD, "db": FINE}, "web can stop answering until you bring a worker back."),
         (
             {"web": SIX_MINUTES, "db": FOR_GOOD, "queue": SIX_MINUTES},
-            "each of the 3 Services can stop answering for up to 6m, and 1 of them until you delete the Node.",
+            "each of the 3 Services can stop answering for up to 6m, and 1 of them until you bring a worker back.",
         ),
         (
-            {"web": FOR_GOOD, "db": attrs.evolve(FOR_GOOD, action="bring the worker back")},
+            {"web": FOR_GOOD, "db": attrs.evolve(FOR_GOOD, remedy=Reason(Why.DELETE_NODE))},
             "both Services can stop answering until you act.",
         ),
     ],
@@ -60,14 +61,14 @@ def test_how_often() -> None:
 
 def test_upgrade_that_never_ends() -> None:
     """A drain that waits forever is reported first, even if every request is answered."""
-    assert told("upgrade", web=Outcome(grade=Grade.UNFINISHED)) == (
+    assert told("upgrade", web=Outcome(stuck=Stuck(Reason(Why.NO_NODE)))) == (
         "The cluster upgrade never ends; 1 Service keeps answering."
     )
 
 
 def test_missing_answers_are_no_outages() -> None:
     """An event without a result counts neither as an outage nor as a proof that there is none."""
-    missing = Outcome(grade=Grade.NO_ANSWER)
+    missing = Outcome(unknown=Reason(Why.RESTLESS))
 
     assert told("upgrade", web=missing).startswith("No outage was found, but some answers are missing")
     assert not missing.is_outage
@@ -80,7 +81,7 @@ def test_upgrade_takes_all_services() -> None:
 
 def test_the_likelier_event_comes_first() -> None:
     """If a lost zone is hardly worse than a lost worker, the more likely lost worker is reported."""
-    events = {"worker-lost": SIX_MINUTES, "zone-lost": Outcome(grade=Grade.DOWN, seconds=370)}
+    events = {"worker-lost": SIX_MINUTES, "zone-lost": Outcome(seconds=370)}
     row = ServiceResult(name="Service/web", workloads=(), pods=1, outcomes=events)
 
     said = headline([row], [BY_NAME[name] for name in events], {"Service/web": "web"})
@@ -121,8 +122,8 @@ def test_alike_leftovers_are_told_once() -> None:
     """Services with equal outages share a line, which says why no second pod is proposed."""
     found = [
         ApplicationResult(
-            rows=(),
-            fixed_rows=(
+            all_rows=(),
+            all_fixed_rows=(
                 ServiceResult(name=f"Service/{name}", workloads=(name,), pods=1, outcomes={"worker-lost": SIX_MINUTES}),
             ),
             single_pods={name: Evidence(Twice.HAS_DATA, "it looks like a data store", f"image {name}")},
@@ -178,7 +179,7 @@ def test_what_to_do_about_leftovers(
 ) -> None:
     """Outages that no change ends can be accepted, unless they are already."""
     row = ServiceResult(name="Service/db", workloads=("db",), pods=1, outcomes={"worker-lost": SIX_MINUTES})
-    found = [ApplicationResult(rows=(), fixed_rows=(row,), single_pods=single)]
+    found = [ApplicationResult(all_rows=(), all_fixed_rows=(row,), single_pods=single)]
 
     assert list(remaining_hints(found, refused, Terminal())) == lines
 

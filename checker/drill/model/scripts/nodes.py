@@ -8,6 +8,7 @@ from functools import partial
 import attrs
 
 from clusterproof.checker.drill.model.script import EventStep, Script, Site
+from clusterproof.checker.drill.model.story import Happening
 from clusterproof.checker.inputs.clusters.node_pools import Pools, Replacement
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.models.kubernetes.api import NodeSpec
@@ -19,13 +20,12 @@ from clusterproof.models.kubernetes.state.names import NodeId, PodId
 REBOOT_SECONDS = 120
 """The duration of a reboot, and of the start of a new machine."""
 
-REBOOT = EventStep(action=faults.reboot_node, says="{0} reboots")
-START = EventStep(action=faults.start_node, after_seconds=REBOOT_SECONDS, says="{0} is back")
-_DRAIN = EventStep(action=kubectl.drain, says="{0} is drained", says_of_many="{n} workers are drained")
+REBOOT = EventStep(action=faults.reboot_node, tells=Happening.NODE_REBOOTS)
+START = EventStep(action=faults.start_node, after_seconds=REBOOT_SECONDS, tells=Happening.NODE_BACK)
+_DRAIN = EventStep(action=kubectl.drain, tells=Happening.NODE_DRAINED)
 _EXCLUDE = EventStep(
     action=kubectl_nodes.exclude_from_balancers,
-    says="{0} is taken out of load balancers",
-    says_of_many="the old workers are taken out of load balancers",
+    tells=Happening.NODE_EXCLUDED,
 )
 
 
@@ -97,7 +97,7 @@ def _drained(nodes: Sequence[NodeId], how: Replacement) -> Iterator[EventStep]:
     yield from map(_EXCLUDE.on, nodes if how.leaves_load_balancers and how.new_nodes_first != "all" else ())
     yield from map(_DRAIN.on, nodes)
     for n in nodes:
-        step = EventStep(action=faults.crash_node, arguments=(n,), says="{0} is shut down")
+        step = EventStep(action=faults.crash_node, arguments=(n,), tells=Happening.NODE_SHUT_DOWN)
         if n == nodes[0]:
             step = attrs.evolve(
                 _once_drained(step, nodes),

@@ -9,8 +9,9 @@ import attrs
 
 from clusterproof.checker.drill.model.script import EventStep, Script, Site
 from clusterproof.checker.drill.model.scripts.releases import recreated_by
+from clusterproof.checker.drill.model.story import Happening
 from clusterproof.checker.inputs.clusters.workers import workers_of
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, kind_of, template_of
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.components import faults, kubectl, kubectl_sets
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
@@ -30,9 +31,7 @@ def release(site: Site) -> Script:
     preStop pause may shorten the outage there. Source: argoproj/gitops-engine, pkg/sync (getDeleteOptions)
     """
     old = [p for each in site.workloads if recreated_by(each) for p in site.pods.get(full_name(each), ())]
-    apply = EventStep(
-        action=kubectl.apply, when=lambda c: not any(p in c.pods for p in old), says="a new release is rolled out"
-    )
+    apply = EventStep(action=kubectl.apply, when=lambda c: not any(p in c.pods for p in old), tells=Happening.RELEASED)
     deleted = [_deleted(each) for each in site.workloads if recreated_by(each)]
     restored = [_scaled(each, each.replicas) for each in site.deployments if released_replicas(site, each) is not None]
     restored[:1] = [attrs.evolve(each, after_seconds=AUTOSCALER_SECONDS) for each in restored[:1]]
@@ -40,12 +39,12 @@ def release(site: Site) -> Script:
 
 
 def _deleted(workload: Workload) -> EventStep:
-    name, says = name_of(workload), f"the release deletes the {kind_of(workload)} to create it anew"
+    name, tells = name_of(workload), Happening.RECREATED
     if isinstance(workload, objects.Deployment):
-        return EventStep(action=kubectl.delete_deployment, arguments=(name, PropagationPolicy.BACKGROUND), says=says)
+        return EventStep(action=kubectl.delete_deployment, arguments=(name, PropagationPolicy.BACKGROUND), tells=tells)
     is_stateful = isinstance(workload, objects.StatefulSet)
     action = kubectl_sets.delete_stateful_set if is_stateful else kubectl_sets.delete_daemon_set
-    return EventStep(action=action, arguments=(name,), says=says)
+    return EventStep(action=action, arguments=(name,), tells=tells)
 
 
 def released_replicas(site: Site, workload: Workload) -> int | None:
@@ -68,7 +67,7 @@ def shrinking(site: Site) -> list[objects.Deployment]:
 def scale_down(site: Site) -> Script:
     """Add a pod to each Deployment, and remove one when all is quiet. That leaves the fewest pods to answer."""
     more = [_scaled(each, each.replicas + 1) for each in shrinking(site)]
-    fewer = [_scaled(each, each.replicas, "its autoscaler removes a pod") for each in shrinking(site)]
+    fewer = [_scaled(each, each.replicas, Happening.SCALED_DOWN) for each in shrinking(site)]
     return *more, *_when_quiet(fewer)
 
 
@@ -80,8 +79,8 @@ def sizes(site: Site) -> Mapping[DeploymentId, tuple[int, ...]]:
     return {DeploymentId(name): each for name, each in found.items()}
 
 
-def _scaled(deployment: objects.Deployment, replicas: int, says: str = "") -> EventStep:
-    return EventStep(action=kubectl.scale, arguments=(name_of(deployment), replicas), says=says, is_optional=True)
+def _scaled(deployment: objects.Deployment, replicas: int, tells: Happening | None = None) -> EventStep:
+    return EventStep(action=kubectl.scale, arguments=(name_of(deployment), replicas), tells=tells, is_optional=True)
 
 
 def _when_quiet(steps: list[EventStep]) -> list[EventStep]:
@@ -109,9 +108,9 @@ def without_registry(site: Site) -> Script:
     crashes = [[_crash(each, p) for p in site.pods.get(full_name(each), ())] for each in site.workloads]
     rounds = reversed([[step for step in each if step] for each in zip_longest(*crashes)])
     return (
-        EventStep(action=faults.stop_registry, says="the registry stops answering"),
+        EventStep(action=faults.stop_registry, tells=Happening.REGISTRY_STOPS),
         *(step for each in rounds for step in _when_quiet(each)),
-        EventStep(action=faults.start_registry, after_seconds=REGISTRY_SECONDS, says="the registry is back"),
+        EventStep(action=faults.start_registry, after_seconds=REGISTRY_SECONDS, tells=Happening.REGISTRY_BACK),
     )
 
 
@@ -121,7 +120,7 @@ def _crash(workload: Workload, p: PodId) -> EventStep:
         action=faults.crash_container,
         arguments=(p,),
         choice=faults.SIDECARS if only_sidecars else faults.APPLICATION,
-        says="a container of {0} crashes",
+        tells=Happening.CONTAINER_CRASHES,
         is_optional=True,
     )
 
@@ -130,7 +129,7 @@ def restart_of_all(site: Site) -> Iterator[EventStep]:
     """The workers lose their power, so that no old pod helps a new one to start. A pod without a controller stays."""
     workers = workers_of(site.nodes)
     yield from (EventStep(action=faults.reboot_node, arguments=(n,), is_optional=True) for n in workers)
-    lost = EventStep(action=kubectl.delete_pod, says="its pod is lost", says_of_many="its {n} pods are lost")
+    lost = EventStep(action=kubectl.delete_pod, tells=Happening.POD_LOST)
     for each in site.workloads:
         pods = () if isinstance(each, objects.Pod) else site.pods.get(full_name(each), ())
         yield from (attrs.evolve(lost, arguments=(p,), is_optional=True) for p in pods)

@@ -1,17 +1,47 @@
-"""Containers that the kubelet kills before they are able to answer, so that they never start."""
+"""Workloads whose pods never start, for reasons that the manifests show and the simulation does not."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from math import ceil
 
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
+from clusterproof.checker.drill.model.story import Why
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.admission import LimitRange
+from clusterproof.models.kubernetes.decisions.limit_range import pod_validate_limits
 from clusterproof.models.kubernetes.decisions.probes import seconds_until_failure
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
 from clusterproof.system import Diagnosis
 
 
-def killed_while_starting(workload: Workload, startup_seconds: int | None) -> Diagnosis | None:
+def failing_starts(application: Application, startup_seconds: int | None) -> Iterator[tuple[str, Diagnosis, Why]]:
+    """The full name of each such workload, with its diagnosis and its remedy. startup_seconds: None if unknown."""
+    for workload in application.workloads:
+        if found := _killed_while_starting(workload, startup_seconds):
+            yield full_name(workload), found, Why.ALLOW_SLOW_START
+    for limit_range in application.as_written.limit_ranges:
+        for workload in workloads_of(application.as_written):
+            if found := _refused(workload, limit_range):
+                yield full_name(workload), found, Why.CHANGE_LIMITS
+
+
+def _refused(workload: Workload, limit_range: LimitRange) -> Diagnosis | None:
+    """The reason why a LimitRange refuses the pods of a workload; None if it admits them."""
+    if limit_range.metadata.namespace != workload.metadata.namespace:
+        return None
+    reasons = pod_validate_limits(template_of(workload).spec, limit_range.items)
+    if not reasons:
+        return None
+    name = f"LimitRange/{limit_range.metadata.name}"
+    text = "change its amounts, or write requests and limits that it allows into the containers"
+    return Diagnosis(
+        happened=(f"{name} refuses new pods: {reasons[0]}",), change=(change(limit_range.source, name, text),)
+    )
+
+
+def _killed_while_starting(workload: Workload, startup_seconds: int | None) -> Diagnosis | None:
     """The reason why a workload never starts; None if it starts, or if its startup time is unknown.
 
     startup_seconds: the time until containers listen, unless the workload has its own.

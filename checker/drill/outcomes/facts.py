@@ -1,0 +1,144 @@
+"""Reads the facts about each subject from a run. This is the only place where an outage passes to a caller."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from enum import Enum, auto
+
+import attrs
+
+from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, Stuck, permanent_outage
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.simulate.calls import Share
+from clusterproof.checker.drill.simulate.obstacles import remedy_for, why_pending, workloads_lacking_pods
+from clusterproof.checker.drill.simulate.subjects import Subject
+from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN, FAILING, Span, Timeline
+from clusterproof.checker.drill.simulate.world import Run, World, why_unanswered
+
+UNNOTICED_SECONDS = 60
+"""Nobody sends requests to a workload without a Service, so a gap up to this length is no outage."""
+
+OK = Outcome()
+NOT_POSSIBLE = Outcome(is_possible=False)
+
+
+class Fact(Enum):
+    """The facts of a cell. Each is merged over all runs on its own, so that none hides another."""
+
+    OWN = auto()
+    """The requests that fail because of its own pods."""
+    CALLS = auto()
+    """The same with its proxies and the Services that it calls. Only a subject that has any has this fact."""
+    STUCK = auto()
+    UNKNOWN = auto()
+
+
+class RunOutcomes:
+    """The outcomes of a run, without their stories. The cluster has to be as the run has left it.
+
+    left_out: the subjects for which an earlier event has not ended. They get no outcome, and fail nobody.
+    """
+
+    def __init__(self, run: Run, world: World, left_out: Collection[str] = ()) -> None:
+        self.run, self.world = run, world
+        self.subjects = {name: each for name, each in world.subjects.items() if name not in left_out}
+        self.own: dict[str, Outcome] = {}
+        """By subject, also for the dead ones that are not simulated."""
+        self.stuck: dict[str, Reason] = {}
+        self._timelines: dict[str, Timeline] = {}
+        if run.limit or not run.done:
+            return
+        lacking = workloads_lacking_pods(world.state, world.workload_of) if run.event.release == "good" else set()
+        for name, remedy in world.cluster.dead.items():
+            self.own[name], self._timelines[name] = permanent_outage(remedy), ALWAYS_DOWN
+        for name, subject in self.subjects.items():
+            if name not in self.own:
+                self.own[name] = self._own(subject, lacking)
+
+    def facts(self) -> Iterator[tuple[str, Fact, Outcome]]:
+        """Each fact about each subject, as an outcome that has only this one."""
+        run, calls = self.run, self.world.cluster.calls
+        for name in self.subjects:
+            own = self.own.get(name, NOT_POSSIBLE)
+            if run.limit:
+                yield name, Fact.UNKNOWN, Outcome(unknown=why_unanswered(run.limit))
+                continue
+            yield name, Fact.OWN, own
+            if name in calls.of:
+                yield name, Fact.CALLS, self._with_calls(name, own)
+            if name in self.stuck:
+                yield name, Fact.STUCK, Outcome(stuck=Stuck(self.stuck[name]))
+            elif run.done < len(run.script) and own.is_possible and not own.seconds:
+                yield name, Fact.UNKNOWN, Outcome(unknown=Reason(Why.HELD_UP))
+
+    def _own(self, subject: Subject, lacking: Collection[str]) -> Outcome:
+        """lacking: the workloads whose rollout has not ended."""
+        run, world, name = self.run, self.world, subject.name
+        if run.event.release != "none" and subject.has_own_releases:
+            return NOT_POSSIBLE
+        outage, partly = Span(0, 0), 0.0
+        if name in run.timelines:
+            timeline = self._timelines[name] = run.timeline(subject)
+            outage, partly = timeline.longest(DOWN), timeline.longest(FAILING).seconds
+        causes = world.needs.causes(name, outage, run.timelines) if outage.seconds else ()
+        if outage.ends == FOREVER:
+            workloads = [*subject.workloads, *(each for other in causes for each in world.subjects[other].workloads)]
+            return attrs.evolve(permanent_outage(remedy_for(run.event, world.part(workloads))), fails_with=causes)
+        stuck = next((run.stuck[each].why for each in subject.workloads if each in run.stuck), None)
+        waiting = [each for each in subject.workloads if each in lacking]
+        if why := stuck or (why_pending(world.part(waiting)) if waiting else None):
+            self.stuck[name] = why
+        if outage.seconds > (0 if subject.takes_requests else UNNOTICED_SECONDS):
+            forced = not run.forced.isdisjoint(subject.workloads)
+            return Outcome(seconds=outage.seconds, partly_seconds=partly, fails_with=causes, was_forced=forced)
+        if name not in run.timelines:
+            return OK
+        is_short = subject.pods is not None and name in run.fewer_pods and name not in self.stuck
+        is_lost = is_short and any(machine.lost for machine in world.state.machines.values())
+        remedy = remedy_for(run.event, world.part(subject.workloads)) if is_lost else None
+        return Outcome(partly_seconds=partly if subject.takes_requests else 0, remedy=remedy)
+
+    def _with_calls(self, name: str, own: Outcome) -> Outcome:
+        calls = self.world.cluster.calls
+        failing = {other: call for other, call in calls.of[name].items() if other in self._timelines}
+        if not failing:
+            return own
+        certain, guessed = [*own.fails_with], list[str]()
+        for other, call in failing.items():
+            if self.own[other].seconds:
+                causes = (each for each in (call.service, *self.own[other].fails_with) if each != name)
+                (guessed if call.share is Share.GUESS else certain).extend(causes)
+        timeline = calls.timeline(name, self._timelines)
+        seconds, partly = timeline.longest(DOWN).seconds, timeline.longest(FAILING).seconds
+        found = attrs.evolve(own, seconds=seconds, partly_seconds=partly, is_possible=own.is_possible or partly > 0)
+        if seconds == FOREVER:
+            other = self.culprits(name, Fact.CALLS, found)[0]
+            is_repair = other != name and other in self.world.cluster.dead
+            remedy = Reason(Why.REPAIR_SERVICE, (Ref.named(other),)) if is_repair else self.own[other].remedy
+            found = attrs.evolve(found, remedy=remedy)
+        return attrs.evolve(found, fails_with=(*dict.fromkeys(certain),), may_fail_with=(*dict.fromkeys(guessed),))
+
+    def culprits(self, name: str, fact: Fact, outcome: Outcome) -> list[str]:
+        """The subjects whose own outcome gives an outage its grade."""
+        return [each for each in self._sources(name, fact, outcome) if self.own[each].grade is outcome.grade]
+
+    def stretches(self, name: str, fact: Fact, outcome: Outcome) -> list[tuple[str, Span]]:
+        """The fewest own outages of subjects that cover the longest outage of one, in order."""
+        if fact is Fact.STUCK:
+            run = self.run
+            stuck = [run.stuck[each].seconds for each in self.subjects[name].workloads if each in run.stuck]
+            seconds = min(stuck, default=run.history[-1].time - run.began)
+            return [(name, Span(seconds, seconds))]
+        during, timelines = DOWN if outcome.seconds else FAILING, self._timelines
+        whole = self.world.cluster.calls.timeline(name, timelines) if fact is Fact.CALLS else timelines[name]
+        spans = [(each, span) for each in self._sources(name, fact, outcome) for span in timelines[each].spans(during)]
+        outage, found = whole.longest(during), list[tuple[str, Span]]()
+        while (now := found[-1][1].ends if found else outage.begins) < outage.ends:
+            found.append(max((each for each in spans if each[1].begins <= now), key=lambda each: each[1].ends))
+        return found
+
+    def _sources(self, name: str, fact: Fact, outcome: Outcome) -> list[str]:
+        least = Share.ALL if outcome.seconds else Share.PART
+        called: Mapping[str, object] = self.world.cluster.calls.certain(name, least) if fact is Fact.CALLS else {}
+        return [each for each in (name, *called) if each in self._timelines]

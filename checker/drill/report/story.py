@@ -1,0 +1,170 @@
+"""The words for stories, obstacles, remedies and excuses. {0} is the first object that a record is about."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from clusterproof.checker.drill.model.outcome import Grade, Outcome
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.model.story import Clause, Happening, Line, Reason, Why
+from clusterproof.system import Diagnosis
+
+CLAUSES: Mapping[Happening, str] = {
+    Happening.AFTER_EVENT: "after {a} {0}",
+    Happening.NEEDS: "{0} needs {1} ({evidence})",
+    Happening.WHICH_NEEDS: "which needs {1} ({evidence})",
+    Happening.THROUGH_PROXY: "its requests pass the proxy {0}",
+    Happening.BEFORE: "before",
+    Happening.NODE_LOST: "{0} is lost",
+    Happening.NODE_REBOOTS: "{0} reboots",
+    Happening.NODE_BACK: "{0} is back",
+    Happening.NODE_DRAINED: "{0} is drained",
+    Happening.NODE_EXCLUDED: "{0} is taken out of load balancers",
+    Happening.NODE_SHUT_DOWN: "{0} is shut down",
+    Happening.CONTROL_PLANE_STOPS: "the control plane stops",
+    Happening.CONTROL_PLANE_BACK: "the control plane is back",
+    Happening.REGISTRY_STOPS: "the registry stops answering",
+    Happening.REGISTRY_BACK: "the registry is back",
+    Happening.IMAGES_BREAK: "new pods no longer start",
+    Happening.RELEASED: "a new release is rolled out",
+    Happening.RECREATED: "the release deletes the workload to create it anew",
+    Happening.SCALED_DOWN: "its autoscaler removes a pod",
+    Happening.CONTAINER_CRASHES: "a container of {0} crashes",
+    Happening.POD_LOST: "its pod is lost",
+    Happening.POD_FORCED: "the drain has waited too long and deletes its pod",
+    Happening.NODE_NOTICED: "the cluster notices that {0} is gone",
+    Happening.POD_EVICTED: "its pod is evicted",
+    Happening.POD_PREEMPTS: "{0} has a higher priority and preempts it",
+    Happening.POD_DELETED: "its pod is deleted",
+    Happening.POD_STOPPED: "an old pod is stopped",
+    Happening.POD_STARTS: "a new pod starts",
+    Happening.POD_READY: "a pod is ready",
+    Happening.CONTAINER_KILLED: "a failed probe restarts its container",
+    Happening.CONTAINER_RESTARTS: "it is started again",
+    Happening.LATE_PROBE: "a readiness probe succeeds for the first time",
+    Happening.NEED_GOES: "{0}, which it needs, stops answering",
+    Happening.NEED_BACK: "{0} answers again",
+    Happening.OTHER_REACTION: "the cluster reacts",
+    Happening.STOPS_ANSWERING: "{0} stops answering",
+    Happening.ANSWERS_AGAIN: "{0} answers again",
+    Happening.SOME_FAIL: "some requests to {0} fail",
+    Happening.ALL_ANSWERED: "every request to {0} is answered again",
+    Happening.QUORUM_LOST: "{0} loses its quorum",
+    Happening.QUORUM_BACK: "{0} has its quorum again",
+    Happening.STOPS_RUNNING: "no pod of {0} runs",
+    Happening.RUNS_AGAIN: "{0} runs again",
+    Happening.STANDSTILL: "nothing more happens",
+}
+_PLURALS: Mapping[Happening, str] = {
+    Happening.NODE_LOST: "{n} workers are lost",
+    Happening.NODE_DRAINED: "{n} workers are drained",
+    Happening.NODE_EXCLUDED: "the old workers are taken out of load balancers",
+    Happening.POD_LOST: "its {n} pods are lost",
+    Happening.POD_FORCED: "the drain has waited too long and deletes {n} pods",
+    Happening.NODE_NOTICED: "the cluster notices that {n} workers are gone",
+    Happening.POD_EVICTED: "its {n} pods are evicted",
+    Happening.POD_PREEMPTS: "pods with a higher priority preempt it",
+    Happening.POD_DELETED: "its {n} pods are deleted",
+    Happening.POD_STOPPED: "{n} old pods are stopped",
+    Happening.POD_STARTS: "{n} new pods start",
+    Happening.POD_READY: "{n} pods are ready",
+    Happening.CONTAINER_KILLED: "failed probes restart its containers",
+    Happening.CONTAINER_RESTARTS: "{n} containers are started again",
+    Happening.NEED_GOES: "{n} Services that it needs stop answering",
+    Happening.NEED_BACK: "{n} Services that it needs answer again",
+}
+
+REASONS: Mapping[Why, str] = {
+    Why.BUDGET_BLOCKS: "the PodDisruptionBudget {0} forbids an eviction",
+    Why.DRAIN_WAITS: "the pods of {0} never leave their worker",
+    Why.NO_NODE: "a new pod fits no node",
+    Why.POD_REFUSED: "the API server refuses a new pod",
+    Why.NOT_MOUNTED: "a new pod cannot mount its volume",
+    Why.DIAGNOSED: "its pods do not answer",
+    Why.NEEDS_BROKEN: "it needs {0}, which never answers ({evidence})",
+    Why.PROXY_BROKEN: "its proxy {0} never answers",
+    Why.INTERRUPTED: "the drill was interrupted",
+    Why.TOO_LARGE: "it has too many pods to be simulated",
+    Why.OUT_OF_NAMES: "a workload needs more pods at once than the model has names for",
+    Why.RESTLESS: "the cluster does not come to rest",
+    Why.HELD_UP: "another workload keeps the event from going on",
+    Why.EARLIER_STUCK: "the {0} does not end",
+    Why.LACKS_PODS: "its pods do not all run where this event was tried",
+    Why.UNAVOIDABLE: "only an outage that does not end counts for this event",
+    Why.SAME_AS: "this counts as the finding of {0}",
+    Why.CREATE_POD: "create the pod again, which a Deployment would do by itself",
+    Why.ROLL_BACK: "roll the release back",
+    Why.ROLL_BACK_AND_DELETE: "roll the release back and delete its broken pods",
+    Why.REPAIR_RELEASE: "repair the release",
+    Why.START_IN_PARALLEL: (
+        "set podManagementPolicy: Parallel, because OrderedReady waits for a first pod that needs the second"
+    ),
+    Why.START_ONE_ALONE: "let one of them start alone",
+    Why.RESTORE_BACKUP: "restore a backup, because its data was on a worker that is gone",
+    Why.RETURN_ANY_WORKER: "bring a worker back",
+    Why.RETURN_ZONE: "bring a worker of that zone back, because its data is there",
+    Why.RETURN_DATA: "bring the worker back or restore a backup, because its data is there",
+    Why.RETURN_CAPACITY: "bring the worker back, because its pods fit on no other",
+    Why.DELETE_WEBHOOK: "delete its webhook configuration, which refuses every new pod",
+    Why.DELETE_NODE: "delete the Node, as many clouds do by themselves",
+    Why.DELETE_PODS: "delete its pods on the lost worker, which tolerate that for good",
+    Why.ALLOW_SLOW_START: "give its containers more time",
+    Why.CHANGE_LIMITS: "change the LimitRange, or what its containers request",
+    Why.CORRECT_SELECTOR: "correct its selector",
+    Why.REPAIR_SERVICE: "repair {0}",
+    Why.INVESTIGATE: "find out why its pods do not answer",
+}
+_WITH_QUOTE: Mapping[Why, str] = {
+    Why.NOT_MOUNTED: "a new pod never starts: {}",
+    Why.START_ONE_ALONE: "let one of them start alone ({})",
+    Why.INVESTIGATE: "act ({})",
+}
+"""The words around what the model says. For the other reasons, it replaces the drill's own words."""
+_SHARE_VOLUME = (
+    "keep the pods that share the volume on one worker with a required podAffinity, "
+    "or use a volume that several nodes can mount at a time (ReadWriteMany)"
+)
+
+
+def line_text(line: Line) -> str:
+    """The text of a line of a story, or of a scene."""
+    return ", ".join(
+        _filled((each.count > 1 and _PLURALS.get(each.kind)) or CLAUSES[each.kind], each, each.count)
+        for each in line.clauses
+    )
+
+
+def reason_text(reason: Reason | None) -> str:
+    """The words for a reason; empty for None. A remedy follows "until you"."""
+    if reason is None:
+        return ""
+    if reason.quoted.happened:
+        return _WITH_QUOTE.get(reason.kind, "{}").format(reason.quoted.happened[0])
+    return _filled(REASONS[reason.kind], reason)
+
+
+def action_text(outcome: Outcome) -> str:
+    """The reason for the grade of an outcome or, if it has none, what the user has to do; empty without either."""
+    if outcome.grade in (Grade.UNFINISHED, Grade.NO_ANSWER):
+        return reason_text(outcome.stuck.why if outcome.stuck else outcome.unknown)
+    return reason_text(outcome.remedy)
+
+
+def diagnosis_of(reason: Reason) -> Diagnosis:
+    """Everything that is known about a subject that does not work before any event."""
+    first, *others = reason.quoted.happened or (reason_text(reason),)
+    often = "in {} of {} placements, ".format(*reason.placements) if reason.placements else ""
+    advice = (_SHARE_VOLUME,) if reason.kind is Why.NOT_MOUNTED else ()
+    return Diagnosis(happened=(often + first, *others), change=(*reason.quoted.change, *advice))
+
+
+def _filled(words: str, record: Clause | Reason, count: int = 1) -> str:
+    names = [*map(_name, record.about)]
+    article = "an" if names and names[0].startswith(tuple("aeiou")) else "a"
+    return words.format(*names, a=article, n=count, evidence=record.evidence and record.evidence.why)
+
+
+def _name(about: Ref) -> str:
+    """The name of an object. A machine loses its domain, unless its name is an IP address."""
+    host = about.name.partition(".")[0]
+    return host if about.kind == "Node" and not host.isdecimal() else about.name
