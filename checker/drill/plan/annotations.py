@@ -12,7 +12,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.checker.reports import acceptance
 from clusterproof.models.kubernetes import api as objects
-from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM
+from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.manifests.backends import SENDER
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
@@ -20,6 +20,7 @@ _OWN, OF_PODS = "metadata.annotations", "spec.template.metadata.annotations"
 _WORKLOADS = (*FIELDS.values(), "Rollout")
 KINDS = {
     QUORUM: ("StatefulSet",),
+    QUORUM_GROUP: ("StatefulSet",),
     FAILOVER: _WORKLOADS,
     LEADER: ("Service",),
     second_pods.ANNOTATION: _WORKLOADS,

@@ -14,7 +14,7 @@ from clusterproof.checker.drill.plan.addresses import Address, addresses_by_serv
 from clusterproof.checker.drill.plan.documents import Documents
 from clusterproof.checker.drill.plan.leaders import failover_seconds
 from clusterproof.checker.drill.plan.load_generators import is_load_generator
-from clusterproof.checker.drill.plan.quorums import quorum_of
+from clusterproof.checker.drill.plan.quorums import Quorum, group_of, quorum_of, shared_quorum
 from clusterproof.checker.drill.plan.quotas import RemainingQuotas, remaining_quotas, tight_quotas
 from clusterproof.checker.drill.plan.related_objects import RelatedObjects, claims_of
 from clusterproof.checker.drill.plan.scalers import scalers
@@ -91,8 +91,16 @@ class Application:
         return bool(self.manifests.webhook_configurations)
 
     def quorum(self, workload: Workload) -> int:
-        """The number of pods of a workload that have to run for any of them to answer."""
-        return quorum_of(self.written(workload), self.as_written.pod_disruption_budgets)
+        """The number of its own pods that a workload needs for any of them to answer."""
+        found = self.quorum_for(workload)
+        return found.needed if found and len(found.voters) == 1 else 1
+
+    def quorum_for(self, workload: Workload) -> Quorum | None:
+        """The quorum without which no pod of a workload answers; None if each pod answers by itself."""
+        if shared := shared_quorum(workload, self.workloads):
+            return shared
+        needed = quorum_of(self.written(workload), self.as_written.pod_disruption_budgets)
+        return Quorum((workload,), needed) if needed > 1 else None
 
     def failover(self, service: objects.Service) -> int | None:
         """The seconds for which a Service has no pod after its leader is lost; None if it leads to all pods."""
@@ -132,12 +140,12 @@ def applications(
     services = [each for each in written.services if f"Service/{name_of(each)}" not in left_out]
     selecting: list[Selecting] = [*services, *written.pod_disruption_budgets]
     chosen = [(by, found) for by in selecting if (found := selected(by, index))]
-    group_of = _groups(index, [found for _, found in chosen])
+    component_of = _groups(index, [found for _, found in chosen])
     groups: dict[str, tuple[list[Workload], list[Selecting]]] = {}
     for workload in index.workloads:
-        groups.setdefault(group_of[full_name(workload)], ([], []))[0].append(workload)
+        groups.setdefault(component_of[full_name(workload)], ([], []))[0].append(workload)
     for by, found in chosen:
-        groups[group_of[full_name(found[0])]][1].append(by)
+        groups[component_of[full_name(found[0])]][1].append(by)
     cluster = _Cluster(RelatedObjects(written), Simplifier(written), remaining_quotas(written, nodes), nodes)
     once, allowed = frozenset(only_once), frozenset(twice)
     makers = {f"{kind}/{qualified(namespace, name)}": by for (kind, namespace, name), by in manifests.made.items()}
@@ -175,29 +183,31 @@ def parts_of(application: Application, ignored: Collection[str]) -> list[Applica
     selecting: list[Selecting] = [*services, *manifests.pod_disruption_budgets]
     chosen = [selected(by, index) for by in selecting]
     chosen += [[w for w in index.workloads if full_name(w) in each.workloads] for each in application.addresses]
-    group_of = _groups(index, filter(None, chosen))
+    component_of = _groups(index, filter(None, chosen))
 
     def part(group: str) -> Application:
         own: dict[str, Any] = {
-            field: tuple(each for each in getattr(manifests, field) if group_of[full_name(each)] == group)
+            field: tuple(each for each in getattr(manifests, field) if component_of[full_name(each)] == group)
             for field in FIELDS
         }
         workloads = [each for found in own.values() for each in found]
         for field in ("services", "pod_disruption_budgets"):
             own[field] = tuple(by for by in getattr(manifests, field) if any(selects(by, w) for w in workloads))
-        addresses = tuple(a for a in application.addresses if group in map(group_of.get, a.workloads))
+        addresses = tuple(a for a in application.addresses if group in map(component_of.get, a.workloads))
         return attrs.evolve(application, manifests=attrs.evolve(manifests, **own), addresses=addresses)
 
-    return [part(group) for group in dict.fromkeys(group_of.values())]
+    return [part(group) for group in dict.fromkeys(component_of.values())]
 
 
 def _groups(index: WorkloadIndex, selected_together: Iterable[Sequence[Workload]]) -> dict[str, str]:
     """Map each workload to the representative of its connected component, by full names."""
     names = list(map(full_name, index.workloads))
-    sharing: dict[tuple[str, str], list[str]] = {}
+    sharing: dict[object, list[str]] = {}
     for name, workload in zip(names, index.workloads, strict=True):
         for claim in claims_of(workload):
-            sharing.setdefault(claim, []).append(name)
+            sharing.setdefault(("claim", claim), []).append(name)
+        if group := group_of(workload):
+            sharing.setdefault(("quorum", group), []).append(name)
     near = ([names[number] for number in (own, *others)] for own, others in enumerate(index.neighbours()))
     together = {name: [name] for name in names}
     for first, *others in (*(map(full_name, each) for each in selected_together), *near, *sharing.values()):

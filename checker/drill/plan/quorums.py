@@ -6,14 +6,15 @@ A PodDisruptionBudget alone does not say it: many charts write one for every Sta
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from clusterproof.checker.drill.plan.programs import named, program_of, settings_of
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.plan.sidecars import application_containers
 from clusterproof.checker.inputs.clusters.workloads import Workload
+from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects
-from clusterproof.models.kubernetes.api.operators import QUORUM
+from clusterproof.models.kubernetes.api.operators import QUORUM, QUORUM_GROUP
 
 _ALWAYS = named("etcd zookeeper cockroach cockroachdb consul galera xtradb-cluster redis-sentinel clickhouse-keeper pd")
 """Programs whose members always vote."""
@@ -22,6 +23,30 @@ _USUALLY = named("vault openbao nats rabbitmq kafka redpanda elasticsearch opens
 _NO_VOTE = named("data ingest coordinating client broker brokers read replica replicas hidden")
 """The names that charts give to those of their members that do not vote."""
 _VOTES = re.compile(r"(?<![a-z])(?:k?raft|quorum|replset)(?![a-z])", re.IGNORECASE)
+
+
+@frozen
+class Quorum:
+    """Workloads whose pods vote together, and the number of them that have to run."""
+
+    voters: tuple[Workload, ...]
+    needed: int
+
+
+def group_of(workload: Workload) -> tuple[str, str] | None:
+    """The namespace and the name of the quorum that a workload shares with others; None if it shares none."""
+    name = workload.metadata.annotations.get(QUORUM_GROUP)
+    return (workload.metadata.namespace, name) if name and isinstance(workload, objects.StatefulSet) else None
+
+
+def shared_quorum(workload: Workload, workloads: Sequence[Workload]) -> Quorum | None:
+    """The quorum of the group in which a workload votes; None if it does not vote, or is alone."""
+    group = group_of(workload)
+    members = [each for each in workloads if isinstance(each, objects.StatefulSet) and group_of(each) == group]
+    voters = tuple(each for each in members if each.metadata.annotations.get(QUORUM) != "none")
+    if group is None or len(members) < 2 or not any(each.metadata.name == workload.metadata.name for each in voters):
+        return None
+    return Quorum(voters, sum(each.replicas for each in voters) // 2 + 1)
 
 
 def quorum_of(workload: Workload, budgets: Iterable[objects.PodDisruptionBudget]) -> int:

@@ -66,7 +66,7 @@ def shape_of(application: Application, left_out: Collection[str] = ()) -> object
     scalers = (application.scalers.get(full_name(each)) for each in application.workloads)
     makers = (application.makers.get(full_name(each)) for each in application.workloads)
     other_settings = (
-        tuple(map(application.quorum, application.workloads)),
+        tuple(each and (len(each.voters), each.needed) for each in map(application.quorum_for, application.workloads)),
         tuple(map(application.failover, application.manifests.services)),
         tuple(each and each.safe_replicas for each in makers),
         tuple(each and (each.reset_to, each.max_replicas > each.min_replicas) for each in scalers),

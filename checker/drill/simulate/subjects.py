@@ -8,6 +8,7 @@ from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.plan.addresses import Address
 from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.quorums import Quorum
 from clusterproof.checker.drill.plan.selecting import pods_selected, selects
 from clusterproof.checker.drill.simulate.failover import Candidates, Leader
 from clusterproof.checker.inputs.clusters.workloads import (
@@ -124,14 +125,14 @@ def _service(service: objects.Service, behind: list[Workload], application: Appl
     s = ServiceId(name_of(service))
     chosen = [pods_selected(service, each) for each in behind]
     wholly = (each for each, pods in zip(behind, chosen, strict=True) if all(pods))
-    quorums = [(each, needed) for each in wholly if (needed := application.quorum(each)) > 1]
-    needed, failover = max((needed for _, needed in quorums), default=1), application.failover(service)
+    quorums = [found for each in wholly if (found := application.quorum_for(each))]
+    needed, failover = max((each.needed for each in quorums), default=1), application.failover(service)
 
     def running(c: Cluster) -> int:
         return sum(_runs(c, p) for p in c.scope.pods_of_service[s])
 
     def current(c: Cluster) -> Availability:
-        lost = any(sum(_runs(c, p) for p in pods_of(c.scope, each)) < needed for each, needed in quorums)
+        lost = not all(_has_quorum(c, each) for each in quorums)
         return Availability.NONE_ANSWERED if lost else availability(c, s)
 
     def candidates(c: Cluster) -> Candidates:
@@ -152,13 +153,14 @@ def _service(service: objects.Service, behind: list[Workload], application: Appl
 
 
 def _without_service(workload: Workload, application: Application) -> Subject:
-    name, needed = full_name(workload), application.quorum(workload)
+    name, quorum = full_name(workload), application.quorum_for(workload)
 
     def running(c: Cluster) -> int:
         return sum(_runs(c, p) for p in pods_of(c.scope, workload))
 
     def current(c: Cluster) -> Availability:
-        return Availability.ANSWERED if running(c) >= needed else Availability.NONE_ANSWERED
+        answers = running(c) > 0 and (quorum is None or _has_quorum(c, quorum))
+        return Availability.ANSWERED if answers else Availability.NONE_ANSWERED
 
     return Subject(
         name=name,
@@ -166,13 +168,17 @@ def _without_service(workload: Workload, application: Application) -> Subject:
         pods=replicas_of(workload),
         availability=current,
         running=running,
-        needed=needed,
+        needed=application.quorum(workload),
         has_own_releases=isinstance(workload, objects.Rollout) or _keeps_its_pods(workload, application),
     )
 
 
 def _keeps_its_pods(workload: Workload, application: Application) -> bool:
     return waits_for_deletion(workload) or full_name(workload) in application.makers
+
+
+def _has_quorum(c: Cluster, quorum: Quorum) -> bool:
+    return sum(_runs(c, p) for each in quorum.voters for p in pods_of(c.scope, each)) >= quorum.needed
 
 
 def _runs(c: Cluster, p: PodId) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from math import ceil
 from typing import Any, Literal
@@ -27,7 +28,7 @@ class Replacement:
     new_nodes_first: Literal["all", "each", "none"] = "each"
     """The new nodes that are ready before an old one is drained. "all" also cordons every old node at once."""
     nodes_at_a_time: int | str = 1
-    """A number, or a share of the pool such as 10%, which is rounded up."""
+    """A number, or a share of the pool such as 10%, which is rounded up. With 0, no node is replaced."""
     drain_limit: int | None = None
     """The timeout of a drain in seconds; None for no timeout."""
     force_drain: bool = False
@@ -42,7 +43,7 @@ class Replacement:
     def at_a_time(self, nodes: int) -> int:
         """The number of nodes that are drained together in a pool of this size."""
         amount = self.nodes_at_a_time
-        return max(amount if isinstance(amount, int) else ceil(nodes * int(amount.removesuffix("%")) / 100), 1)
+        return amount if isinstance(amount, int) else ceil(nodes * int(amount.removesuffix("%")) / 100)
 
 
 PROVIDERS: Mapping[str, Replacement] = {
@@ -79,33 +80,38 @@ def pools_of(request: Request, nodes: Sequence[NodeSpec], written: Sequence[Writ
         e.metadata.name: e for e in written if e.kind == "NodePool" and e.api_version.startswith("karpenter.sh/")
     }
     workers = [node for node in nodes if node.role == "worker"]
-    found = {}
-    for node in workers:
-        if label := next((each for each in _POOL_LABELS if each in node.labels), None):
-            pool, provider = node.labels[label], _POOL_LABELS[label]
-            is_described = provider == "karpenter" and pool in node_pools
-            found[node.name] = pool, _karpenter_replacement(node_pools[pool]) if is_described else PROVIDERS[provider]
+    labels = {node.name: label for node in workers for label in reversed(_POOL_LABELS) if label in node.labels}
+    named = {node.name: node.labels[labels[node.name]] for node in workers if node.name in labels}
+    sizes, found = Counter(named.values()), {}
+    for name, pool in named.items():
+        provider = _POOL_LABELS[labels[name]]
+        is_described = provider == "karpenter" and pool in node_pools
+        how = _karpenter_replacement(node_pools[pool], sizes[pool]) if is_described else PROVIDERS[provider]
+        found[name] = pool, how
     if not found and (node_pools or is_asked or request.settings.keys() & SETTINGS):
-        how = next(map(_karpenter_replacement, node_pools.values()), Replacement())
+        described = [_karpenter_replacement(each, len(workers)) for each in node_pools.values()]
+        how = max(described, key=lambda each: each.at_a_time(len(workers)), default=Replacement())
         found = {node.name: ("", how) for node in workers}
     chosen, overrides = _chosen_provider(request), _overrides(request)
-    return {name: (pool, attrs.evolve(chosen or how, **overrides)) for name, (pool, how) in found.items()}
+    found = {name: (pool, attrs.evolve(chosen or how, **overrides)) for name, (pool, how) in found.items()}
+    return {name: (pool, how) for name, (pool, how) in found.items() if how.at_a_time(1)}
 
 
-def _karpenter_replacement(pool: WrittenObject) -> Replacement:
-    """Karpenter's replacement of drifted nodes. The strictest budget without a schedule applies."""
+def _karpenter_replacement(pool: WrittenObject, nodes: int) -> Replacement:
+    """Karpenter's replacement of drifted nodes in a pool of some size.
+
+    The strictest budget applies. One with a schedule sets no limit for the rest of the time.
+    """
     how = PROVIDERS["karpenter"]
     limit, budgets = pool.value("spec.template.spec.terminationGracePeriod"), pool.value("spec.disruption.budgets")
     if isinstance(limit, str):
         seconds = sum(int(n) * {"h": 3600, "m": 60, "s": 1}[unit] for n, unit in re.findall(r"(\d{1,9})([hms])", limit))
         how = attrs.evolve(how, drain_limit=seconds, force_drain=True, keeps_grace_period=True)
-    always = (each for each in budgets if _applies_to_drift(each)) if isinstance(budgets, list) else ()
-    amounts = [_amount(text) for each in always if _AMOUNT.fullmatch(text := str(each.get("nodes")))]
-    return min((attrs.evolve(how, nodes_at_a_time=each) for each in amounts), key=_at_a_time_of_ten, default=how)
-
-
-def _at_a_time_of_ten(how: Replacement) -> int:
-    return how.at_a_time(10)
+    if not isinstance(budgets, list):
+        return how
+    texts = [str(each.get("nodes", how.nodes_at_a_time)) for each in budgets if _applies_to_drift(each)]
+    limited = (attrs.evolve(how, nodes_at_a_time=_amount(each)) for each in (*texts, "100%") if _AMOUNT.fullmatch(each))
+    return min(limited, key=lambda each: each.at_a_time(nodes))
 
 
 def _applies_to_drift(budget: object) -> bool:

@@ -10,14 +10,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
+from operator import ge, gt, le, lt
 from typing import Any
 
 Scope = Mapping[str, Any]
-"""The variables of expressions: `name`, `metadata`, `spec`, `item` and the related objects."""
+"""The variables of expressions: `name`, `metadata`, `spec`, `item`, `made` and the related objects."""
 
 _REFERENCE = re.compile(r"\$\(([^()]*)\)")
-_CONDITION = re.compile(r"(\S+) (==|!=|<|>|in) (\S+)")
+_CONDITION = re.compile(r"([^\s=!<>]+)\s*(==|!=|<=?|>=?|(?<=\s)in(?=\s))\s*([^\s=!<>]+)")
+_ORDERS: Mapping[str, Callable[[int, int], bool]] = {"<": lt, "<=": le, ">": gt, ">=": ge}
 _STEP = re.compile(r"\[([^\]]*)\]|([^.\[]+)")
 
 
@@ -37,6 +39,22 @@ def expand(value: Any, scope: Scope) -> Any:
     return _REFERENCE.sub(lambda found: text_of(_value(found[1], scope)), value)
 
 
+def is_condition(value: object) -> bool:
+    """Whether an unexpanded value can be a condition: a constant, one expression, a comparison, or a list of these."""
+    if isinstance(value, list):
+        return all(map(is_condition, value))
+    if not isinstance(value, str):
+        return not isinstance(value, Mapping)
+    return "$(" not in value or bool(_REFERENCE.fullmatch(value) or _CONDITION.fullmatch(value))
+
+
+def is_true(condition: object) -> bool:
+    """Whether an expanded condition holds. A false in quotes is false, too."""
+    if isinstance(condition, list):
+        return all(map(is_true, condition))
+    return bool(condition) and text_of(condition).lower() not in ("false", "no", "off", "none", "0")
+
+
 def text_of(value: object) -> str:
     """A value as YAML writes it."""
     return "" if value is None else str(value).lower() if isinstance(value, bool) else str(value)
@@ -50,13 +68,20 @@ def _value(alternatives: str, scope: Scope) -> Any:
             return int(each) if each.isdecimal() and str(int(each)) == each else _BOOLEANS.get(each, each)
         found = scope[first]
         for step in steps:
-            found = found.get(step) if isinstance(found, Mapping) else None
+            found = _part(found, step)
         if found is not None:
             return found
     return None
 
 
 _BOOLEANS = {"true": True, "false": False}
+
+
+def _part(value: Any, step: str) -> Any:
+    """A field of a mapping, or the item of a list that has this name, such as a container."""
+    if isinstance(value, list):
+        return next((each for each in value if isinstance(each, Mapping) and each.get("name") == step), None)
+    return value.get(step) if isinstance(value, Mapping) else None
 
 
 def _steps(path: str) -> list[str]:
@@ -66,9 +91,8 @@ def _steps(path: str) -> list[str]:
 def _holds(left: Any, operator: str, right: Any) -> bool:
     if operator == "in":
         return left in right if isinstance(right, list) else left == right
-    if operator in "<>":
-        sizes = [int(each) if text_of(each).isdecimal() else 0 for each in (left, right)]
-        return sizes[0] < sizes[1] if operator == "<" else sizes[0] > sizes[1]
+    if operator in _ORDERS:
+        return _ORDERS[operator](*(int(each) if text_of(each).isdecimal() else 0 for each in (left, right)))
     return (text_of(left) == text_of(right)) == (operator == "==")
 
 

@@ -6,9 +6,15 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM, Maker
-from clusterproof.models.kubernetes.manifests.operator_kinds.expressions import Scope, expand, paths_in, text_of
-from clusterproof.models.kubernetes.manifests.operator_kinds.table import OperatorKind
+from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM, QUORUM_GROUP, Maker
+from clusterproof.models.kubernetes.manifests.operator_kinds.expressions import (
+    Scope,
+    expand,
+    is_true,
+    paths_in,
+    text_of,
+)
+from clusterproof.models.kubernetes.manifests.operator_kinds.table import OperatorKind, failover_seconds
 from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
@@ -53,14 +59,21 @@ def generate_objects(
 ) -> GeneratedObjects:
     """The objects for a custom object; none if it has no spec. Raises TypeError if a field has the wrong type."""
     scope = _scope(written, entry, everything)
-    if not scope["spec"] or not _is_true(expand(entry.when, scope)):
+    if not scope["spec"] or not is_true(expand(entry.when, scope)):
         return GeneratedObjects()
-    namespace = written.metadata.namespace or "default"
-    parts = {name: list(_chosen(each, scope)) for name, each in entry.parts.items()}
-    workloads = [_workload(each, written, namespace) for each in parts["workloads"]]
-    labels = workloads[0].labels if workloads else {}
-    services = (_service(each, namespace, labels) for each in parts["services"])
-    return GeneratedObjects(workloads, [*services, *(_budget(each, namespace, labels) for each in parts["budgets"])])
+    namespace = text_of(expand(entry.namespace, scope)) or written.metadata.namespace or "default"
+    workloads = [_workload(each, written, namespace) for each in _chosen(entry.parts["workloads"], scope)]
+    labels, scope = workloads[0].labels if workloads else {}, {**scope, "made": _counts(workloads)}
+    services = [_service(each, namespace, labels) for each in _chosen(entry.parts["services"], scope)]
+    budgets = [_budget(each, namespace, labels) for each in _chosen(entry.parts["budgets"], scope)]
+    return GeneratedObjects(workloads, [*services, *budgets])
+
+
+def _counts(workloads: Sequence[GeneratedWorkload]) -> Yaml:
+    """The number of all pods, and of those that vote."""
+    sizes = [(each.manifest["spec"]["replicas"], each.annotations[QUORUM]) for each in workloads]
+    valid = [(pods, quorum) for pods, quorum in sizes if isinstance(pods, int)]  # the reader refuses the others
+    return {"pods": sum(pods for pods, _ in valid), "voters": sum(pods for pods, quorum in valid if quorum != "none")}
 
 
 def _scope(written: WrittenObject, entry: OperatorKind, everything: Sequence[WrittenObject]) -> Scope:
@@ -81,33 +94,44 @@ def _chosen(parts: Sequence[Mapping[str, Any]], scope: Scope) -> Iterator[Yaml]:
         items = expand(part["each"], scope) if "each" in part else [None]
         for item in items if isinstance(items, list) else ():
             own = {**scope, "item": item}
-            if _is_true(expand(part.get("when", True), own)):
+            if is_true(expand(part.get("when", True), own)) and not is_true(expand(part.get("unless"), own)):
                 yield expand(part, own)
 
 
-def _is_true(condition: object) -> bool:
-    return all(condition) if isinstance(condition, list) else bool(condition)
+def _merged(mappings: Any) -> Yaml:
+    """One mapping, or several of which the later ones win."""
+    parts = mappings if isinstance(mappings, list) else [mappings]
+    return {str(key): value for part in parts if part for key, value in dict(part).items()}
 
 
 def _texts(labels: Any) -> dict[str, str]:
-    """One mapping, or several merged, with text for values."""
-    parts = labels if isinstance(labels, list) else [labels]
-    return {str(key): text_of(value) for part in parts if part for key, value in dict(part).items()}
+    return {key: text_of(value) for key, value in _merged(labels).items()}
+
+
+def _annotations(part: Yaml, written: WrittenObject) -> dict[str, str]:
+    """What the drill needs to know of a workload. Raises ValueError if the custom object gives no valid time."""
+    found = {QUORUM: "majority" if is_true(part.get("quorum")) else "none"}
+    if "quorumGroup" in part:
+        found[QUORUM_GROUP] = text_of(part["quorumGroup"])
+    if "failover" in part:
+        if (seconds := failover_seconds(part["failover"])) is None:
+            raise ValueError(part["failover"])
+        found[FAILOVER] = f"{seconds}s"
+    return found | {key: value for key, value in written.metadata.annotations.items() if key.startswith(PREFIX)}
 
 
 def _workload(part: Yaml, written: WrittenObject, namespace: str) -> GeneratedWorkload:
     own = _texts(part.get("labels"))
     labels = _texts(part.get("moreLabels")) | own
-    annotations = {QUORUM: "majority" if part.get("quorum") else "none"}
-    annotations |= {FAILOVER: f"{part['failover']}s"} if "failover" in part else {}
-    annotations |= {key: value for key, value in written.metadata.annotations.items() if key.startswith(PREFIX)}
+    annotations = _annotations(part, written)
     template = {"metadata": {"labels": labels}, "spec": _pod(part, own)}
     spec: Yaml = {"replicas": part.get("replicas", 1), "selector": {"matchLabels": labels}, "template": template}
     kind = part.get("kind", "StatefulSet")
     if kind == "StatefulSet":
         claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
         spec |= {"serviceName": part["name"], "podManagementPolicy": "Parallel"}
-        spec |= {"volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": claim}]} if part.get("volume") else {}
+        if is_true(part.get("volume")):
+            spec["volumeClaimTemplates"] = [{"metadata": {"name": "data"}, "spec": claim}]
     field, replicas = next(iter(dict(part.get("highlyAvailable", {})).items()), ("", 0))
     maker = Maker(
         api_version=written.api_version,
@@ -129,13 +153,16 @@ def _pod(part: Yaml, labels: Mapping[str, str]) -> Yaml:
     container |= {"readinessProbe": {"tcpSocket": {"port": ports[0]["containerPort"]}}} if ports else {}
     if "preStop" in part:
         container["lifecycle"] = {"preStop": {"exec": {"command": ["sleep", str(part["preStop"])]}}}
-    spec = {key: value for key, value in dict(part.get("pod", {})).items() if key in SCHEDULING}
+    spec = {key: value for key, value in _merged(part.get("pod")).items() if key in SCHEDULING}
     selector, apart = {"matchLabels": dict(labels)}, dict(part.get("apart", {}))
-    if apart and apart.get("when", True):
+    if apart and is_true(apart.get("when", True)):
         term = {"topologyKey": apart.get("key"), "labelSelector": selector}
         rule = {"preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "podAffinityTerm": term}]}
         required = {"requiredDuringSchedulingIgnoredDuringExecution": [term]}
-        spec["affinity"] = {"podAntiAffinity": required if apart.get("required") else rule, **spec.get("affinity", {})}
+        spec["affinity"] = {
+            "podAntiAffinity": required if is_true(apart.get("required")) else rule,
+            **spec.get("affinity", {}),
+        }
     soft = {"maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway", "labelSelector": selector}
     spec.setdefault("topologySpreadConstraints", [{"topologyKey": key, **soft} for key in part.get("spread", ())])
     return {**spec, "containers": [container]}
@@ -143,7 +170,7 @@ def _pod(part: Yaml, labels: Mapping[str, str]) -> Yaml:
 
 def _service(part: Yaml, namespace: str, labels: Mapping[str, str]) -> Yaml:
     numbers = part["port"] if isinstance(part["port"], list) else [part["port"]]
-    annotations = {LEADER: "true"} if part.get("leader") else {}
+    annotations = {LEADER: "true"} if is_true(part.get("leader")) else {}
     ports = [{"name": f"port-{number}", "port": number} for number in numbers]
     return {
         "apiVersion": "v1",
@@ -169,7 +196,7 @@ def fields_read(entry: OperatorKind, spec: object) -> Any:
     for part in (each for parts in entry.parts.values() for each in parts):
         listed = next(paths_in(part.get("each"), ("spec",)), ())
         for key, value in part.items() if part else ():
-            is_pod = key == "pod" and isinstance(value, str)
+            is_pod = key == "pod" and isinstance(value, str | list)
             for path in paths_in(value, ("spec", "item")) if key != "each" else ():
                 whole = (*listed, *path[1:]) if path[0] == "item" else path
                 paths += [(*whole, name) for name in SCHEDULING] if is_pod else [whole]
@@ -180,6 +207,13 @@ def _kept(value: Any, paths: Sequence[tuple[str, ...]]) -> Any:
     if () in paths or not isinstance(value, Mapping | list):
         return value
     if isinstance(value, list):
-        return [_kept(each, paths) for each in value]
+        return [_kept(each, _paths_of_item(each, paths)) for each in value]
     inner = {key: [path[1:] for path in paths if path[0] == key] for key in value}
     return {key: _kept(value[key], own) for key, own in inner.items() if own}
+
+
+def _paths_of_item(item: object, paths: Sequence[tuple[str, ...]]) -> list[tuple[str, ...]]:
+    """The paths into an item of a list: those for each item, and those that name this one."""
+    name = item.get("name") if isinstance(item, Mapping) else None
+    named = [path[1:] for path in paths if path[0] == name]
+    return [*paths, *named, ("name",)] if named else [*paths]

@@ -7,9 +7,11 @@
     replicas: $(spec.instances|1)
     highlyAvailable: {spec.instances: 2}
     labels: {cnpg.io/cluster: $(name)}
+    moreLabels: [$(spec.inheritedMetadata.labels), {cnpg.io/podRole: instance}]
     ports: {postgresql: 5432, metrics: 9187}
     volume: true
-    failover: 60  # the operator acts once the pod is not ready, which for a lost node takes 50 seconds
+    # The operator acts once the pod is not ready, which for a lost node takes 50 seconds.
+    failover: [60, $(spec.failoverDelay|0)]
     resources: $(spec.resources)
     apart:
       when: $(spec.affinity.enablePodAntiAffinity|true)
@@ -24,10 +26,24 @@
   services:
   - {name: $(name)-rw, port: 5432, leader: true}
   - {name: $(name)-r, port: 5432}
-  # The primary is never evicted. With a replica, the operator switches over first.
+  # The primary is never evicted. With a replica, the operator switches over first. In a maintenance window that keeps
+  # the volumes, replicas and a single instance have no budget: internal/controller/cluster_create.go
   budgets:
-  - {name: $(name)-primary, minAvailable: 1, when: [$(spec.enablePDB|true), $(spec.instances|1) < 3]}
-  - {name: $(name), maxUnavailable: 1, when: [$(spec.enablePDB|true), $(spec.instances|1) > 2]}
+  - name: $(name)-primary
+    minAvailable: 1
+    when: [$(spec.enablePDB|true), $(made.pods) < 3]
+    unless: [$(spec.nodeMaintenanceWindow.inProgress|false), $(spec.nodeMaintenanceWindow.reusePVC|true), $(made.pods) == 1]
+  - name: $(name)
+    maxUnavailable: 1
+    when: [$(spec.enablePDB|true), $(made.pods) > 2]
+    unless: [$(spec.nodeMaintenanceWindow.inProgress|false), $(spec.nodeMaintenanceWindow.reusePVC|true)]
+  - name: $(name)-primary
+    minAvailable: 1
+    when:
+    - $(spec.enablePDB|true)
+    - $(made.pods) > 2
+    - $(spec.nodeMaintenanceWindow.inProgress|false)
+    - $(spec.nodeMaintenanceWindow.reusePVC|true)
 
 - kind: postgresql.acid.zalan.do
   source: zalando/postgres-operator, pkg/util/config/config.go and pkg/cluster/pod.go
@@ -127,6 +143,7 @@
     ports: {tcp-clients: 9092}
     volume: $(spec.storage.type) != ephemeral
     quorum: controller in $(spec.roles)
+    quorumGroup: $(metadata.labels[strimzi.io/cluster])-kafka
     resources: $(spec.resources|kafka.spec.kafka.resources)
     pod: $(spec.template.pod|kafka.spec.kafka.template.pod)
 
@@ -168,14 +185,18 @@
   source: rabbitmq/cluster-operator, internal/resource/statefulset.go
   workloads:
   - name: $(name)-server
-    replicas: $(spec.replicas|1)
+    replicas: $(spec.override.statefulSet.spec.replicas|spec.replicas|1)
     labels: {app.kubernetes.io/name: $(name), app.kubernetes.io/component: rabbitmq}
+    moreLabels: [$(spec.override.statefulSet.spec.template.metadata.labels), {app.kubernetes.io/part-of: rabbitmq}]
     ports: {amqp: 5672, management: 15672, prometheus: 15692}
     volume: $(spec.persistence.storage) != 0
     quorum: true
-    resources: {requests: {cpu: $(spec.resources.requests.cpu|1), memory: $(spec.resources.requests.memory|2Gi)}}
+    resources:
+      requests:
+        cpu: $(spec.override.statefulSet.spec.template.spec.containers.rabbitmq.resources.requests.cpu|spec.resources.requests.cpu|1)
+        memory: $(spec.override.statefulSet.spec.template.spec.containers.rabbitmq.resources.requests.memory|spec.resources.requests.memory|2Gi)
     spread: [topology.kubernetes.io/zone]
-    pod: $(spec)
+    pod: [$(spec), $(spec.override.statefulSet.spec.template.spec)]
   services:
   - {name: $(name), port: 5672}
 
@@ -186,16 +207,35 @@
     name: $(name)-es-$(item.name)
     replicas: $(item.count|1)
     labels: {elasticsearch.k8s.elastic.co/cluster-name: $(name)}
-    moreLabels: {elasticsearch.k8s.elastic.co/statefulset-name: $(name)-es-$(item.name)}
+    moreLabels:
+    - $(item.podTemplate.metadata.labels)
+    - {common.k8s.elastic.co/type: elasticsearch, elasticsearch.k8s.elastic.co/statefulset-name: $(name)-es-$(item.name)}
     ports: {https: 9200}
     volume: true
     quorum: master in $(item.config[node.roles]|item.config.node.roles|master)
+    quorumGroup: $(name)-es
+    resources:
+      requests:  # a limit alone is also the request
+        cpu: $(item.podTemplate.spec.containers.elasticsearch.resources.requests.cpu|item.podTemplate.spec.containers.elasticsearch.resources.limits.cpu)
+        memory: $(item.podTemplate.spec.containers.elasticsearch.resources.requests.memory|item.podTemplate.spec.containers.elasticsearch.resources.limits.memory|2Gi)
     apart: {key: kubernetes.io/hostname}
     pod: $(item.podTemplate.spec)
   services:
   - {name: $(name)-es-http, port: 9200}
+  # The default budget lets no pod go if one of several nodes is the only master: pdb/reconcile_default.go
+  # An empty podDisruptionBudget switches it off.
   budgets:
-  - {name: $(name)-es-default, maxUnavailable: $(spec.podDisruptionBudget.spec.maxUnavailable|1)}
+  - name: $(name)-es-default
+    maxUnavailable: 1
+    when: $(spec.podDisruptionBudget|default) == default
+    unless: [$(made.voters) == 1, $(made.pods) > 1]
+  - name: $(name)-es-default
+    maxUnavailable: 0
+    when: [$(spec.podDisruptionBudget|default) == default, $(made.voters) == 1, $(made.pods) > 1]
+  - name: $(name)-es-default
+    when: $(spec.podDisruptionBudget.spec)
+    minAvailable: $(spec.podDisruptionBudget.spec.minAvailable)
+    maxUnavailable: $(spec.podDisruptionBudget.spec.maxUnavailable)
 
 - kind: Keycloak.k8s.keycloak.org
   source: keycloak/keycloak, operator/src/main/java/org/keycloak/operator
@@ -204,7 +244,7 @@
     replicas: $(spec.instances|1)
     highlyAvailable: {spec.instances: 2}
     labels: {app: keycloak, app.kubernetes.io/instance: $(name)}
-    moreLabels: {app.kubernetes.io/managed-by: keycloak-operator}
+    moreLabels: {app.kubernetes.io/managed-by: keycloak-operator, app.kubernetes.io/component: server}
     ports: {http: 8080, https: 8443, management: 9000}
     resources: $(spec.resources)
     pod: $(spec.scheduling)
@@ -217,8 +257,9 @@
     class: [GatewayClass.gateway.networking.k8s.io, $(spec.gatewayClassName)]
     proxy: [EnvoyProxy.gateway.envoyproxy.io, $(spec.infrastructure.parametersRef.name|class.spec.parametersRef.name)]
   when: $(class.spec.controllerName) == gateway.envoyproxy.io/gatewayclass-controller
+  namespace: $(class.spec.parametersRef.namespace|envoy-gateway-system)  # that of the controller
   workloads:
-  - name: envoy-$(name)
+  - name: envoy-$(metadata.namespace|default)-$(name)
     kind: Deployment
     when: $(proxy.spec.provider.kubernetes.envoyDaemonSet|none) == none
     replicas: $(proxy.spec.provider.kubernetes.envoyHpa.minReplicas|proxy.spec.provider.kubernetes.envoyDeployment.replicas|1)
@@ -227,12 +268,15 @@
       gateway.envoyproxy.io/owning-gateway-namespace: $(metadata.namespace|default)
     ports: {http: 10080}
     preStop: 10
-    resources: $(proxy.spec.provider.kubernetes.envoyDeployment.container.resources)
+    resources:
+      requests:
+        cpu: $(proxy.spec.provider.kubernetes.envoyDeployment.container.resources.requests.cpu|100m)
+        memory: $(proxy.spec.provider.kubernetes.envoyDeployment.container.resources.requests.memory|512Mi)
     pod: $(proxy.spec.provider.kubernetes.envoyDeployment.pod)
   services:
-  - {name: envoy-$(name), port: 10080, when: $(proxy.spec.provider.kubernetes.envoyDaemonSet|none) == none}
+  - {name: envoy-$(metadata.namespace|default)-$(name), port: 10080, when: $(proxy.spec.provider.kubernetes.envoyDaemonSet|none) == none}
   budgets:
-  - name: envoy-$(name)
+  - name: envoy-$(metadata.namespace|default)-$(name)
     when: $(proxy.spec.provider.kubernetes.envoyPDB)
     minAvailable: $(proxy.spec.provider.kubernetes.envoyPDB.minAvailable)
     maxUnavailable: $(proxy.spec.provider.kubernetes.envoyPDB.maxUnavailable)

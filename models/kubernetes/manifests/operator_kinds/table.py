@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from pathlib import Path
@@ -10,19 +11,23 @@ from typing import Any
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import read_text
+from clusterproof.models.kubernetes.manifests.operator_kinds.expressions import is_condition
 from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.yaml_tree import ListNode, MapNode, Node, parse_documents
 
-_EVERYWHERE = ("name", "when", "each")
+_EVERYWHERE = ("name", "when", "unless", "each")
 _KEYS = {
     "workloads": (
         *_EVERYWHERE,
         *("kind", "replicas", "labels", "moreLabels", "ports", "volume", "resources", "pod", "apart", "spread"),
-        *("preStop", "quorum", "failover", "highlyAvailable"),
+        *("preStop", "quorum", "quorumGroup", "failover", "highlyAvailable"),
     ),
     "services": (*_EVERYWHERE, "port", "selector", "leader"),
     "budgets": (*_EVERYWHERE, "selector", "minAvailable", "maxUnavailable"),
 }
+_CONDITIONS = ("when", "unless", "volume", "quorum", "leader")
+_TIME = re.compile(r"([0-9]{1,6})([smh]?)")
+_UNITS = {"": 1, "s": 1, "m": 60, "h": 3600}
 _REQUIRED = {"workloads": ("name", "labels"), "services": ("name", "port"), "budgets": ("name",)}
 
 
@@ -33,6 +38,8 @@ class OperatorKind:
     group: str
     kind: str
     when: object
+    namespace: object
+    """Where the operator makes its objects; None for the namespace of the custom object."""
     related: Mapping[str, tuple[str, str]]
     """The other objects that expressions can use: `Kind.group` and the object's name, by variable."""
     parts: Mapping[str, list[Mapping[str, Any]]]
@@ -61,7 +68,7 @@ def _entries(text: str, file: str) -> Iterator[OperatorKind]:
 
 
 def _entry(node: Node, file: str) -> OperatorKind:
-    fields = _fields(node, file, "kind", ("kind", "source", "when", "related", *_KEYS), ("kind",))
+    fields = _fields(node, file, "kind", ("kind", "source", "when", "namespace", "related", *_KEYS), ("kind",))
     kind, dot, group = str(value_of(fields["kind"])).partition(".")
     if not dot:
         raise ManifestError(file, node.line, "kind", f"write it with its API group, such as {kind}.example.org")
@@ -74,7 +81,9 @@ def _entry(node: Node, file: str) -> OperatorKind:
         checked = (_fields(each, file, name, keys, _REQUIRED[name]) for each in items)
         parts[name] = [{key: value_of(value) for key, value in each.items()} for each in checked]
     when = value_of(fields["when"]) if "when" in fields else True
-    return OperatorKind(group=group, kind=kind, when=when, related=_related(fields.get("related"), file), parts=parts)
+    namespace = value_of(fields["namespace"]) if "namespace" in fields else None
+    related = _related(fields.get("related"), file)
+    return OperatorKind(group=group, kind=kind, when=when, namespace=namespace, related=related, parts=parts)
 
 
 def _related(node: Node | None, file: str) -> dict[str, tuple[str, str]]:
@@ -92,7 +101,21 @@ def _fields(node: Node, file: str, what: str, known: tuple[str, ...], required: 
     for key, entry in node.entries.items():
         if key not in known:
             raise ManifestError(file, entry.line, key, f"is unknown; write one of {', '.join(known)}")
+        if key in _CONDITIONS and not is_condition(value_of(entry.node)):
+            raise ManifestError(file, entry.line, key, "is no condition; write for example $(spec.size) > 2")
+        if key == "failover" and "$(" not in str(times := value_of(entry.node)) and failover_seconds(times) is None:
+            raise ManifestError(file, entry.line, key, "is no time; write for example 15 or 15s or 2m")
     for key in required:
         if key not in node.entries:
             raise ManifestError(file, node.line, key, "is missing")
     return {key: entry.node for key, entry in node.entries.items()}
+
+
+def failover_seconds(times: object) -> int | None:
+    """The seconds of a `failover`: a number, a time with a unit, or the sum of a list. None if it is none of these.
+
+    >>> failover_seconds([60, "2m"]), failover_seconds("soon")
+    (180, None)
+    """
+    found = [_TIME.fullmatch(str(each)) for each in (times if isinstance(times, list) else [times])]
+    return sum(int(each[1]) * _UNITS[each[2]] for each in found if each) if all(found) else None
