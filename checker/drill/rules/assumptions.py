@@ -102,7 +102,7 @@ def assumed_quorums(facts: Facts) -> Iterator[Note]:
 def operator_defaults(facts: Facts) -> Iterator[Note]:
     """The custom objects whose pods come from the table of operator kinds."""
     makers = (one.makers.get(full_name(each)) for one in facts.applications for each in one.workloads)
-    return map(note_on, {Ref.to(each): each for each in makers if each}.values())
+    return (Note(objects=(each,)) for each in dict.fromkeys(Ref.to(each) for each in makers if each))
 
 
 @rule(

@@ -10,9 +10,13 @@ import yaml
 from clusterproof.checker.cli import main
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.leaders import with_leaders
+from clusterproof.checker.inputs.clusters.node_pools import pools_of
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.live_objects import reduced
 from clusterproof.models.kubernetes.manifests.load import load_objects
+from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
+from clusterproof.models.kubernetes.manifests.operator_kinds.generation import fields_read
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 
 
@@ -185,3 +189,87 @@ def test_the_fix_changes_the_custom_object(tmp_path) -> None:
     assert [each["outcome"] for each in data["services"][0]["events"].values()] == ["not possible", "unfinished"]
     assert [each["patches"] for each in data["changes"]] == [[{**CNPG, "spec": {"instances": 2}}]]
     assert data["coverage"]["complete"]
+
+
+@pytest.mark.parametrize(
+    ("window", "instances", "budgets"),
+    [
+        ({}, 1, 1),
+        ({"inProgress": True}, 1, 0),
+        ({"inProgress": True, "reusePVC": False}, 1, 1),
+        ({"inProgress": True}, 3, 1),
+    ],
+)
+def test_a_maintenance_window(window, instances, budgets) -> None:
+    """CloudNativePG drops the budget of a single instance only in a window that keeps its volume."""
+    read = load({**CNPG, "spec": {"instances": instances, "nodeMaintenanceWindow": window, "failoverDelay": 300}})
+
+    assert len(read.pod_disruption_budgets) == budgets
+    assert read.stateful_sets[0].metadata.annotations["clusterproof/failover"] == "360s"
+
+
+def test_the_only_master(tmp_path) -> None:
+    """Elasticsearch stops with its only master although data nodes still run, and its budget lets no pod go."""
+    single = {**ELASTIC, "spec": {"nodeSets": [{**NODE_SETS[0], "count": 1}, {**NODE_SETS[1], "count": 2}]}}
+    [row] = drill(tmp_path, [single], "container-crash", "upgrade")["services"]
+
+    assert {name: each["outcome"] for name, each in row["events"].items()} == {
+        "container-crash": "down",
+        "upgrade": "unfinished",
+    }
+
+
+def test_a_live_cluster_keeps_only_the_requests_of_a_container() -> None:
+    """The requests in a podTemplate count, and the environment beside them, which may be secret, is dropped."""
+    container = {
+        "name": "elasticsearch",
+        "env": [{"name": "A", "value": "b"}],
+        "resources": {"limits": {"memory": "3Gi"}},
+    }
+    spec = {"nodeSets": [{"name": "a", "podTemplate": {"spec": {"containers": [container]}}}]}
+    kept = fields_read(table_of()["elasticsearch.k8s.elastic.co", "Elasticsearch"], spec)
+
+    assert "env" not in json.dumps(kept)
+    assert load({**ELASTIC, "spec": kept}).stateful_sets[0].template.spec.containers[0].requests["memory"] == 3 * 2**30
+
+
+@pytest.mark.parametrize(
+    ("line", "expected"),
+    [
+        ('quorum: "false"', "none"),
+        ("quorum: $(spec.size)>5", "none"),
+        ("quorum: $(spec.size) >= 3", "majority"),
+        ("failover: 2m", "120s"),
+        ("quorum: $(spec.size) above 5", "kinds.yaml:5: quorum: is no condition"),
+        ("failover: soon", "kinds.yaml:5: failover: is no time"),
+    ],
+)
+def test_conditions_and_times_as_people_write_them(tmp_path, line, expected) -> None:
+    """They mean what they say, or are refused with their line."""
+    file = tmp_path / "kinds.yaml"
+    file.write_text(f"- kind: Cache.example.org\n  workloads:\n  - name: a\n    labels: {{a: b}}\n    {line}\n")
+    text = json.dumps(custom("example.org/v1", "Cache", {"size": 3}))
+    try:
+        read = load_objects(["a.yaml"], texts={"a.yaml": text}, operator_kinds=table_of([str(file)]))
+        found = read.stateful_sets[0].metadata.annotations[f"clusterproof/{line.partition(':')[0]}"]
+    except ManifestError as error:
+        found = str(error)
+
+    assert expected in found
+
+
+@pytest.mark.parametrize(
+    ("budgets", "at_a_time"),
+    [
+        (None, 3),
+        ([{"nodes": "20%"}, {"nodes": "4"}], 4),
+        ([{"nodes": "0"}], None),
+        ([{"nodes": "0", "schedule": "@daily", "duration": "8h"}], 30),
+    ],
+)
+def test_the_budgets_of_karpenter(budgets, at_a_time) -> None:
+    """The strictest budget for the size of the pool counts, and one with a schedule is no limit outside it."""
+    written = load(custom("karpenter.sh/v1", "NodePool", {"disruption": {"budgets": budgets}})).written
+    pools = pools_of(Request(), managed_topology(30).nodes, written, is_asked=True)
+
+    assert {how.at_a_time(30) for _, how in pools.values()} == {at_a_time} - {None}
