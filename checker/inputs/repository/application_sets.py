@@ -114,10 +114,11 @@ def _from_git(argo: Argo, git: Resource) -> Iterator[Parameters]:
                 name = PurePosixPath(path.relative_to(root))
                 if any(fnmatchcase(str(name), each) for each in excluded) or str(name).startswith("."):
                     continue
+                workspace.inside(path)
                 if key == "directories":
                     yield _path_parameters(name, prefix)
                     continue
-                content = workspace.document(workspace.inside(path))
+                content = workspace.document(path)
                 path_parameters = _path_parameters(name.parent, prefix, filename=name.name)
                 yield from ({**_mapping(each), **path_parameters} for each in content.items() or [content])
 

@@ -6,7 +6,6 @@ Source: https://helm.sh/docs/topics/charts/
 from __future__ import annotations
 
 import json
-import os
 import re
 import shutil
 from pathlib import Path
@@ -14,16 +13,23 @@ from typing import Any
 
 from attrs import Factory
 
+from clusterproof.checker.inputs.repository.isolation.border import GIT
 from clusterproof.checker.inputs.repository.units import NotRenderedError
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.files import ENTRY_LIMIT, is_installed
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
 CHART_FILE = "Chart.yaml"
 MAX_DEPTH = 10
 """The maximum nesting of dependencies, which stops at charts that depend on each other."""
+MAX_BYTES = 2**30
+"""The maximum size of a copy. Links can multiply a few files."""
 
+_ESSENTIAL = {CHART_FILE, "charts", "requirements.yaml", "templates", "values.yaml"}
+"""Without these parts, Helm would render something else."""
 _LOOPBACK = re.compile(r"oci://(127\.0\.0\.1|localhost)[:/]")
 
 
@@ -57,6 +63,9 @@ class Assembly:
     folders: dict[tuple[str, ...], Path] = Factory(dict)
     """The original folders of the chart and its subcharts, by the path of aliases from the top chart."""
     missing: list[MissingDependency] = Factory(list)
+    warnings: list[str] = Factory(list)
+    entries: int = 0
+    size_bytes: int = 0
 
 
 def pulled(workspace: Workspace, chart: RemoteChart) -> Path:
@@ -82,25 +91,42 @@ def pulled(workspace: Workspace, chart: RemoteChart) -> Path:
 def assembled(workspace: Workspace, folder: Path) -> Assembly:
     """A copy of a chart with all available dependencies. Raises NotRenderedError and ManifestError."""
     assembly = Assembly(workspace.new_folder() / "chart")
-    _copy(workspace, folder, assembly.copy)
+    _copy(workspace, assembly, folder, assembly.copy)
     _complete(workspace, assembly, folder, assembly.copy, ())
     return assembly
 
 
-def _copy(workspace: Workspace, folder: Path, copy: Path) -> None:
-    def left_out(parent: str, names: list[str]) -> list[str]:
-        """The names not to copy. These include links that loop or leave the repository: a template could print them."""
-        links = {name: Path(os.path.realpath(Path(parent, name))) for name in names if Path(parent, name).is_symlink()}
-        above = {each.resolve() for each in (Path(parent), *Path(parent).parents)} if links else set[Path]()
-        unsafe = (name for name, to in links.items() if to in above or not to.is_relative_to(workspace.root))
-        return [".git", "node_modules", *unsafe]
+def _copy(workspace: Workspace, assembly: Assembly, chart: Path, copy: Path) -> None:
+    """Copy a chart. Like Helm, follow its links; the copy has none."""
+    pending = [(chart, copy, (workspace.inside(chart),))]
+    while pending:
+        folder, target, above = pending.pop()
+        target.mkdir(parents=True)
+        for path in (each for each in folder.iterdir() if each.name.casefold() != GIT):
+            try:
+                real = _target_of(workspace, path, above) if path.is_symlink() else above[-1] / path.name
+            except ManifestError as error:
+                if path.relative_to(chart).parts[0] in _ESSENTIAL:
+                    raise
+                assembly.warnings.append(f"{error}.")
+                continue
+            assembly.entries += 1
+            assembly.size_bytes += real.stat().st_size
+            if assembly.entries > ENTRY_LIMIT or assembly.size_bytes > MAX_BYTES:
+                raise NotRenderedError(Reason.FAILED, f"has more than {ENTRY_LIMIT:,} files or {MAX_BYTES >> 30} GiB")
+            if real.is_file():
+                shutil.copyfile(real, target / path.name)
+            elif real.is_dir() and not is_installed(real):
+                pending.append((path, target / path.name, (*above, real)))
 
-    try:
-        shutil.copytree(folder, copy, ignore=left_out, copy_function=shutil.copyfile, ignore_dangling_symlinks=True)
-    except shutil.Error as error:
-        raise NotRenderedError(Reason.FAILED, f"cannot be copied: {error.args[0][0][2]}") from None
-    for each in (copy, *copy.rglob("*/")):
-        each.chmod(0o700)
+
+def _target_of(workspace: Workspace, link: Path, above: tuple[Path, ...]) -> Path:
+    """The target of a link. Raises ManifestError. above: the folders through which the link was reached."""
+    real = workspace.inside(link)
+    if not real.exists() or any(each.is_relative_to(real) for each in above):
+        what = "a folder that contains it" if real.exists() else "nothing"
+        raise ManifestError(workspace.shown(link), 1, "file", f"is a link to {what}; correct or remove it")
+    return real
 
 
 def _complete(workspace: Workspace, assembly: Assembly, folder: Path, copy: Path, aliases: tuple[str, ...]) -> None:
@@ -124,7 +150,7 @@ def _complete(workspace: Workspace, assembly: Assembly, folder: Path, copy: Path
         if source is not None:
             target = copy / "charts" / (source.name if name in inside else re.sub(r"[^\w-]", "-", name))
             if not target.exists():
-                _copy(workspace, source, target)
+                _copy(workspace, assembly, source, target)
             _complete(workspace, assembly, source, target, (*aliases, dependency.text("alias") or name))
     if len(kept) < len(written.items("dependencies")):
         texts = {key: written.text(key) for key in ("version", "appVersion") if written.text(key)}  # 1.10 is no number
@@ -136,7 +162,7 @@ def _source_of(workspace: Workspace, folder: Path, dependency: Resource) -> Path
     """The folder of a dependency that the chart does not contain; None if it may not be fetched."""
     repository = dependency.text("repository")
     if repository.startswith("file://"):
-        found = (folder / repository.removeprefix("file://")).resolve()
+        found = workspace.inside(folder.resolve() / repository.removeprefix("file://"))
         if not (found / CHART_FILE).is_file():
             raise NotRenderedError(Reason.FAILED, f"{dependency.source}: there is no chart in {repository}")
         return found

@@ -6,28 +6,31 @@ https://fluxcd.io/flux/components/helm/helmreleases/
 
 from __future__ import annotations
 
-import base64
-import binascii
 from collections.abc import Callable, Iterator
 from pathlib import Path, PurePosixPath
 
 from clusterproof.checker.inputs.repository.charts import RemoteChart, pulled
+from clusterproof.checker.inputs.repository.flux_values import layers_of
 from clusterproof.checker.inputs.repository.git_sources import checkout, folder_in
+from clusterproof.checker.inputs.repository.globs import is_ignored
 from clusterproof.checker.inputs.repository.helm import Release, render_release
-from clusterproof.checker.inputs.repository.kustomizations import Kustomizations, kustomization_in
-from clusterproof.checker.inputs.repository.kustomize import render_kustomization
-from clusterproof.checker.inputs.repository.overlays import overlay
+from clusterproof.checker.inputs.repository.kustomizations import Kustomizations
+from clusterproof.checker.inputs.repository.kustomize import post_rendered, render_kustomization
+from clusterproof.checker.inputs.repository.overlays import components_in, overlay
 from clusterproof.checker.inputs.repository.units import NotRenderedError, Rendered
 from clusterproof.checker.inputs.repository.variables import Variables
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
-from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.resources import Resource, with_metadata
+from clusterproof.models.kubernetes.manifests.secret_values import decoded
 
 KUSTOMIZATION = ("kustomize.toolkit.fluxcd.io", "Kustomization")
 HELM_RELEASE = ("helm.toolkit.fluxcd.io", "HelmRelease")
 
 _ARTIFACT = "ExternalArtifact"
-_OVERLAY = {name: name for name in ("images", "namePrefix", "nameSuffix", "patches")} | {"namespace": "targetNamespace"}
+_EDITS = {name: name for name in ("images", "namePrefix", "nameSuffix", "patches")} | {"namespace": "targetNamespace"}
+"""The fields of a Kustomization's spec, by their name in a kustomization."""
+_SECRET_MAKERS = ("ExternalSecret", "SealedSecret")
 
 Lookup = Callable[[str, str, str], Resource | None]
 """Finds a deployed object by kind, namespace and name."""
@@ -60,38 +63,69 @@ class Flux:
         folder = self.folder(deployer)
         if not folder.is_dir():
             raise NotRenderedError(Reason.FAILED, f"{deployer.text('spec', 'path')} is no folder")
-        resources = ["."] if kustomization_in(folder) else self.kustomizations.listing(folder)
-        top = overlay(self.kustomizations, folder, resources, deployer.part("spec"), _OVERLAY)
+        spec = deployer.part("spec")
+        edits = {name: spec.part(own) for name, own in _EDITS.items()} | {"components": components_in(folder, spec)}
+        top = overlay(self.kustomizations, folder, edits, lambda: self._listing(deployer, folder))
         render_kustomization(self.kustomizations.workspace, top, into)
-        if deployer.value("spec", "postBuild"):
-            into.resources = [*map(self._variables(deployer, into).substituted, into.resources)]
+        variables = self._variables(deployer, into)
+        if variables.values or not variables.complete or spec.text("postBuild", "substituteStrategy") == "Always":
+            into.resources = [*map(variables.substituted, into.resources)]
+        into.resources = [with_metadata(each, spec.part("commonMetadata")) for each in into.resources]
 
     def render_helm_release(self, deployer: Resource, into: Rendered) -> None:
         """Add the objects of a HelmRelease. Raises NotRenderedError and ManifestError."""
         spec, workspace = deployer.part("spec"), self.kustomizations.workspace
         chart, root = self._chart(deployer)
-        values = [*self._values_files(spec.part("chart", "spec"), root or chart)]
-        options: list[str] = []
-        for reference, data in self._data(deployer, spec.items("valuesFrom"), into):
-            key = reference.text("valuesKey") or "values.yaml"
-            if reference.text("targetPath"):
-                options.append(f"--set={reference.text('targetPath')}={data[key].text() if key in data else ''}")
-            elif key in data:
-                values += data[key].embedded()
-        target = spec.text("targetNamespace")
+        referred, target = [*self._values_from(deployer, into)], spec.text("targetNamespace")
+        skips_schema = any(spec.value(each, "disableSchemaValidation") is True for each in ("install", "upgrade"))
+        flags = {"--no-hooks": spec.value("install", "disableHooks") is True, "--skip-schema-validation": skips_schema}
         release = Release(
             chart=chart,
             name=spec.text("releaseName")
             or (f"{target}-{deployer.name}" if target else deployer.name)[:53].rstrip("-"),
             namespace=target or deployer.namespace,
-            values=(*values, spec.part("values")),
-            options=options,
+            defaults=[*self._values_files(self._chart_spec(deployer), root or chart)] or None,
+            values=layers_of(spec.part("values"), referred, workspace.secrets),
+            options=[flag for flag, is_set in flags.items() if is_set],
+            secrets=sorted({f"Secret/{each.text('name')}" for each, _ in referred if each.kind == "Secret"}),
             declared=deployer.source,
         )
         render_release(workspace, release, into)
-        if spec.items("postRenderers"):
-            missing = NotRenderedError(Reason.PLUGIN, "a post-renderer")
-            into.omitted.append(missing.omission(into.unit, deployer.place(("spec", "postRenderers"))))
+        for settings in (each.part("kustomize") for each in spec.items("postRenderers") if each.keys("kustomize")):
+            post_rendered(workspace, settings, into)
+        into.resources = [with_metadata(each, spec.part("commonMetadata")) for each in into.resources]
+
+    def sources(self, deployer: Resource) -> list[Resource]:
+        """The objects in the user's files from which a Kustomization or HelmRelease gets its files."""
+        spec = deployer.part("spec")
+        references = (spec.part("sourceRef"), spec.part("chartRef"), self._chart_spec(deployer).part("sourceRef"))
+        return [found for each in references if (found := self._referred(deployer, each)) is not None]
+
+    def _listing(self, deployer: Resource, folder: Path) -> list[str]:
+        """The resources of a folder without a kustomization, except those that its source leaves out.
+
+        Source: https://fluxcd.io/flux/components/source/gitrepositories/#excluding-files
+        """
+        workspace, names = self.kustomizations.workspace, self.kustomizations.listing(folder)
+        if workspace.is_downloaded(folder) or deployer.text("spec", "sourceRef", "kind") == _ARTIFACT:
+            return names
+        root = self._root(deployer, deployer.part("spec", "sourceRef"), deployer.text("spec", "path"))
+        of_source = "\n".join(each.text("spec", "ignore") for each in self.sources(deployer))
+        rules = (workspace.text_or_nothing(root / ".sourceignore") + "\n" + of_source).splitlines()
+        inner = folder.relative_to(root) if folder.is_relative_to(root) else Path()
+        return [each for each in names if not is_ignored(inner / each, rules, is_folder=(folder / each).is_dir())]
+
+    def _values_from(self, deployer: Resource, into: Rendered) -> Iterator[tuple[Resource, Resource]]:
+        """Each entry of `valuesFrom` with the text that it names. into: gets a warning about those that lack one."""
+        for reference in deployer.items("spec", "valuesFrom"):
+            found, key = self._referred(deployer, reference), reference.text("valuesKey") or "values.yaml"
+            name, data = f"{reference.kind}/{reference.text('name')}", self._data(found)
+            if data is not None and key in data:
+                yield reference, data[key]
+            elif (found is not None and data is None) or reference.value("optional") is not True:
+                why = "not in these files" if found is None or data is not None else "encrypted"
+                name = name if data is None else f"{key} of {name}"
+                into.warnings.append(f"{reference.source}: {deployer.name} is drilled without {name}, which is {why}.")
 
     def _values_files(self, spec: Resource, source: Path | RemoteChart) -> Iterator[Resource]:
         """The values files in the source of a chart: a git repository, or the chart itself."""
@@ -101,20 +135,24 @@ class Flux:
             if (root / name.lstrip("/")).exists() or spec.value("ignoreMissingValuesFiles") is not True:
                 yield workspace.document(folder_in(workspace, root, name))
 
+    def _chart_spec(self, deployer: Resource) -> Resource:
+        """The spec of a release's HelmChart, which may be an object of its own."""
+        reference = deployer.part("spec", "chartRef")
+        referred = self._referred(deployer, reference) if reference.kind == "HelmChart" else None
+        return deployer.part("spec", "chart", "spec") if referred is None else referred.part("spec")
+
     def _chart(self, deployer: Resource) -> tuple[Path | RemoteChart, Path | None]:
         """The chart of a release, and the root of its git repository if it is in one."""
-        spec, reference = deployer.part("spec", "chart", "spec"), deployer.part("spec", "chartRef")
+        spec, reference = self._chart_spec(deployer), deployer.part("spec", "chartRef")
         referred = self._referred(deployer, reference)
         if reference.kind == _ARTIFACT:
             return self._in_source(deployer, reference, ""), None
-        if reference.kind == "HelmChart" and referred is not None:
-            spec = referred.part("spec")
-        elif reference.kind and referred is not None:
+        if reference.kind and referred is None:
+            raise self._no_source(reference)
+        if reference.kind != "HelmChart" and referred is not None:
             repository, _, name = referred.text("spec", "url").rpartition("/")
             version = referred.text("spec", "ref", "semver") or referred.text("spec", "ref", "tag")
             return RemoteChart(repository, name, version), None
-        elif reference.kind:
-            raise self._no_source(reference)
         name, reference = spec.text("chart"), spec.part("sourceRef")
         if reference.kind == "HelmRepository":
             index = self._referred(deployer, reference)
@@ -151,25 +189,30 @@ class Flux:
         return self.lookup(reference.kind, reference.text("namespace") or deployer.namespace, reference.text("name"))
 
     def _variables(self, deployer: Resource, into: Rendered) -> Variables:
-        references, written = deployer.items("spec", "postBuild", "substituteFrom"), deployer.part("spec", "postBuild")
-        own = {(each.kind, each.name): each for each in into.resources}
-        sources = Flux(self.kustomizations, lambda kind, ns, name: own.get((kind, name)) or self.lookup(kind, ns, name))
-        found = [data for _, data in sources._data(deployer, references, None)]
-        values = {key: text.text() for data in found for key, text in data.items()}
+        own, written = {(each.kind, each.name): each for each in into.resources}, deployer.part("spec", "postBuild")
+        values, confidential, complete = dict[str, str](), set[str](), True
+        for reference in written.items("substituteFrom"):
+            found = own.get((reference.kind, reference.text("name"))) or self._referred(deployer, reference)
+            if (data := self._data(found)) is not None:
+                values |= {key: each.text() for key, each in data.items()}
+                confidential |= {*data} if reference.kind == "Secret" else set()
+            elif found is not None or reference.value("optional") is not True or self._is_made(deployer, reference):
+                complete = False
         values |= {key: written.text("substitute", key) for key in written.keys("substitute")}
-        return Variables(values, complete=len(found) == len(references))
+        values = {key: text.replace("\n", "") for key, text in values.items()}
+        return Variables(values, complete, confidential, self.kustomizations.workspace.secrets)
 
-    def _data(
-        self, deployer: Resource, references: list[Resource], into: Rendered | None
-    ) -> Iterator[tuple[Resource, dict[str, Resource]]]:
-        """The data of the readable ConfigMaps and Secrets. into: gets a warning about the others."""
-        for reference in references:
-            found = self._referred(deployer, reference)
-            if found is not None and not found.keys("sops"):
-                yield reference, {**dict(_keys(found, "data")), **dict(_keys(found, "stringData"))}
-            elif into is not None and (found is not None or reference.value("optional") is not True):
-                name, why = f"{reference.kind}/{reference.text('name')}", "encrypted" if found else "not in these files"
-                into.warnings.append(f"{reference.source}: {deployer.name} is drilled without {name}, which is {why}.")
+    def _is_made(self, deployer: Resource, reference: Resource) -> bool:
+        """Whether a controller makes a Secret that is not in the files."""
+        makers = _SECRET_MAKERS if reference.kind == "Secret" else ()
+        return any(self.lookup(kind, deployer.namespace, reference.text("name")) for kind in makers)
+
+    def _data(self, holder: Resource | None) -> dict[str, Resource] | None:
+        """The data of a ConfigMap or Secret; None if it is missing or encrypted."""
+        if holder is None or holder.keys("sops"):
+            return None
+        self.kustomizations.workspace.secrets.learn([holder])
+        return {**dict(_keys(holder, "data")), **dict(_keys(holder, "stringData"))}
 
 
 def _copied_from(generator: Resource, artifact: str, path: str) -> tuple[Resource, str]:
@@ -193,9 +236,7 @@ def _copied_from(generator: Resource, artifact: str, path: str) -> tuple[Resourc
 def _keys(holder: Resource, section: str) -> Iterator[tuple[str, Resource]]:
     for key in holder.keys(section):
         value = holder.part(section, key)
-        if (holder.kind, section) == ("Secret", "data"):
-            try:
-                value = Resource.of_value(base64.b64decode(value.text()).decode(errors="replace"), value.source)
-            except (binascii.Error, ValueError):
-                continue
-        yield key, value
+        if (holder.kind, section) != ("Secret", "data"):
+            yield key, value
+        elif (text := decoded(value.text())) is not None:
+            yield key, Resource.of_value(text, value.source)

@@ -32,22 +32,22 @@ def checkout(workspace: Workspace, url: str, revision: str, path: str, *, needs_
     if (url, revision) not in workspace.downloads:
         git, folder = workspace.command(("git",)), workspace.new_folder()
         wanted = ["--", url, revision or "HEAD"]
-        workspace.run([*git, "init"], folder)
+        workspace.run([*git, "init"], folder, network=True)
         try:
             workspace.run([*git, "fetch", "--depth=1", *wanted], folder, network=True)
         except NotRenderedError:  # a plain web server has only the whole history
             workspace.run([*git, "fetch", *wanted], folder, network=True)
-        workspace.run([*git, "checkout", "FETCH_HEAD"], folder)
+        workspace.run([*git, "checkout", "FETCH_HEAD"], folder, network=True)
         workspace.downloads[url, revision] = folder
     return workspace.downloads[url, revision]
 
 
 def folder_in(workspace: Workspace, root: Path, path: str) -> Path:
-    """The folder or file at a path of a repository. Raises NotRenderedError."""
-    with suppress(OSError, ValueError, RuntimeError):
-        found = (root / path.lstrip("/")).resolve()
+    """The folder or file at a path of a repository. Raises NotRenderedError and ManifestError."""
+    found = workspace.inside(root / path.lstrip("/"))
+    with suppress(OSError):
         if found.exists():
-            return found if found.is_relative_to(root) else workspace.inside(found)
+            return found
     raise NotRenderedError(Reason.VARIABLE if "${" in path else Reason.FAILED, f"there is no folder {path}")
 
 

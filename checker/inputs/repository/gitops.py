@@ -16,6 +16,7 @@ from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.environments import Environments
 from clusterproof.checker.inputs.repository.flux import HELM_RELEASE, KUSTOMIZATION, Flux, artifacts_of
 from clusterproof.checker.inputs.repository.kustomizations import Kustomizations
+from clusterproof.checker.inputs.repository.understood import unknown_in_spec
 from clusterproof.checker.inputs.repository.units import (
     CHART,
     FILES,
@@ -121,6 +122,8 @@ class UnitTree:
             flux.render_kustomization(deployer, into)
         else:
             flux.render_helm_release(deployer, into)
+        for each in (deployer, *flux.sources(deployer)):
+            into.omitted += unknown_in_spec(into.unit, each)
 
     def _next(self) -> int:
         """The index of the next deployer. One that renders a known unit again goes first; HelmReleases go last.

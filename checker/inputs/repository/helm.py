@@ -4,8 +4,12 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Sequence
+import shutil
+from collections.abc import Iterator, Mapping, Sequence
+from functools import reduce
 from pathlib import Path
+
+from attrs import Factory
 
 from clusterproof.checker.inputs.repository.charts import (
     CHART_FILE,
@@ -16,6 +20,9 @@ from clusterproof.checker.inputs.repository.charts import (
     pulled,
 )
 from clusterproof.checker.inputs.repository.helm_origins import Templates
+from clusterproof.checker.inputs.repository.helm_values import merged_values
+from clusterproof.checker.inputs.repository.hooks import is_installed_by_helm
+from clusterproof.checker.inputs.repository.isolation.schemas import may_load_more
 from clusterproof.checker.inputs.repository.units import NotRenderedError, Rendered
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import frozen
@@ -31,7 +38,9 @@ API_VERSIONS = (*(f"{version}/{kind}" for version, kind in READERS), "networking
 """Without a cluster, Helm knows no kinds, and charts that ask for one fall back on versions that were removed."""
 
 _SOURCE = re.compile(r"^---\n# Source: (.*)\n", re.MULTILINE)
-_REMOTE_SCHEMA = re.compile(r'"\$ref"\s*:\s*"https?:')
+_KEY = re.compile(r"(?:[^\\=,]|\\.)+")
+"""One key of `--set-file`. Helm would read what follows an unescaped `=` as a path."""
+_TEMPLATE_LINE = re.compile(r"\btemplates/[\w./-]+(?::\d+)?")
 
 
 @frozen(kw_only=True)
@@ -45,28 +54,53 @@ class Release:
     """The values, in rising precedence."""
     examples: Sequence[Resource] = ()
     """Example values from the chart itself, with a lower precedence than `values`."""
+    defaults: Sequence[Resource] | None = None
+    """The values that replace the chart's values.yaml."""
     options: Sequence[str] = ()
-    """Further arguments, such as `--set=a=b`."""
+    """Further arguments, such as `--set=a=b`. None may name a file."""
+    files: Mapping[str, Path] = Factory(dict)
+    """The values that are the content of a file, by their key."""
+    kube_version: str = ""
+    """Empty for that of the cluster."""
+    api_versions: Sequence[str] = ()
+    keeps_hooks: bool = False
+    """Whether another program applies the objects, so that Helm's hooks do not count."""
+    secrets: Sequence[str] = ()
+    """The names of the Secrets that values come from."""
     declared: Source
     """The file and line that declare the release."""
+
+
+def values_in(workspace: Workspace, file: Path) -> list[Resource]:
+    """The documents of a values file that the user's helm reads: Helm 3 reads one. Raises ManifestError."""
+    documents = [each for each in workspace.documents(file) if each.value() is not None]
+    if len(documents) > 1:
+        version = workspace.run([*workspace.command(("helm", "version")), "--short"], workspace.new_folder())
+        return documents[:1] if version.startswith("v3.") else documents
+    return documents or [workspace.document(file)]
 
 
 def render_release(workspace: Workspace, release: Release, into: Rendered) -> None:
     """Add the objects of a release. Raises NotRenderedError and ManifestError."""
     folder = pulled(workspace, release.chart) if isinstance(release.chart, RemoteChart) else release.chart
     into.folders.add(folder)
+    workspace.inside(folder)
     command = workspace.command(("helm", "template"))
     if not (folder / CHART_FILE).is_file():
         raise NotRenderedError(Reason.FAILED, f"there is no {CHART_FILE} in {workspace.shown(folder)}")
     assembly = assembled(workspace, folder)
-    templates = Templates(workspace, assembly.folders, release.values, release.examples, release.declared)
+    values = (*(release.defaults or ()), *release.values)
+    templates = Templates(
+        workspace, assembly.folders, values, release.examples, release.declared, has_defaults=release.defaults is None
+    )
     missing = [each for each in assembly.missing if _is_enabled(each, templates)]
     try:
-        text = workspace.run([*command, *_arguments(release, assembly)], assembly.copy.parent)
+        text = workspace.run([*command, *_arguments(workspace, release, assembly)], assembly.copy.parent)
     except NotRenderedError as error:
         if assembly.missing and re.search(r"no template|not defined|nil pointer", error.detail):  # a dependency has it
             raise NotRenderedError(Reason.REMOTE, str(_remote((missing or assembly.missing)[0]))) from None
-        raise
+        raise _without_message(error, release) if release.secrets else error from None
+    into.warnings += assembly.warnings
     into.folders |= {*assembly.folders.values()}
     for each in missing:
         name, source = each.dependency.text("name"), each.dependency.source
@@ -81,20 +115,46 @@ def render_release(workspace: Workspace, release: Release, into: Rendered) -> No
         except ManifestError as error:
             into.errors.append(ManifestError(templates.file_of(template), 1, error.field, error.message))
         else:
-            into.resources += (in_default_namespace(each, release.namespace) for each in placed)
+            into.resources += (
+                in_default_namespace(each, release.namespace)
+                for each in placed
+                if release.keeps_hooks or is_installed_by_helm(each)
+            )
 
 
-def _arguments(release: Release, assembly: Assembly) -> Iterator[str]:
+def _arguments(workspace: Workspace, release: Release, assembly: Assembly) -> Iterator[str]:
+    """The arguments for helm. Writes the files that they name beside the copy, because helm sees no others."""
+    folder = assembly.copy.parent
     yield from ("--skip-tests", f"--namespace={release.namespace or 'default'}")
-    yield f"--api-versions={','.join(API_VERSIONS)}"
-    schemas = (each.read_text(errors="replace") for each in assembly.copy.rglob("values.schema.json"))
-    if any(map(_REMOTE_SCHEMA.search, schemas)):  # Helm would download the rest of the schema
+    yield f"--api-versions={','.join((*API_VERSIONS, *release.api_versions))}"
+    if version := release.kube_version or workspace.settings.kube_version:
+        yield f"--kube-version={version}"
+    if may_load_more(assembly.copy):
         yield "--skip-schema-validation"
+    if release.defaults is not None:
+        _write(
+            reduce(merged_values, (each.value() or {} for each in release.defaults), {}), assembly.copy / "values.yaml"
+        )
     for number, values in enumerate(each for each in (*release.examples, *release.values) if each.keys()):
-        file = assembly.copy.parent / f"values-{number}.yaml"
-        file.write_text(json.dumps(values.value(), ensure_ascii=False), encoding="utf-8")
-        yield f"--values={file.name}"
+        _write(values.value(), folder / f"values-{number}.yaml")
+        yield f"--values=values-{number}.yaml"
+    for number, (key, file) in enumerate(release.files.items()):
+        if not _KEY.fullmatch(key):
+            raise ManifestError(release.declared.file, release.declared.line, "name", "is not one key of the values")
+        shutil.copyfile(workspace.inside(file), folder / f"file-{number}")
+        yield f"--set-file={key}=file-{number}"
     yield from (*release.options, "--", release.name, f"./{assembly.copy.name}")
+
+
+def _write(values: object, file: Path) -> None:
+    file.write_text(json.dumps(values, ensure_ascii=False), encoding="utf-8")
+
+
+def _without_message(error: NotRenderedError, release: Release) -> NotRenderedError:
+    """Only the place of an error. A template can print a value in any form, so masking is not enough."""
+    place = _TEMPLATE_LINE.search(error.detail)
+    why = f"its message is not shown, because it may contain values of {', '.join(release.secrets)}"
+    return NotRenderedError(error.reason, f"helm fails{f' at {place[0]}' if place else ''}; {why}")
 
 
 def _remote(missing: MissingDependency) -> RemoteChart:

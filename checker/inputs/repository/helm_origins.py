@@ -17,7 +17,6 @@ from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.resources import Resource, node_at
 from clusterproof.models.kubernetes.manifests.setters import FieldPath
 from clusterproof.models.kubernetes.manifests.yaml_tree import Entry, ListNode, MapNode, Node, ScalarNode
@@ -51,6 +50,8 @@ class Templates:
     values: Sequence[Resource]
     examples: Sequence[Resource]
     declared: Source
+    has_defaults: bool = True
+    """Whether the top chart's values.yaml counts."""
     _outlines: dict[Path, list[_Outline]] = field(init=False, factory=dict)
     _defaults: dict[Aliases, Resource] = field(init=False, factory=dict)
 
@@ -81,13 +82,13 @@ class Templates:
         while parts[:1] == ["charts"] and len(parts) > 2:
             aliases, parts = (*aliases, parts[1]), parts[2:]
         file = self.folders[aliases].joinpath(*parts) if aliases in self.folders else None
-        return aliases, file if file and file.is_file() else None
+        return aliases, file if file and self.workspace.border.holds(file) and file.is_file() else None
 
     def _outline(self, file: Path, kind: str) -> _Outline:
         if file not in self._outlines:
             self._outlines[file] = [_Outline()]
             with suppress(ManifestError):
-                self._outlines[file] = _outlines(read_text(file))
+                self._outlines[file] = _outlines(self.workspace.text(file))
         return max(self._outlines[file], key=lambda each: (each.kind == kind, len(each.lines)))
 
     def _layers(self, aliases: Aliases, key: FieldPath) -> Iterator[tuple[Resource, FieldPath]]:
@@ -98,7 +99,8 @@ class Templates:
             chart = aliases[:depth]
             if chart not in self._defaults and chart in self.folders:
                 file = self.folders[chart] / "values.yaml"
-                self._defaults[chart] = self.workspace.document(file) if file.is_file() else Resource.empty("")
+                counts = file.is_file() and (self.has_defaults or chart != ())
+                self._defaults[chart] = self.workspace.document(file) if counts else Resource.empty("")
             if chart in self._defaults:
                 yield self._defaults[chart], (*inside[depth:], *key)
 

@@ -7,17 +7,20 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
+from typing import Any, cast
 
-from attrs import Factory, field
+from attrs import Factory, evolve, field
 
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import SUFFIXES
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
+from clusterproof.models.kubernetes.manifests.setters import FieldPath
+from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode
 
 NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 INCLUDES = ("resources", "bases", "components")
@@ -65,6 +68,14 @@ class Kustomization:
     """The URLs that it references."""
     broken: ManifestError | None = None
     """The error, if it cannot be read."""
+    parts: Sequence[Resource] = ()
+    """If Flux or Argo CD has edited it: the original and the edits, each with its own file."""
+    capabilities: Resource = Resource.empty("")
+    """The `kubeVersion` and `apiVersions` that Argo CD gives to all charts."""
+
+    def entries(self, key: str) -> list[Resource]:
+        """The items of one of its lists, each with the file that has it."""
+        return [each for part in self.parts or [self.written] for each in part.items(key)]
 
     @property
     def is_component(self) -> bool:
@@ -102,15 +113,19 @@ class Kustomizations:
         folder = file.parent
         if folder not in self._known:
             try:
-                self._known[folder] = Kustomization(folder, self._with_component(file))
+                self._known[folder] = Kustomization(folder, self.written(file))
             except ManifestError as error:
                 self._known[folder] = Kustomization(folder, Resource.empty(error.file), broken=error)
             self.follow(self._known[folder])
         return self._known[folder]
 
-    def _with_component(self, file: Path) -> Resource:
-        """A kustomization as it is written, or with the component that is to be tried in it."""
+    def written(self, file: Path) -> Resource:
+        """A kustomization as it is written, or with the component that is to be tried in it. Raises ManifestError."""
         written, component = self.workspace.document(file), self.workspace.settings.components.get(file.parent)
+        if isinstance(node := written.node, MapNode):  # kustomize ignores the case of keys
+            known = {each.casefold(): each for each in (*INCLUDES, *PLUGINS)}
+            entries = {known.get(key.casefold(), key): each for key, each in node.entries.items()}
+            written = evolve(written, node=evolve(node, entries=entries))
         if component is None:
             return written
         components = [*(written.value("components") or ()), os.path.relpath(component, file.parent)]
@@ -123,23 +138,34 @@ class Kustomizations:
         for key in PLUGINS:
             for entry in kustomization.written.items(key):
                 for configuration in kustomization.documents_in(entry, self.workspace):
-                    for _, text in _named(configuration):
-                        self._add(kustomization, "path", text)
+                    self.follow_plugin(kustomization, configuration)
+
+    def follow_plugin(self, kustomization: Kustomization, configuration: Resource) -> None:
+        """Resolve the references of a plugin that a kustomization uses. Only built-in plugins run."""
+        for _, text in _named(configuration) if configuration.text("apiVersion") == "builtin" else ():
+            self._add(kustomization, "path", text)
 
     def _add(self, kustomization: Kustomization, key: str, text: str) -> None:
         path = Path(os.path.normpath(kustomization.folder / text))
-        if Path(os.path.normpath(text)).parts.count("..") >= len(kustomization.folder.parts):  # it would leave a copy
-            message = f"{text} leads above the root of the file system; write a path in the repository"
-            kustomization.broken = ManifestError(kustomization.written.file, 1, key, message)
-        with suppress(OSError, ValueError, RuntimeError):  # too long or no name at all, or a loop of links
-            if path.is_file():
-                kustomization.files[text] = path.resolve()
-                if key in INCLUDES:
-                    kustomization.manifests.append(path.resolve())
-            elif path.is_dir() and (file := kustomization_in(path.resolve())):
-                kustomization.below[text] = self.of(file)
-            elif _REMOTE.match(text):
+        with suppress(OSError):  # the name is too long
+            if "://" in text or (_REMOTE.match(text) and not os.path.lexists(path)):
                 kustomization.remote.append(text)
+                return
+            if self.workspace.admits_bases and not path.is_symlink() and kustomization_in(path):
+                self.workspace.border.admitted.append(path.resolve())
+            try:
+                path = self.workspace.inside(path)
+            except ManifestError as error:
+                message = f"{text} {error.message}"
+                place = kustomization.written.place((key,))
+                kustomization.broken = ManifestError(place.file, place.line, key, message)
+                return
+            if path.is_file():
+                kustomization.files[text] = path
+                if key in INCLUDES:
+                    kustomization.manifests.append(path)
+            elif file := kustomization_in(path):
+                kustomization.below[text] = self.of(file)
 
     def listing(self, folder: Path) -> list[str]:
         """The resources of the kustomization that Flux writes for a folder without one.
@@ -162,14 +188,31 @@ class Kustomizations:
         if file.suffix not in SUFFIXES or not file.is_file():
             return False
         try:
-            return any(each.kind and each.name for each in self.workspace.resources(file.resolve()))
+            return any(each.kind and each.name for each in self.workspace.resources(self.workspace.inside(file)))
         except ManifestError:
             return True  # its mistake is reported with the others
 
 
+def with_paths(value: Any, change: Callable[[str], str], path: FieldPath = ()) -> Any:
+    """A kustomization or a plugin, as plain values, with a change applied to each path that kustomize would load."""
+    if isinstance(value, dict):
+        return {key: with_paths(each, change, (*path, key)) for key, each in cast("dict[str, Any]", value).items()}
+    if isinstance(value, list):
+        return [with_paths(each, change, path) for each in cast("list[Any]", value)]
+    text = _path_in(path, value) if isinstance(value, str) else ""
+    return value.removesuffix(text) + change(text) if text else value
+
+
 def _named(document: Resource) -> Iterator[tuple[str, str]]:
-    """The paths that kustomize would load, each with its top-level key. kustomize ignores the case of keys."""
+    """The paths that kustomize would load, each with its top-level key."""
     for path, scalar, _ in leaves(document.node):
-        key = "".join(path[-1:]).casefold()
-        if key in _PATHS and _DATA.isdisjoint(path) and scalar.value and "\n" not in scalar.text:
-            yield path[0], scalar.text.split("=", 1)[-1] if key == "files" else scalar.text
+        if scalar.value and (text := _path_in(path, scalar.text)):
+            yield path[0], text
+
+
+def _path_in(field_path: FieldPath, text: str) -> str:
+    """The path in the text of a field; empty if there is none. kustomize ignores the case of keys."""
+    key = "".join(field_path[-1:]).casefold()
+    if key not in _PATHS or not _DATA.isdisjoint(field_path) or "\n" in text or text.startswith("{"):
+        return ""
+    return text.split("=", 1)[-1] if key == "files" else text

@@ -2,6 +2,9 @@
 
 kustomize runs on a copy of the files that the kustomization needs. In the copy, remote bases and plugins are taken out,
 charts are rendered already, and kustomize is asked to say from which file each object comes.
+
+Flux lets a kustomization load files from outside its folder. The copy has these files inside the folder instead. So
+kustomize keeps its own load restrictions, and refuses any path that has not passed the border.
 """
 
 from __future__ import annotations
@@ -11,15 +14,24 @@ import os
 import re
 import shutil
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any
 
-from attrs import Factory, evolve
+from attrs import Factory, evolve, field
 
-from clusterproof.checker.inputs.repository.charts import RemoteChart
-from clusterproof.checker.inputs.repository.helm import Release, render_release
-from clusterproof.checker.inputs.repository.kustomizations import INCLUDES, NAMES, PLUGINS, Kustomization
+from clusterproof.checker.inputs.repository.helm import render_release
+from clusterproof.checker.inputs.repository.kustomizations import (
+    INCLUDES,
+    NAMES,
+    PLUGINS,
+    Kustomization,
+    Kustomizations,
+    with_paths,
+)
+from clusterproof.checker.inputs.repository.kustomize_charts import release_of
 from clusterproof.checker.inputs.repository.kustomize_origins import Origins
+from clusterproof.checker.inputs.repository.kustomize_secrets import learn_generator, learn_secrets
 from clusterproof.checker.inputs.repository.units import CHART, NotRenderedError, Rendered, Unit
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
@@ -34,6 +46,8 @@ _GENERATORS = ("configMapGenerator", "secretGenerator")
 _LISTING = {"apiVersion", "kind", "metadata", "resources", "bases"}
 _WITHOUT_EFFECT = {*_LISTING, *_GENERATORS, "commonAnnotations", "generatorOptions", "images"}
 """The fields that hardly matter to the model, which assumes that a missing ConfigMap or Secret exists."""
+_MOVED = ".clusterproof"
+_LOCAL_CONFIG = "config.kubernetes.io/local-config"
 
 
 def render_kustomization(workspace: Workspace, top: Kustomization, into: Rendered, *, always: bool = False) -> None:
@@ -45,9 +59,6 @@ def render_kustomization(workspace: Workspace, top: Kustomization, into: Rendere
     for each in tree:
         if each.broken is not None:
             raise each.broken
-        for file in each.files.values():
-            if not file.is_relative_to(each.folder):
-                workspace.inside(file)
     into.folders |= {each.folder for each in tree} | {file.parent for each in tree for file in each.manifests}
     if not always and _only(tree, _LISTING):
         return _read_without_kustomize(workspace, tree, into)
@@ -57,7 +68,20 @@ def render_kustomization(workspace: Workspace, top: Kustomization, into: Rendere
         if always or not _only(tree, _WITHOUT_EFFECT):
             raise
         return _read_without_kustomize(workspace, tree, into)
-    return _Build(workspace, workspace.new_folder(), into).run(command, top)
+    into.resources += _Build(workspace, command, into).run(top)
+    return None
+
+
+def post_rendered(workspace: Workspace, settings: Resource, into: Rendered) -> None:
+    """Apply the patches and images of a post-renderer of Flux to the objects. Raises NotRenderedError."""
+    fields = {key: settings.value(key) or [] for key in ("images", "patches")}
+    fields["patches"] += ({"patch": json.dumps(each.value())} for each in settings.items("patchesStrategicMerge"))
+    for each in settings.items("patchesJson6902"):
+        fields["patches"].append({"patch": json.dumps(each.value("patch")), "target": each.value("target")})
+    top = Kustomization(workspace.root, Resource.of_value(fields, settings.source), parts=(settings,))
+    Kustomizations(workspace).follow(top)
+    if into.resources:
+        into.resources = _Build(workspace, workspace.command(*KUSTOMIZE), into, given=into.resources).run(top)
 
 
 def _only(tree: list[Kustomization], fields: set[str]) -> bool:
@@ -82,19 +106,32 @@ class _Build:
     """One call of kustomize."""
 
     workspace: Workspace
-    scratch: Path
-    """The folder that stands for the root of the file system."""
+    command: list[str]
     into: Rendered
-    made: dict[Path, list[Resource]] = Factory(dict)
-    """The objects of the rendered charts, by their generated file."""
+    given: list[Resource] = Factory(list)
+    """Further objects of the top kustomization."""
+    plugins: dict[Path, list[Resource] | None] = Factory(dict)
+    """The plugins that kustomizations make, by folder; None while they are being built."""
+    scratch: Path = field(init=False)
+    """The folder that stands for the root of the file system."""
+    made: dict[Path, list[Resource]] = field(init=False, factory=dict)
+    """The objects that are in no file, such as those of charts, by their generated file."""
+    moved: dict[Path, Path] = field(init=False, factory=dict)
+    """The original of each file that has another place in the copy."""
 
-    def run(self, command: list[str], top: Kustomization) -> None:
-        before, tree = len(self.into.omitted), top.tree()
-        for each in tree:
-            self._copy(each, is_top=each is top)
-        words = [*command, "--load-restrictor", "LoadRestrictionsNone", str(self._in_copy(top.folder))]
+    def run(self, top: Kustomization, *, keeps_local: bool = False) -> list[Resource]:
+        """The objects. keeps_local: whether to include those that are marked as not meant for a cluster."""
+        self.scratch, before, tree = self.workspace.new_folder(), len(self.into.omitted), top.tree()
+        copies = {each: self._fields(each, top) for each in tree}
+        copies[top]["resources"] += self._generated(top.folder / "clusterproof-given.yaml", self.given)
+        copies[top]["buildMetadata"] = ["originAnnotations"]
+        if keeps_local:
+            copies[top]["commonAnnotations"] = {_LOCAL_CONFIG: "false"}
+        for each, fields in copies.items():  # last, so that no file of the repository can take their place
+            self._write(each.folder / NAMES[0], json.dumps(fields, ensure_ascii=False))
+        downloads = self.workspace.settings.fetch and any(each.remote for each in tree)
         try:
-            text = self.workspace.run(words, self.scratch, network=self.workspace.settings.fetch)
+            text = self.workspace.run([*self.command, str(self._in_copy(top.folder))], self.scratch, network=downloads)
         except NotRenderedError as error:
             taken_out = self.into.omitted[before:]
             if taken_out:  # most likely a patch misses its object
@@ -102,39 +139,64 @@ class _Build:
                 raise NotRenderedError(taken_out[0].reason, taken_out[0].detail) from None
             for file in (file for each in tree for file in each.manifests):
                 self.workspace.resources(file)  # knows the line of a mistake
-            raise NotRenderedError(error.reason, _last_cause(error.detail, self.workspace)) from None
-        origins = Origins(self.workspace, top, self.made)
-        self.into.resources += map(origins.placed, parse_manifests(text, top.written.file, self.workspace.allowance))
+            raise NotRenderedError(
+                error.reason, self.workspace.secrets.masked(self._last_cause(error.detail))
+            ) from None
+        origins = Origins(self.workspace, top, self.made, self.moved)
+        return [*map(origins.placed, parse_manifests(text, top.written.file, self.workspace.allowance))]
 
     def _in_copy(self, path: Path) -> Path:
         return self.scratch / Path(os.path.normpath(path)).relative_to(path.anchor)
 
-    def _copy(self, kustomization: Kustomization, *, is_top: bool) -> None:
-        folder = self._in_copy(kustomization.folder)
-        folder.mkdir(parents=True, exist_ok=True)
-        for text, file in kustomization.files.items():
-            copy = self._in_copy(kustomization.folder / text)
-            copy.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copyfile(file, copy)
+    def _write(self, path: Path, text: str) -> None:
+        self._in_copy(path).parent.mkdir(parents=True, exist_ok=True)
+        self._in_copy(path).write_text(text, encoding="utf-8")
+
+    def _generated(self, file: Path, resources: list[Resource]) -> list[str]:
+        """Write objects to a file of the copy, and return its name; nothing if there are none."""
+        if resources:
+            self.made[file] = resources
+            self.workspace.secrets.learn(resources)
+            self._write(file, "".join(f"---\n{json.dumps(each.value(), ensure_ascii=False)}\n" for each in resources))
+        return [file.name] if resources else []
+
+    def _copied(self, kustomization: Kustomization, text: str) -> str:
+        """Copy what a path names, and return the path that it has in the copy."""
+        if text in kustomization.remote and not self.workspace.settings.fetch:  # it would change the other objects
+            raise NotRenderedError(Reason.REMOTE, text)
+        if text in kustomization.below:
+            return os.path.relpath(kustomization.below[text].folder, kustomization.folder)
+        if (file := kustomization.files.get(text)) is None:
+            return text
+        if Path(text).is_absolute() or ".." in Path(text).parts or Path(text).name in NAMES:
+            text = f"{_MOVED}/{len(self.moved)}/{Path(text).name}"
+            self.moved[kustomization.folder / text] = file
+        copy = self._in_copy(kustomization.folder / text)
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(file, copy)
+        return text
+
+    def _fields(self, kustomization: Kustomization, top: Kustomization) -> dict[str, Any]:
+        """A kustomization as the copy has it. Copies the files that it names."""
+        if kustomization.broken is not None:
+            raise kustomization.broken
+        learn_secrets(self.workspace, kustomization)
         value = kustomization.written.value()
         fields: dict[str, Any] = value if isinstance(value, dict) else {}
         for key in (*INCLUDES, *PLUGINS):
-            items = kustomization.written.items(key)
-            fields[key] = [text for item in items if (text := self._kept(kustomization, key, item))]
+            fields[key] = [each for item in kustomization.entries(key) for each in self._kept(kustomization, key, item)]
         for key in (key for key in _GENERATORS if kustomization.written.items(key)):
             fields[key] = [
                 each.value() for each in kustomization.written.items(key) if self._is_generated(kustomization, each)
             ]
-        self._refuse_other_remotes(kustomization)
-        fields["resources"] += self._charts(kustomization)
         if not self.workspace.settings.fetch and any(map(_has_remote_parts, kustomization.tree())):
             fields["patchesStrategicMerge"], fields["patches"] = [], [*self._optional_patches(kustomization)]
             counts = map(_optional_replicas, kustomization.written.items("replicas"))
             fields["replicas"], fields["patchesJson6902"] = [], [*(fields.get("patchesJson6902") or ()), *counts]
-        fields = {k: v for k, v in fields.items() if (v != [] or k == "resources") and not k.startswith("helm")}
-        if is_top:
-            fields["buildMetadata"] = ["originAnnotations"]
-        (folder / NAMES[0]).write_text(json.dumps(fields, ensure_ascii=False), encoding="utf-8")
+        fields = {k: v for k, v in fields.items() if (v != [] or k == "resources") and not k.lower().startswith("helm")}
+        fields = with_paths(fields, partial(self._copied, kustomization))
+        fields["resources"] += self._charts(kustomization, top)
+        return fields
 
     def _is_generated(self, kustomization: Kustomization, generator: Resource) -> bool:
         """Whether to generate a ConfigMap or Secret: if its files are there, or if it changes another one.
@@ -163,22 +225,55 @@ class _Build:
                     target = {"kind": patch.kind, "name": patch.name, "namespace": patch.namespace}
                     yield {"patch": json.dumps(patch.value(), ensure_ascii=False), "target": target}
 
-    def _kept(self, kustomization: Kustomization, key: str, item: Resource) -> str:
-        """The path of an included item in the copy; empty if the item is removed."""
+    def _kept(self, kustomization: Kustomization, key: str, item: Resource) -> list[str]:
+        """What stands for an included item in the copy."""
         text = item.text()
-        if text in kustomization.below:
-            return os.path.relpath(kustomization.below[text].folder, kustomization.folder)
-        if text in kustomization.remote and not self.workspace.settings.fetch:
-            if key not in INCLUDES[:2]:  # it would change the other objects
-                raise NotRenderedError(Reason.REMOTE, text)
+        if text in kustomization.remote:
+            if self.workspace.settings.fetch or key not in INCLUDES[:2]:
+                return [text]
             omission = Omission(kind="base", name=text, reason=Reason.REMOTE, detail=text, source=item.source)
             self.into.omitted.append(omission)
-            return ""
-        for plugin in kustomization.documents_in(item, self.workspace) if key in PLUGINS else ():
-            if plugin.kind and plugin.text("apiVersion") != "builtin":
+            return []
+        if key in PLUGINS and text:
+            return [*self._inline_plugins(kustomization, key, item)]
+        if text and text not in kustomization.files and text not in kustomization.below:
+            raise self._missing(kustomization, item)
+        return [text] if text else []
+
+    def _missing(self, kustomization: Kustomization, item: Resource) -> NotRenderedError:
+        path = self.workspace.shown(Path(os.path.normpath(kustomization.folder / item.text())))
+        return NotRenderedError(Reason.FAILED, f"{item.source}: there is no file or kustomization {path}")
+
+    def _inline_plugins(self, kustomization: Kustomization, key: str, item: Resource) -> Iterator[str]:
+        """The built-in plugins of an item, as text. So kustomize gets no plugin whose paths have not been checked."""
+        if item.text() in kustomization.below:
+            plugins = self._plugins_of(kustomization.below[item.text()])
+        elif item.text() in kustomization.files:
+            plugins = self.workspace.resources(kustomization.files[item.text()])
+        else:
+            plugins = item.embedded()
+            if not any(each.keys() for each in plugins):
+                raise self._missing(kustomization, item)
+        for plugin in (each for each in plugins if each.keys()):
+            if plugin.text("apiVersion") != "builtin":
                 self._without_plugin(key, plugin)
-                return ""
-        return text
+                continue
+            Kustomizations(self.workspace).follow_plugin(kustomization, plugin)
+            if kustomization.broken is not None:
+                raise kustomization.broken
+            if plugin.kind == "SecretGenerator":
+                learn_generator(self.workspace, kustomization, plugin)
+            yield json.dumps(with_paths(plugin.value(), partial(self._copied, kustomization)), ensure_ascii=False)
+
+    def _plugins_of(self, maker: Kustomization) -> list[Resource]:
+        """The plugins that a kustomization makes. It is built first, because its patches can change their paths."""
+        if maker.folder not in self.plugins:
+            self.plugins[maker.folder] = None
+            build = _Build(self.workspace, self.command, self.into, plugins=self.plugins)
+            self.plugins[maker.folder] = build.run(maker, keeps_local=True)
+        if (found := self.plugins[maker.folder]) is None:
+            raise NotRenderedError(Reason.FAILED, f"{maker.written.file} includes itself")
+        return found
 
     def _without_plugin(self, key: str, plugin: Resource) -> None:
         """Report a removed plugin. A validator changes nothing, and ksops only decrypts Secrets: both are ignored."""
@@ -189,54 +284,31 @@ class _Build:
             omission = Omission(kind="generator", name=name, reason=Reason.PLUGIN, source=plugin.source)
             self.into.omitted.append(evolve(omission, detail=plugin.kind))
 
-    def _refuse_other_remotes(self, kustomization: Kustomization) -> None:
-        included = {item.text() for key in INCLUDES for item in kustomization.written.items(key)}
-        for text in kustomization.remote:
-            if text not in included and not self.workspace.settings.fetch:
-                raise NotRenderedError(Reason.REMOTE, text)
-
-    def _charts(self, kustomization: Kustomization) -> list[str]:
+    def _charts(self, kustomization: Kustomization, top: Kustomization) -> list[str]:
         """Render its helmCharts, and return the names of the files with their objects."""
         names: list[str] = []
         for number, chart in enumerate(kustomization.written.items("helmCharts")):
             rendered = Rendered(Unit(CHART, chart.text("name")))
             try:
-                render_release(self.workspace, self._release(kustomization, chart), rendered)
+                render_release(
+                    self.workspace, release_of(self.workspace, kustomization, chart, top.capabilities), rendered
+                )
             except NotRenderedError as error:
                 rendered.omitted.append(error.omission(rendered.unit, chart.source))
             self.into.omitted += rendered.omitted
             self.into.errors += rendered.errors
             self.into.folders |= rendered.folders
-            if rendered.resources:
-                names.append(f"clusterproof-chart-{number}.yaml")
-                self.made[kustomization.folder / names[-1]] = rendered.resources
-                text = "\n---\n".join(json.dumps(each.value(), ensure_ascii=False) for each in rendered.resources)
-                self._in_copy(kustomization.folder / names[-1]).write_text(f"---\n{text}", encoding="utf-8")
+            self.into.warnings += rendered.warnings
+            names += self._generated(kustomization.folder / f"clusterproof-chart-{number}.yaml", rendered.resources)
         return names
 
-    def _release(self, kustomization: Kustomization, chart: Resource) -> Release:
-        """Source: https://kubectl.docs.kubernetes.io/references/kustomize/builtins/#_helmchartinflationgenerator_"""
-        name, version = chart.text("name"), chart.text("version")
-        home = kustomization.folder / (kustomization.written.text("helmGlobals", "chartHome") or "charts")
-        local = next((each for each in (home / f"{name}-{version}" / name, home / name) if each.is_dir()), None)
-
-        def in_file(text: str) -> Resource:
-            if "://" in text:
-                raise NotRenderedError(Reason.REMOTE, text)
-            return self.workspace.document(self.workspace.inside(kustomization.folder / text))
-
-        first = [in_file(chart.text("valuesFile"))] if chart.text("valuesFile") else []
-        return Release(
-            chart=self.workspace.inside(local) if local else RemoteChart(chart.text("repo"), name, version),
-            name=chart.text("releaseName") or "release-name",
-            namespace=chart.text("namespace") or kustomization.written.text("namespace"),
-            values=(
-                *first,
-                chart.part("valuesInline"),
-                *(in_file(each.text()) for each in chart.items("additionalValuesFiles")),
-            ),
-            declared=chart.source,
-        )
+    def _last_cause(self, message: str) -> str:
+        """The innermost cause of an error, with the user's paths. kustomize repeats it for each enclosing folder."""
+        program, _, said = message.partition(": ")
+        cause = said.rpartition("accumulating resources: ")[2].rpartition("': ")[2]
+        for copy, file in self.moved.items():
+            cause = cause.replace(str(copy), str(file)).replace("/".join(copy.parts[-3:]), str(file))
+        return f"{program}: {cause.replace(f'{self.workspace.root}/', '')}"
 
 
 def _has_remote_parts(kustomization: Kustomization) -> bool:
@@ -248,10 +320,3 @@ def _optional_replicas(entry: Resource) -> object:
     patch = [{"op": "add", "path": "/spec/replicas", "value": entry.value("count") or 0}]
     target = {"kind": "Deployment|ReplicaSet|ReplicationController|StatefulSet", "name": re.escape(entry.text("name"))}
     return {"patch": json.dumps(patch), "target": target}
-
-
-def _last_cause(message: str, workspace: Workspace) -> str:
-    """The innermost cause of an error, with relative paths. kustomize repeats it for each enclosing kustomization."""
-    program, _, said = message.partition(": ")
-    cause = said.rpartition("accumulating resources: ")[2].rpartition("': ")[2]
-    return f"{program}: {cause.replace(f'{workspace.root}/', '')}"

@@ -35,6 +35,8 @@ class Origins:
     top: Kustomization
     made: Mapping[Path, list[Resource]]
     """The objects of the files that exist only in the copy."""
+    moved: Mapping[Path, Path]
+    """The original of each file that has another place in the copy."""
     _chains: dict[Path, list[Chain]] = field(init=False, factory=dict)
     _patches: dict[Kustomization, list[tuple[Resource, Resource]]] = field(init=False, factory=dict)
 
@@ -53,7 +55,7 @@ class Origins:
         built = Resource(with_text(node, ORIGIN, None), self.top.written.file)
         origin = next(iter(Resource(node, "").embedded(*ORIGIN)), Resource.empty(""))
         named = Path(os.path.normpath(self.top.folder / (origin.text("path") or origin.text("configuredIn"))))
-        file = named if named in self.made else named.resolve()
+        file = named if named in self.made else self.moved.get(named) or named.resolve()
         found = None if origin.text("repo") else self._original(built, file)
         if found is None:  # it is generated, or remote
             generated = origin.text("configuredIn") and not origin.text("repo") and file.is_file()
@@ -86,7 +88,7 @@ class Origins:
                     if _selects(target, built, names):
                         yield from _patched_fields(patch)
                 names.add(name := _renamed(each, name))
-                for entry in each.written.items("replicas"):
+                for entry in each.entries("replicas"):
                     if entry.text("name") in names:
                         yield ("spec", "replicas"), entry.place(("count",))
 
@@ -95,7 +97,7 @@ class Origins:
         if kustomization not in self._patches:
             self._patches[kustomization] = found = []
             for key in ("patchesStrategicMerge", "patches", "patchesJson6902"):
-                for entry in kustomization.written.items(key):
+                for entry in kustomization.entries(key):
                     for patch in kustomization.documents_in(entry, self.workspace):
                         own = Resource.of_value({"kind": patch.kind, "name": patch.name}, patch.source)
                         found.append((entry.part("target") if entry.keys("target") else own, patch))

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.git_sources import own_names
-from clusterproof.checker.inputs.repository.helm import Release, render_release
+from clusterproof.checker.inputs.repository.helm import Release, render_release, values_in
 from clusterproof.checker.inputs.repository.units import NotRenderedError, Rendered
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.models.kubernetes.api.omissions import Reason
@@ -36,7 +36,7 @@ def render_chart(
             chart=chart,
             name=name,
             namespace=workspace.settings.namespace or (name if own_namespace else ""),
-            values=[*map(workspace.document, files)],
+            values=[each for file in files for each in values_in(workspace, file)],
             examples=[*map(workspace.document, examples)],
             declared=written.source,
         )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import tempfile
 from collections.abc import Callable, Generator, Mapping, Sequence
@@ -13,11 +14,10 @@ from attrs import Factory, evolve, field
 
 from clusterproof.checker.inputs.repository.isolation.border import Border, repository_of
 from clusterproof.checker.inputs.repository.isolation.processes import (
-    Limits,
     ProgramError,
     interrupted_by_signals,
-    run_program,
 )
+from clusterproof.checker.inputs.repository.isolation.renderers import Renderers, download
 from clusterproof.checker.inputs.repository.units import NotRenderedError
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
@@ -27,23 +27,17 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import STANDARD_INPUT, read_text
 from clusterproof.models.kubernetes.manifests.lists import flatten
 from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.secret_values import MASK, SecretValues
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
-
-LIMITS = Limits(memory_bytes=2 * 2**30)
-"""The limits for each call of helm, kustomize and git."""
 
 _INSTALL = {
     "helm": "https://helm.sh/docs/intro/install/",
     "kustomize": "https://kubectl.docs.kubernetes.io/installation/kustomize/",
     "git": "https://git-scm.com/downloads",
 }
-_NO_NETWORK = {
-    **dict.fromkeys(("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"), "http://127.0.0.1:0"),
-    **dict.fromkeys(("NO_PROXY", "no_proxy"), ""),
-    "GIT_ALLOW_PROTOCOL": "none",
-}
-"""Remote references are removed before a program runs. Should one be overlooked, its request fails."""
-_NETWORK = {"GIT_ALLOW_PROTOCOL": "https:http:ssh", "GIT_TERMINAL_PROMPT": "0"}
+
+_QUOTED_YAML = re.compile(r"(anchor(?= ')|cannot (?:unmarshal|decode) !!\w+|invalid map key:|unsupported map key) .*")
+"""The errors of Go's YAML parsers that quote their input, which may be a password."""
 
 
 @frozen(kw_only=True)
@@ -59,6 +53,8 @@ class Settings:
     """The values files for charts."""
     namespace: str = ""
     """The namespace for charts."""
+    kube_version: str = ""
+    """The version of the cluster, for charts; empty if it is unknown."""
     components: Mapping[Path, Path] = Factory(dict)
     """The components to add to kustomizations, by the folder of the kustomization."""
     progress: Callable[[str], None] = lambda _: None
@@ -77,6 +73,10 @@ class Workspace:
     root: Path = field(init=False)
     """The root of the git repository, or the folder itself outside a repository."""
     border: Border = field(init=False)
+    renderers: Renderers = field(init=False, factory=Renderers)
+    secrets: SecretValues = field(init=False, factory=SecretValues)
+    admits_bases: bool = field(init=False, default=False)
+    """Whether the folder of each base counts as inside, as it does for kustomize. For -k outside a git repository."""
     ran_programs: bool = field(init=False, default=False)
     downloads: dict[tuple[str, ...], Path] = field(init=False, factory=dict)
     _resources: dict[Path, list[Resource]] = field(init=False, factory=dict)
@@ -117,16 +117,21 @@ class Workspace:
     def resources(self, path: Path, text: str | None = None) -> list[Resource]:
         """The objects of a file. text: if it was read already. Raises ManifestError."""
         if path not in self._resources:
+            self.inside(path)
             file = self.shown(path)
             documents = parse_manifests(self.text(path) if text is None else text, file, self.allowance)
             self._resources[path] = [Resource(node, file) for each in documents for node in flatten(each, file)]
+            self.secrets.learn(self._resources[path])
         return self._resources[path]
 
-    def document(self, path: Path) -> Resource:
-        """The whole first document of a file of settings, null if it is empty. Raises ManifestError."""
+    def documents(self, path: Path) -> list[Resource]:
+        """The whole documents of a file of settings. Raises ManifestError."""
         file = self.shown(path)
-        documents = parse_documents(self.text(path), file)
-        return Resource(documents[0], file) if documents else Resource.empty(file)
+        return [Resource(each, file) for each in parse_documents(self.text(path), file)]
+
+    def document(self, path: Path) -> Resource:
+        """The first document of a file of settings, null if it is empty. Raises ManifestError."""
+        return next(iter(self.documents(path)), Resource.empty(self.shown(path)))
 
     @contextmanager
     def offline(self) -> Generator[None]:
@@ -161,11 +166,13 @@ class Workspace:
         raise NotRenderedError(Reason.NO_PROGRAM, f"{wanted} is not installed (see {_INSTALL[wanted]})")
 
     def run(self, words: Sequence[str], folder: Path, *, network: bool = False) -> str:
-        """The output of a command that runs in a scratch folder. Raises NotRenderedError if it fails."""
+        """The output of a command that runs in a scratch folder. Raises NotRenderedError if it fails.
+
+        network: whether it downloads, with the user's credentials. Otherwise it sees only the folder.
+        """
         self.ran_programs = True
-        plugins = {"HELM_PLUGINS": str(folder / "no-plugins")}
-        environment = {**os.environ, **plugins, **(_NETWORK if network else _NO_NETWORK)}
         try:
-            return run_program(words, folder, limits=LIMITS, environment=environment)
+            return download(words, folder) if network else self.renderers.run(words, folder)
         except ProgramError as error:
-            raise NotRenderedError(error.reason, error.detail.replace(str(folder), "")) from None
+            said = self.secrets.masked(_QUOTED_YAML.sub(rf"\1 {MASK}", error.detail)).replace(str(folder), "")
+            raise NotRenderedError(error.reason, said) from None

@@ -88,6 +88,7 @@ def _why(omission: Omission) -> str:
         Reason.PLUGIN: "with plugins or post-renderers",
         Reason.TOOL: "(other tools are not run)",
         Reason.GENERATOR: "whose generators need more than the repository",
+        Reason.FIELD: "with fields that are not understood",
         Reason.VARIABLE: "with variables that are not filled in",
         Reason.REFUSED: "that Kubernetes would refuse",
         Reason.NOT_GIVEN: "of which only the pods are in the files",

@@ -25,6 +25,8 @@ class Reason(Enum):
     """A tool that is not run deploys it, such as helmfile or Terraform."""
     GENERATOR = "generator"
     """An ApplicationSet has a generator that needs more than the repository."""
+    FIELD = "field not understood"
+    """An object of Flux or Argo CD has a field that may change what it deploys, and that is not applied."""
     VARIABLE = "variable"
     """It has a variable whose value is not in the repository."""
     REFUSED = "refused"
@@ -64,5 +66,6 @@ _ADVICE = {
     Reason.VALUES: "{}; give its values with --values FILE",
     Reason.PLUGIN: "needs {}, which is not run; render it yourself, and pipe the result into -f -",
     Reason.TOOL: "needs {}, which is not run; pipe what it renders into -f -, or drill the cluster with --live",
+    Reason.FIELD: "has {}, which is not applied, so other objects may be deployed; drill the cluster with --live",
     Reason.GENERATOR: "has {}, which is not evaluated; write the Applications with argocd appset generate",
 }

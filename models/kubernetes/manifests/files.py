@@ -42,28 +42,33 @@ class FoundFiles:
     """The folders of installed packages, such as node_modules."""
     unreadable: tuple[ManifestError, ...] = ()
     """An error for each folder that cannot be listed."""
+    links: tuple[Path, ...] = ()
+    """The links to folders or manifests that were not followed."""
 
 
-def files_in(folder: Path, also: Callable[[Path], object] = lambda _: False) -> FoundFiles:
+def files_in(
+    folder: Path, also: Callable[[Path], object] = lambda _: False, follows: Callable[[Path], bool] = lambda _: True
+) -> FoundFiles:
     """The files below a folder with a suffix in SUFFIXES, sorted and each once, except hidden and installed ones.
 
     Links are followed, but no folder is searched twice. Raises ManifestError if there is no file.
 
     also: says which files with other suffixes to include.
+    follows: says which links to follow.
     """
-    walk = _Walk(folder, also)
+    walk = _Walk(folder, also, follows)
     found: dict[Path, Path] = {}  # by resolved path: one file reached twice is one file
     for file in walk.files(folder, 1):
         found.setdefault(resolved(file), file)
     if not found and walk.unreadable:
         raise walk.unreadable[0]
-    if not found:
+    if not (found or walk.links):
         besides = f" besides those in {', '.join(map(str, walk.installed))}" if walk.installed else ""
         raise _unusable(folder, f"holds no file ending in {' '.join(SUFFIXES)}{besides}; name another one")
-    return FoundFiles(tuple(found.values()), tuple(walk.installed), tuple(walk.unreadable))
+    return FoundFiles(tuple(found.values()), tuple(walk.installed), tuple(walk.unreadable), tuple(walk.links))
 
 
-def _is_installed(directory: Path) -> bool:
+def is_installed(directory: Path) -> bool:
     """Whether a folder is a Python virtual environment or node_modules."""
     return directory.name == "node_modules" or (directory / "pyvenv.cfg").is_file()
 
@@ -94,6 +99,8 @@ class _Walk:
 
     top: Path
     also: Callable[[Path], object]
+    follows: Callable[[Path], bool]
+    links: list[Path] = Factory(list)
     visited: set[Path] = Factory(set)
     installed: list[Path] = Factory(list)
     unreadable: list[ManifestError] = Factory(list)
@@ -109,11 +116,14 @@ class _Walk:
         for child in self._children(directory):
             if child.name.startswith(".") and child.name not in _HIDDEN_MANIFESTS:
                 continue
-            if is_directory(child) and _is_installed(child):
+            is_wanted = child.suffix in SUFFIXES or child.name == "Kustomization"
+            if is_directory(child) and is_installed(child):
                 self.installed.append(child)
+            elif child.is_symlink() and not self.follows(child):
+                self.links += [child] if is_wanted or is_directory(child) else []
             elif is_directory(child):
                 yield from self.files(child, depth + 1)
-            elif (child.suffix in SUFFIXES or child.name == "Kustomization" or self.also(child)) and child.is_file():
+            elif (is_wanted or self.also(child)) and child.is_file():
                 yield child
 
     def _children(self, directory: Path) -> list[Path]:

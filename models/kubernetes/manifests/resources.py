@@ -192,17 +192,32 @@ def with_scalars(node: Node, change: Callable[[ScalarNode], Node]) -> Node:
 
 def with_text(node: Node, path: FieldPath, text: str | None) -> Node:
     """A node with a string at a path, whose parent has to exist. None removes the field."""
+    return _with_node(node, path, None if text is None else ScalarNode(text, text, 0))
+
+
+def _with_node(node: Node, path: FieldPath, new: Node | None) -> Node:
     name, rest = path[0], path[1:]
     if not isinstance(node, MapNode) or (rest and name not in node.entries):
         return node
     entries = dict(node.entries)
     if rest:
-        entries[name] = evolve(entries[name], node=with_text(entries[name].node, rest, text))
-    elif text is None:
+        entries[name] = evolve(entries[name], node=_with_node(entries[name].node, rest, new))
+    elif new is None:
         entries.pop(name, None)
     else:
-        entries[name] = Entry(node.line, ScalarNode(text, text, node.line))
+        entries[name] = Entry(node.line, with_lines_of(new, None, node.line))
     return evolve(node, entries=entries)
+
+
+def with_metadata(resource: Resource, metadata: Resource) -> Resource:
+    """An object with the `labels` and `annotations` of some metadata added to its own."""
+    node = resource.node
+    for section in filter(metadata.keys, ("labels", "annotations")):
+        if not resource.keys("metadata", section):
+            node = _with_node(node, ("metadata", section), MapNode({}, node.line, size=1, height=1))
+        for key in metadata.keys(section):
+            node = with_text(node, ("metadata", section, key), metadata.text(section, key))
+    return evolve(resource, node=node)
 
 
 def in_default_namespace(resource: Resource, namespace: str) -> Resource:

@@ -228,7 +228,8 @@ class _Composer:
     def _alias(self, event: Any, depth: int) -> Node:
         name = event.anchor
         if name not in self._anchors:
-            raise _RefusedError(event, f"the alias *{name} has no anchor; write &{name} before it")
+            # The name is not shown, because it may be a password that begins with a star.
+            raise _RefusedError(event, "the alias has no anchor; define one before it, or put the value in quotes")
         node = self._anchors[name]
         if node is None:
             raise _RefusedError(event, f"the alias *{name} stands inside its own anchor; write the value out")

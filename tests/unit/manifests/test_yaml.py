@@ -192,7 +192,7 @@ def test_json_is_read_like_yaml():
         ("a: [1,\n", "f.yaml:2: YAML: not valid YAML"),
         ("a: b: c\n", "f.yaml:1: YAML: not valid YAML"),
         ("a:\n\t- b\n", "f.yaml:2: YAML: not valid YAML"),
-        ("a: *b\n", "f.yaml:1: a: the alias *b has no anchor"),
+        ("a: *b\n", "f.yaml:1: a: the alias has no anchor"),
         ("a: &b [*b]\n", "f.yaml:1: a[0]: the alias *b stands inside its own anchor"),
         ("a: !!python/object/apply:os.system [ls]\n", "f.yaml:1: a: the tag"),
         ("a: !!int x\n", "f.yaml:1: a: the text does not fit its tag !!int"),

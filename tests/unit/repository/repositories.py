@@ -19,6 +19,8 @@ needs_kustomize = pytest.mark.skipif(not shutil.which("kustomize"), reason="need
 
 FLUX, HELM, SOURCE = (f"{name}.toolkit.fluxcd.io/v{n}" for name, n in (("kustomize", 1), ("helm", 2), ("source", 1)))
 ARGO = "argoproj.io/v1alpha1"
+OWN = {"kind": "GitRepository", "name": "flux-system"}
+URL = "https://git.invalid/team/shop.git"
 
 
 def workload(name: str, replicas: object = 1) -> str:
@@ -71,6 +73,23 @@ def custom(api_version: str, kind: str, name: str, **spec: Any) -> str:
     """Return an object in the namespace `apps`."""
     metadata = json.dumps({"name": name, "namespace": "apps"})
     return f"---\napiVersion: {api_version}\nkind: {kind}\nmetadata: {metadata}\nspec: {json.dumps(spec)}\n"
+
+
+def flux(name, path, **spec):
+    """Return a Kustomization of Flux for a folder of the repository."""
+    return custom(FLUX, "Kustomization", name, **{"path": path, "sourceRef": OWN, **spec})
+
+
+def argo(name, path, **source):
+    """Return an Application for a folder of the repository."""
+    return custom(
+        ARGO, "Application", name, source={"repoURL": URL, "path": path, **source}, destination={"namespace": name}
+    )
+
+
+def config_map(name, **data):
+    """Return a ConfigMap in the namespace of the other objects."""
+    return custom("v1", "ConfigMap", name).replace("spec: {}", f"data: {json.dumps(data)}")
 
 
 def write(files: dict[str, str]) -> None:

@@ -113,7 +113,7 @@ def test_no_path_climbs_out_of_the_copy():
     """A path with more `..` than there are folders is refused before kustomize runs."""
     found = read({"web/kustomization.yaml": f"configMapGenerator: [{{name: a, files: ['{'../' * 60}a.txt']}}]"})
 
-    assert "leads above the root" in found.omitted[0].detail
+    assert "is outside of the repository" in found.omitted[0].detail
 
 
 @needs_helm

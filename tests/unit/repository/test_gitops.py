@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import subprocess
 from pathlib import Path
 
@@ -11,10 +10,15 @@ from unit.repository.repositories import (
     ARGO,
     FLUX,
     HELM,
+    OWN,
     SOURCE,
+    URL,
+    argo,
     chart,
+    config_map,
     custom,
     deployed,
+    flux,
     needs_helm,
     needs_kustomize,
     omitted,
@@ -24,26 +28,6 @@ from unit.repository.repositories import (
     workload,
     write,
 )
-
-OWN = {"kind": "GitRepository", "name": "flux-system"}
-URL = "https://git.invalid/team/shop.git"
-
-
-def flux(name, path, **spec):
-    """Return a Kustomization of Flux for a folder of the repository."""
-    return custom(FLUX, "Kustomization", name, **{"path": path, "sourceRef": OWN, **spec})
-
-
-def argo(name, path, **source):
-    """Return an Application for a folder of the repository."""
-    return custom(
-        ARGO, "Application", name, source={"repoURL": URL, "path": path, **source}, destination={"namespace": name}
-    )
-
-
-def config_map(name, **data):
-    """Return a ConfigMap in the namespace of the other objects."""
-    return custom("v1", "ConfigMap", name).replace("spec: {}", f"data: {json.dumps(data)}")
 
 
 def test_flux_deploys_one_cluster():
@@ -120,12 +104,12 @@ def test_a_release_of_a_local_chart(spec, expected):
 
 @needs_helm
 def test_what_a_release_lacks_is_said():
-    """A post-renderer makes the drill incomplete, and missing values get a warning."""
-    spec = {"postRenderers": [{"kustomize": {}}], "valuesFrom": [{"kind": "Secret", "name": "gone"}]}
+    """An unknown post-renderer makes the drill incomplete, and missing values get a warning."""
+    spec = {"postRenderers": [{"script": "run"}], "valuesFrom": [{"kind": "Secret", "name": "gone"}]}
     release = custom(HELM, "HelmRelease", "a", chart={"spec": {"chart": "./charts/shop", "sourceRef": OWN}}, **spec)
     found = read({**chart("charts/shop"), "flux/a.yaml": release})
 
-    assert omitted(found) == [("HelmRelease", "a", "plugin")]
+    assert omitted(found) == [("HelmRelease", "a", "field not understood")]
     assert "a is drilled without Secret/gone" in found.warnings[0]
 
 
