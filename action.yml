@@ -11,7 +11,7 @@ inputs:
       nothing to only install clusterproof for later steps
     default: ""
   programs:
-    description: The programs to install for rendering manifests; nothing to use those on the PATH
+    description: The programs to install, of helm, kustomize and kubectl; nothing to use those on the PATH
     default: helm kustomize
   python-version:
     description: The version of Python, 3.11 or newer
@@ -34,10 +34,9 @@ runs:
         PROGRAMS: ${{ inputs.programs }}
       run: |
         home="$RUNNER_TEMP/clusterproof"
+        "$PYTHON" -I "$GITHUB_ACTION_PATH/.ci/install_programs.py" "$home/programs" "$PROGRAMS"
         "$PYTHON" -I -m venv "$home"
         "$home/bin/python" -I -m pip install --quiet --disable-pip-version-check "$GITHUB_ACTION_PATH"
-        read -r -a programs <<< "$PROGRAMS"
-        "$PYTHON" -I "$GITHUB_ACTION_PATH/.ci/install_programs.py" "$home/programs" "${programs[@]}"
         mkdir -p "$home/path"
         printf '#!/usr/bin/env bash\nPATH=%q:"$PATH" exec %q "$@"\n' "$home/programs" "$home/bin/clusterproof" \
           > "$home/path/clusterproof"

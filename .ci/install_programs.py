@@ -18,6 +18,7 @@ from urllib.request import urlopen
 
 HELM, KUSTOMIZE, KUBECTL = "v4.2.0", "v5.8.1", "v1.34.3"
 TIMEOUT_SECONDS = 120
+SYSTEMS = ("Linux", "Darwin")
 
 
 class Download(NamedTuple):
@@ -65,9 +66,14 @@ def _fetched(address: str) -> bytes:
         return response.read()
 
 
-def main(folder: str, *names: str) -> None:
-    """Install the named programs into a folder."""
+def main(folder: str, *lists: str) -> None:
+    """Install programs into a folder. lists: their names, separated by white space or commas."""
+    if platform.system() not in SYSTEMS:
+        sys.exit("The action needs a Linux or macOS runner, such as ubuntu-latest; elsewhere install with pip.")
     known = downloads(platform.system(), platform.machine())
+    names = " ".join(lists).replace(",", " ").split()
+    if unknown := [name for name in names if name not in known]:
+        sys.exit(f"programs: {unknown[0]!r} is not known; write any of {', '.join(known)}, and install others yourself")
     for name in names:
         try:
             install(known[name], Path(folder, name))

@@ -59,3 +59,18 @@ def test_only_the_published_program_is_installed(script: Any, address: str, tmp_
         script["install"](download, tmp_path / "bin" / name)
     assert (tmp_path / "bin" / name).read_bytes() == PROGRAM
     assert os.access(tmp_path / "bin" / name, os.X_OK)
+
+
+def test_the_list_of_programs(script: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Lines and commas separate names, and an unknown name or runner gets advice before anything is downloaded."""
+    installed: list[str] = []
+    monkeypatch.setitem(script["main"].__globals__, "install", lambda _, path: installed.append(path.name))
+    monkeypatch.setattr("platform.system", lambda: "Linux")
+    script["main"]("bin", "helm,kustomize\nkubectl\n")
+
+    with pytest.raises(SystemExit, match="'tanka' is not known; write any of helm, kustomize, kubectl"):
+        script["main"]("bin", "helm tanka")
+    monkeypatch.setattr("platform.system", lambda: "Windows")
+    with pytest.raises(SystemExit, match="needs a Linux or macOS runner"):
+        script["main"]("bin", "")
+    assert installed == ["helm", "kustomize", "kubectl"]
