@@ -14,6 +14,7 @@ from clusterproof.checker.drill.outcomes.cluster_drill import Sampling
 from clusterproof.checker.drill.outcomes.unsimulated import too_large, with_dead_ends
 from clusterproof.checker.drill.plan.annotations import check_annotations
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
+from clusterproof.checker.drill.plan.blocks import Doubt, blocks_in
 from clusterproof.checker.drill.plan.coverage import Coverage, coverage_of
 from clusterproof.checker.drill.plan.dependencies import drilled_dependencies, simulated_needs
 from clusterproof.checker.drill.plan.grouping import Application, applications, with_addresses
@@ -68,6 +69,7 @@ def planned_drill(request: Request) -> DrillPlan:
     labels_known = bool(request.nodes or request.cluster)
     sizes = None if request.nodes else [resource for key, resource in SIZES.items() if key in request.settings]
     dependencies = drilled_dependencies(manifests, request, applications)
+    blocks = blocks_in(manifests, backends, dependencies.edges)
     cluster = drilled_cluster(
         manifests, applications, inputs.topology, startup_seconds=startup, labels_known=labels_known, sizes=sizes
     )
@@ -76,6 +78,7 @@ def planned_drill(request: Request) -> DrillPlan:
         needs=simulated_needs(manifests, dependencies, applications),
         traffic=traffic,
         dependencies=dependencies.edges,
+        cuts=[each.cut for each in blocks if each.doubt is Doubt.NONE],
         startup_given="startup" in request.settings,
         pools=pools_of(request, inputs.topology.nodes, written, is_asked="node-replacement" in choice.events),
     )
@@ -111,6 +114,7 @@ def planned_drill(request: Request) -> DrillPlan:
             dependencies=dependencies,
             coverage=coverage,
             accepted=accepted,
+            blocks=blocks,
         ),
         written=written,
         request=request,

@@ -110,6 +110,7 @@ class Why(Enum):
     DIAGNOSED = auto()
     NEEDS_BROKEN = auto()
     PROXY_BROKEN = auto()
+    BLOCKED = auto()
     # Why there is no answer
     INTERRUPTED = auto()
     TOO_LARGE = auto()
@@ -139,6 +140,7 @@ class Why(Enum):
     ALLOW_SLOW_START = auto()
     CHANGE_LIMITS = auto()
     CORRECT_SELECTOR = auto()
+    RESTORE_ACCESS = auto()
     REPAIR_SERVICE = auto()
     INVESTIGATE = auto()
 

@@ -83,6 +83,7 @@ REASONS: Mapping[Why, str] = {
     Why.DIAGNOSED: "its pods do not answer",
     Why.NEEDS_BROKEN: "it needs {0}, which never answers ({evidence})",
     Why.PROXY_BROKEN: "its proxy {0} never answers",
+    Why.BLOCKED: "the NetworkPolicy {0} blocks the connection to {1}",
     Why.INTERRUPTED: "the drill was interrupted",
     Why.TOO_LARGE: "it has too many pods to be simulated",
     Why.OUT_OF_NAMES: "a workload needs more pods at once than the model has names for",
@@ -111,6 +112,7 @@ REASONS: Mapping[Why, str] = {
     Why.ALLOW_SLOW_START: "give its containers more time",
     Why.CHANGE_LIMITS: "change the LimitRange, or what its containers request",
     Why.CORRECT_SELECTOR: "correct its selector",
+    Why.RESTORE_ACCESS: "let it reach {0}",
     Why.REPAIR_SERVICE: "repair {0}",
     Why.INVESTIGATE: "find out why its pods do not answer",
 }

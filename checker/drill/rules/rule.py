@@ -11,6 +11,7 @@ from clusterproof.checker.drill.fixes.application_drill import Setting
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.plan.blocks import Block
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -36,6 +37,7 @@ class Facts:
     dependencies: Dependencies
     coverage: Coverage
     accepted: Sequence[Accepted] = ()
+    blocks: Sequence[Block] = ()
     events: Sequence[Event] = ()
     """The events that were played, including the conditional ones that the table leaves out."""
     rows: Mapping[str, ServiceResult] = Factory(dict)

@@ -10,8 +10,10 @@ from typing import Any
 import attrs
 from attrs import Factory
 
+from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.events import EVENTS, Release
 from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.script import Scaler, Site
 from clusterproof.checker.drill.model.scripts.workloads import released_replicas, sizes
 from clusterproof.checker.drill.model.story import Reason, Why
@@ -24,7 +26,7 @@ from clusterproof.checker.drill.simulate.calls import Calls
 from clusterproof.checker.drill.simulate.room import has_ample_room
 from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.inputs.clusters.assumed_labels import without_labels
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.inputs.clusters.dependencies.modelled import with_needs
 from clusterproof.checker.inputs.clusters.node_pools import Pools
 from clusterproof.checker.inputs.clusters.workers import workers_of
@@ -84,6 +86,7 @@ class DrilledCluster:
     """The Services that the requests to each workload need, certainly or by a guess."""
     unsimulated: Sequence[ServiceResult] = ()
     """The rows that are known without a simulation, because they have too many pods or select none."""
+    cuts: Sequence[Cut] = ()
     spare_names: int = 0
     """The further pod names for each replica, which a run gets once it has run out of them."""
 
@@ -123,9 +126,22 @@ class DrilledCluster:
         }
 
     @cached_property
+    def cut_off(self) -> Mapping[str, Cut]:
+        """A cut for each subject of which no pod can be reached, or can work."""
+        found = {}
+        for subject in all_subjects(self.applications) if self.cuts else ():
+            cuts = [each for each in self.cuts if subject.takes_requests or each.purpose is not Purpose.REQUESTS]
+            on_the_way = {each.needed: each for each in cuts if each.client == subject.name and subject.services}
+            behind = {each.client: each for each in cuts if each.client in subject.workloads}
+            if len(behind) == len(subject.workloads) or (on_the_way and len(on_the_way) == len(subject.services)):
+                found[subject.name] = next(iter((behind or on_the_way).values()))
+        return found
+
+    @cached_property
     def dead(self) -> Mapping[str, Reason]:
         """The remedy for each subject of which the manifests show that it never answers."""
         found = {row.name: Reason(Why.CORRECT_SELECTOR) for row in self.unsimulated if row.broken}
+        found |= {name: Reason(Why.RESTORE_ACCESS, (Ref.named(cut.needed),)) for name, cut in self.cut_off.items()}
         for each in all_subjects(self.applications) if self.failing_starts else ():
             if self.failing_starts.keys() >= {*each.workloads}:
                 found[each.name] = Reason(self.failing_starts[each.workloads[0]][1])

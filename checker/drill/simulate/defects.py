@@ -23,7 +23,7 @@ class Defect:
 def known_defects(cluster: DrilledCluster) -> dict[str, Defect]:
     """The defects that the manifests show, by subject."""
     failing = cluster.failing_starts
-    return {
+    return {name: Defect(True, cut.why) for name, cut in cluster.cut_off.items()} | {
         subject.name: Defect(subject.name in cluster.dead, Reason(Why.DIAGNOSED, quoted=failing[name][0]))
         for subject in (all_subjects(cluster.applications) if failing else ())
         for name in reversed(subject.workloads)

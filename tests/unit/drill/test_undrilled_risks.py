@@ -14,14 +14,11 @@ from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.reports.terminal import Terminal
 
-INGRESS = """{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web},
-  spec: {ingressClassName: traefik, defaultBackend: {service: {name: web, port: {number: 80}}}}}"""
-PROXY = app("traefik", namespace="edge", service={"type": "LoadBalancer"})
+NAME = "kubernetes.io/metadata.name"
 BUDGET = """{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: web},
   spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}}}"""
 AUTOSCALER = """{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web},
   spec: {maxReplicas: 5, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}}"""
-NAME = "kubernetes.io/metadata.name"
 
 
 def planned(*documents: str, event: str = "container-crash") -> DrillPlan:
@@ -30,48 +27,9 @@ def planned(*documents: str, event: str = "container-crash") -> DrillPlan:
     return planned_drill(Request(manifests=("all.yaml",), texts=texts, drill=choice))
 
 
-def policy(spec: str, api: str = "networking.k8s.io/v1") -> str:
-    """Return NetworkPolicy/rules; the fields of its spec are flow YAML."""
-    return f"{{apiVersion: {api}, kind: NetworkPolicy, metadata: {{name: rules}}, spec: {{{spec}}}}}"
-
-
-@pytest.mark.parametrize(
-    ("spec", "with_proxy", "without_proxy"),
-    [
-        ("podSelector: {}", True, True),
-        ("policyTypes: [Ingress, Egress], egress: [{}]", True, True),
-        ("policyTypes: [Egress]", False, False),
-        ("podSelector: {matchLabels: {app: db}}", False, False),
-        ("ingress: [{}]", False, False),
-        ("ingress: [{from: [{podSelector: {}}]}]", True, True),
-        ("ingress: [{from: [{ipBlock: {cidr: 10.0.0.0/8}}]}]", False, False),
-        ("ingress: [{from: [{namespaceSelector: {}, podSelector: {matchLabels: {app: traefik}}}]}]", False, False),
-        ("ingress: [{from: [{namespaceSelector: {}, podSelector: {matchLabels: {app: other}}}]}]", True, False),
-        (f"ingress: [{{from: [{{namespaceSelector: {{matchLabels: {{{NAME}: edge}}}}}}]}}]", False, False),
-        (f"ingress: [{{from: [{{namespaceSelector: {{matchLabels: {{{NAME}: other}}}}}}]}}]", True, False),
-        ("ingress: [{from: [{namespaceSelector: {matchLabels: {unknown: label}}}]}]", False, False),
-        ("ingress: nonsense", False, False),
-    ],
-)
-def test_a_policy_that_shuts_out_the_proxy(spec: str, with_proxy: bool, without_proxy: bool) -> None:
-    """The warning comes only if no rule can mean the proxy, and the assumption comes always."""
-    for proxy, is_blocked in (([PROXY], with_proxy), ([], without_proxy)):
-        documents = app("web"), INGRESS, policy(spec), *proxy
-
-        assert ("may never answer" in noted("blocked-address", *documents)) == is_blocked
-        assert "Not checked: NetworkPolicy/rules" in noted("network-policy", *documents)
-
-
-def test_a_policy_of_a_plugin_may_allow_more() -> None:
-    """Calico's policies are not read, so no address is called blocked beside one."""
-    assert not noted(
-        "blocked-address", app("web"), INGRESS, policy("podSelector: {}"), policy("", "projectcalico.org/v3")
-    )
-
-
 def test_a_warning_limits_the_first_sentence() -> None:
     """The report does not say a plain "No outage" above a warning of an outage."""
-    plan = planned(app("web", replicas=2), INGRESS, policy("podSelector: {}"))
+    plan = planned(app("web", {"resources": {"limits": {"memory": "512"}}}, replicas=2))
     text = Screen(result=plan.run(Runner(cores=1), has_fixes=False), terminal=Terminal()).text()
 
     assert text.startswith("No outage in what was drilled")

@@ -35,7 +35,7 @@ def needs_of_dns(dns: str, calls: Iterable[Dependency], workloads: Mapping[str, 
 
     workloads: all workloads except those that serve DNS.
     """
-    clients = {name: each for name, each in workloads.items() if dns and _uses_cluster_dns(each)}
+    clients = {name: each for name, each in workloads.items() if dns and uses_cluster_dns(each)}
     for call in calls:
         if call.service != dns and call.workload in clients:
             is_certain = call.is_certain and call.purpose is Purpose.REQUESTS
@@ -54,8 +54,8 @@ def needs_of_dns(dns: str, calls: Iterable[Dependency], workloads: Mapping[str, 
         )
 
 
-def _uses_cluster_dns(workload: WrittenObject) -> bool:
-    """Source: pkg/kubelet/network/dns (getPodDNSType)"""
+def uses_cluster_dns(workload: WrittenObject) -> bool:
+    """Whether its pods ask the DNS of the cluster. Source: pkg/kubelet/network/dns (getPodDNSType)"""
     spec = "spec" if workload.kind == "Pod" else "spec.template.spec"
     policy = workload.value(f"{spec}.dnsPolicy") or "ClusterFirst"
     return policy == "ClusterFirstWithHostNet" or (
