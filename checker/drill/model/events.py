@@ -143,7 +143,7 @@ EVENTS: tuple[Event, ...] = (
         says="a zone is lost",
         scripts=lambda site: [tuple(map(_LOSE.on, zone)) for zone in zones_of(site.nodes).values()],
         strikes="zone",
-        also_after=("rollout",),
+        also_after=("rollout", "upgrade"),
     ),
     Event(
         name="worker-lost-after-upgrade",

@@ -21,4 +21,8 @@ class Placement:
 
     source: Source
     number: int = 0
-    """The seed of a random placement. For the worst placement, 0 prefers the last nodes and 1 the first."""
+    """The seed of a random placement. For the worst placement, 0 prefers the last nodes, and others the first."""
+
+
+WITH_SIZES = Placement(Source.WORST, 2)
+"""A worst placement that keeps the sizes of the nodes, even where the others ignore them."""

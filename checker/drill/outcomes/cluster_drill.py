@@ -8,7 +8,7 @@ import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event, Kind
 from clusterproof.checker.drill.model.outcome import Origin, Outcome, ServiceResult
-from clusterproof.checker.drill.model.placement import Placement, Source
+from clusterproof.checker.drill.model.placement import WITH_SIZES, Placement, Source
 from clusterproof.checker.drill.outcomes.merging import Merging, PlacementResult
 from clusterproof.checker.drill.outcomes.player import Assignment, Player, earlier_events
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -58,6 +58,8 @@ def drill_cluster(
     player = cluster if isinstance(cluster, Player) else Player(cluster)
     drill = _Drill(player, events, sampling, runner)
     chosen, first, max_drawn = _placements(player.cluster, drill.subjects, sampling)
+    if player.ignores_sizes and not first:  # random placements have the real sizes, too
+        chosen.append(WITH_SIZES)
     drawn = [Placement(Source.RANDOM, sampling.seed * SEED_STRIDE + number) for number in range(max_drawn)]
     player.prepare(chosen[0])
     drill.play([*chosen, *drawn[:first]])

@@ -9,7 +9,7 @@ import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Origin, Outcome
-from clusterproof.checker.drill.model.placement import Placement, Source
+from clusterproof.checker.drill.model.placement import WITH_SIZES, Placement, Source
 from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.script import Script
 from clusterproof.checker.drill.model.story import EVENT, Reason, Scene, Why
@@ -22,7 +22,7 @@ from clusterproof.checker.drill.simulate.defects import defects_of, known_defect
 from clusterproof.checker.drill.simulate.strikes import Strike, strikes_of
 from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.drill.simulate.world import World, why_unanswered
-from clusterproof.checker.search.simulator.simulator import LimitError
+from clusterproof.checker.search.simulator.simulator import LimitError, OutOfIdsError
 from clusterproof.data_classes import frozen
 
 MANY_NEIGHBOURS = 8
@@ -61,16 +61,16 @@ class Player:
     def __reduce__(self) -> tuple[type[Player], tuple[DrilledCluster]]:
         return Player, (self.cluster,)
 
-    def deployed(self, placement: Placement, events: Iterable[str] = (), spare_names: int = 0) -> World:
-        """Return the deployed, quiet cluster in which these events can be played. Raises LimitError.
-
-        With many applications and ample room, the worst placements ignore how full nodes are, because any neighbour
-        could change that score.
-        """
+    @property
+    def ignores_sizes(self) -> bool:
+        """Whether the worst placements ignore how full nodes are, because one of many neighbours could change that."""
         nodes = self.cluster.topology.nodes
         is_crowded = len(self.cluster.applications) >= min(len(nodes), MANY_NEIGHBOURS)
-        is_limited = any(node.allocatable for node in nodes)
-        unlimited = is_limited and is_crowded and placement.source is Source.WORST and self.cluster.has_ample_room
+        return is_crowded and any(node.allocatable for node in nodes) and self.cluster.has_ample_room
+
+    def deployed(self, placement: Placement, events: Iterable[str] = (), spare_names: int = 0) -> World:
+        """Return the deployed, quiet cluster in which these events can be played. Raises LimitError."""
+        unlimited = self.ignores_sizes and placement.source is Source.WORST and placement != WITH_SIZES
         key = unlimited, bool(self.cluster.pools) and any(BY_NAME[name].replaces_nodes for name in events), spare_names
         if key not in self._worlds:
             cluster = attrs.evolve(self.cluster, spare_names=spare_names) if spare_names else self.cluster
@@ -85,16 +85,16 @@ class Player:
 
     def play(self, assignment: Assignment) -> PlacementResult:
         """The facts of an assignment. It is played again with more pod names if it runs out of them."""
-        for spare_names in SPARE_NAMES:
-            found = self._play(assignment, spare_names)
-            if not any(each.unknown and each.unknown.kind is Why.OUT_OF_NAMES for each in found.outcomes.values()):
-                break
-        return found
+        for spare_names in SPARE_NAMES[:-1]:
+            with suppress(OutOfIdsError):
+                return self._play(assignment, spare_names)
+        return self._play(assignment, SPARE_NAMES[-1])
 
     def _play(self, assignment: Assignment, spare_names: int) -> PlacementResult:
         try:
             world = self.deployed(assignment.placement, assignment.first, spare_names)
         except LimitError as error:
+            _raise_for_more_names(error, spare_names)
             subjects = all_subjects(self.cluster.simulated)
             keys = ((each.name, event, Fact.UNKNOWN) for each in subjects for event in assignment.wanted)
             outcomes = dict.fromkeys(keys, Outcome(unknown=why_unanswered(error)))
@@ -125,6 +125,11 @@ class Player:
             return {}
 
 
+def _raise_for_more_names(limit: LimitError | None, spare_names: int) -> None:
+    if isinstance(limit, OutOfIdsError) and spare_names != SPARE_NAMES[-1]:
+        raise limit
+
+
 Path = tuple[tuple[str, int], ...]
 
 
@@ -153,6 +158,7 @@ class _AssignmentRun:
             here = (*path, (event.name, number))
             with world.undone():
                 outcomes = RunOutcomes(world.play(event, strike.script, pod_nodes), world, left_out)
+                _raise_for_more_names(outcomes.run.limit, world.cluster.spare_names)
                 if event.name in self.assignment.wanted:
                     origin = Origin(self.assignment.placement, here, world.cluster.spare_names)
                     self._record(outcomes, strike, origin, earlier=path[-1][0] if is_again else "")

@@ -12,6 +12,7 @@ from attrs import Factory
 from clusterproof.checker.drill.model.script import Scaler
 from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
 from clusterproof.checker.drill.plan.documents import Documents
+from clusterproof.checker.drill.plan.finished_jobs import finished_jobs, selected_jobs
 from clusterproof.checker.drill.plan.leaders import failover_seconds
 from clusterproof.checker.drill.plan.load_generators import is_load_generator
 from clusterproof.checker.drill.plan.quorums import Quorum, group_of, quorum_of, shared_quorum
@@ -39,6 +40,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
 )
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table, table_of
@@ -146,7 +148,9 @@ def applications(
         groups.setdefault(component_of[full_name(workload)], ([], []))[0].append(workload)
     for by, found in chosen:
         groups[component_of[full_name(found[0])]][1].append(by)
-    cluster = _Cluster(RelatedObjects(written), Simplifier(written), remaining_quotas(written, nodes), nodes)
+    cluster = _Cluster(
+        RelatedObjects(written), Simplifier(written), remaining_quotas(written, nodes), nodes, [*finished_jobs(written)]
+    )
     once, allowed = frozenset(only_once), frozenset(twice)
     makers = {f"{kind}/{qualified(namespace, name)}": by for (kind, namespace, name), by in manifests.made.items()}
     users = Counter(name for own, _ in groups.values() for name in {each.metadata.namespace for each in own})
@@ -256,6 +260,7 @@ class _Cluster:
     simplifier: Simplifier
     quotas: RemainingQuotas
     nodes: Sequence[objects.NodeSpec]
+    finished_jobs: Sequence[Job]
 
     def application(self, workloads: Sequence[Workload], selecting: Sequence[Selecting]) -> Application:
         kept: dict[str, Any] = {
@@ -270,6 +275,7 @@ class _Cluster:
             around |= self.around.settings(workloads)
         around["persistent_volume_claims"] = self.around.claims(workloads)
         around["webhook_configurations"] = self.around.webhooks(kept["services"])
+        around["jobs"] = selected_jobs(self.finished_jobs, [*kept["pod_disruption_budgets"], *workloads])
         around["resource_quotas"] = tuple(tight_quotas(self.quotas, workloads, self.nodes))
         kept["services"] = tuple(without_idle_side_ports(each, workloads) for each in kept["services"])
         for field in FIELDS:

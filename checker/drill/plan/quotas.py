@@ -45,6 +45,15 @@ def remaining_quotas(manifests: objects.Manifests, nodes: Sequence[objects.NodeS
     return found
 
 
+def counted_namespaces(manifests: objects.Manifests, nodes: Sequence[objects.NodeSpec]) -> set[str]:
+    """The namespaces with a quota that does not hold all of their pods twice, as a rollout may need."""
+    return {
+        namespace
+        for namespace, quotas in remaining_quotas(manifests, nodes).items()
+        if any(2 * left[name] < quota.hard[name] for quota, left in quotas for name in left)
+    }
+
+
 def tight_quotas(
     quotas: RemainingQuotas, workloads: Sequence[Workload], nodes: Sequence[objects.NodeSpec]
 ) -> Iterator[ResourceQuota]:

@@ -19,7 +19,9 @@ from clusterproof.checker.drill.model.scripts.workloads import released_replicas
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.plan.failing_starts import failing_starts
 from clusterproof.checker.drill.plan.fewer_pods import with_fewer_pods
+from clusterproof.checker.drill.plan.finished_jobs import selected_jobs
 from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.quotas import counted_namespaces
 from clusterproof.checker.drill.plan.related_objects import disk_users
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.simulate.calls import Calls
@@ -43,6 +45,7 @@ from clusterproof.checker.search.cluster_simulator.simulated_cluster import Fixe
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
+from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.needs import Need
 from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
@@ -105,12 +108,27 @@ class DrilledCluster:
     @cached_property
     def simulated(self) -> tuple[Application, ...]:
         """The applications, with fewer pods where their number changes nothing."""
-        return tuple(map(with_fewer_pods, self.applications)) if self.has_ample_room else self.applications
+        if not self.has_ample_room:
+            return self.applications
+        counted = (
+            counted_namespaces(self._merged(self.applications), self.topology.nodes)
+            if self.rest.resource_quotas
+            else ()
+        )
+        return tuple(with_fewer_pods(each, counted) for each in self.applications)
 
     @cached_property
     def manifests(self) -> objects.Manifests:
         """All objects that are simulated."""
         return with_needs(self._merged(self.simulated), self.needs)
+
+    @cached_property
+    def finished_jobs(self) -> tuple[Job, ...]:
+        """The Jobs whose finished pod a budget selects. They run before everything else."""
+        jobs = {name_of(job): job for each in self.applications for job in each.manifests.jobs}
+        budgets = [budget for each in self.applications for budget in each.manifests.pod_disruption_budgets]
+        running = set(map(name_of, self.rest.jobs))
+        return selected_jobs((job for name, job in jobs.items() if name not in running), budgets if jobs else ())
 
     @cached_property
     def calls(self) -> Calls:
@@ -174,8 +192,14 @@ class DrilledCluster:
             or bool(self.background)
             or any(sum(replicas_of(each) or 2 for each in users) > 1 for users in disk_users(workloads, self.manifests))
             or any(can_refuse(webhook, services) for each in configurations for webhook in each.webhooks)
-            or any(near - {number} for number, near in enumerate(WorkloadIndex(workloads).neighbours()))
+            or bool(self.neighbours)
         )
+
+    @cached_property
+    def neighbours(self) -> set[str]:
+        """The workloads that share a host port or a required scheduling rule with another one."""
+        index = WorkloadIndex(each for application in self.applications for each in application.workloads)
+        return {full_name(index.workloads[number]) for number, near in enumerate(index.neighbours()) if near - {number}}
 
     @cached_property
     def spread_as_written(self) -> Mapping[str, Collection[str]]:
@@ -200,7 +224,7 @@ class DrilledCluster:
     def batches(self) -> tuple[list[objects.Manifests], dict[Release, objects.Manifests]]:
         """Return the batches of manifests that deploy the cluster, in order, and the releases that events may apply."""
         everything = self.manifests
-        first = objects.Manifests(resource_quotas=everything.resource_quotas)
+        first = objects.Manifests(resource_quotas=everything.resource_quotas, jobs=self.finished_jobs)
         last = objects.Manifests(webhook_configurations=everything.webhook_configurations)  # once their pods answer
         between = attrs.evolve(everything, resource_quotas=(), webhook_configurations=())
         deployed = [each for each in (first, between, last) if each != objects.Manifests()]
@@ -214,6 +238,7 @@ class DrilledCluster:
         for name in attrs.fields_dict(objects.Manifests):
             if isinstance(getattr(self.rest, name), tuple):
                 found[name] = tuple({id(each): each for part in parts for each in getattr(part, name)}.values())
+        found["jobs"] = self.rest.jobs
         found["webhook_configurations"] = _joined(found["webhook_configurations"])
         if self.rest.resource_quotas:
             found["resource_quotas"] = tuple(_raised(quota, applications) for quota in self.rest.resource_quotas)

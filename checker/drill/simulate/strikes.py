@@ -81,19 +81,21 @@ def _alone(event: Event, world: World, site: Site) -> Iterator[Script]:
 
 
 def _released_alone(world: World, release: Release) -> Sequence[int]:
-    """The documents whose rollout may do more harm alone, because the other workloads hold room or probe it.
+    """The documents whose rollout may do more harm alone, because other workloads probe it or keep it from a node.
 
     In a joint release, the bad release of another workload can also hold up one that no readiness probe would stop, by
-    taking its room or blocking its start.
+    taking its place or blocking its start.
     """
     numbers, documents, cluster = world.documents[release], world.sim.scope.documents, world.cluster
     if len(numbers) < 2:
         return ()
+    workloads = {full_name(each): each for each in cluster.site.workloads}
+    rivals = set(workloads) if cluster.competes_for_room else cluster.neighbours
     if release == "good":
-        return [n for n in numbers if cluster.competes_for_room or documents[n].workload in world.needs.probed]
-    specs = {full_name(each): template_of(each).spec for one in cluster.simulated for each in one.workloads}
-    unprobed = {name for name, spec in specs.items() if not any(each.readiness_probe for each in spec.containers)}
-    held_up = {name for name in unprobed if cluster.competes_for_room or world.needs.may_wait(name)}
+        return [n for n in numbers if documents[n].workload in rivals or documents[n].workload in world.needs.probed]
+    containers = {name: template_of(each).spec.containers for name, each in workloads.items()}
+    unprobed = {name for name, own in containers.items() if not any(each.readiness_probe for each in own)}
+    held_up = {name for name in unprobed if name in rivals or world.needs.may_wait(name)}
     return [n for n in numbers if documents[n].workload in held_up]
 
 

@@ -32,7 +32,7 @@ from clusterproof.checker.search.cluster_simulator.simulated_cluster import Simu
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.simulator.simulator import LimitError, Mark, OutOfIdsError, StepLimitError, Taken
 from clusterproof.data_classes import define, frozen
-from clusterproof.models.kubernetes.components import kubectl
+from clusterproof.models.kubernetes.components import application, kubectl
 from clusterproof.models.kubernetes.components.endpoints import Availability
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
@@ -123,7 +123,7 @@ class World:
         ranges = starmap(range, pairwise(self.sim.scope.batches[len(deployed) - 1 :]))
         self.documents: dict[Release, range] = dict(zip(releases, ranges, strict=True))
         """The positions of the documents of each release."""
-        workloads = [each for application in cluster.simulated for each in application.workloads]
+        workloads = [each for one in cluster.simulated for each in one.workloads]
         self.pods_of = {full_name(each): pods_of(self.sim.scope, each) for each in workloads}
         self.workload_of = {p: name for name, pods in self.pods_of.items() for p in pods}
         self.subjects: Mapping[str, Subject] = {each.name: each for each in all_subjects(cluster.simulated)}
@@ -168,8 +168,13 @@ class World:
         sim.arrival = together.arrival if together else None
         sim.taint_order = together.tainted if together else None
         sim.place = self._as_in_reality() if placement.source is Source.REAL else None
-        for _ in range(self._batches):
+        for batch in range(self._batches):
             self._follow(deque([EventStep(action=kubectl.apply)]), lambda _: False)
+            if batch == 0 and self.cluster.finished_jobs:  # the first batch has no other pods
+                steps = (
+                    EventStep(action=application.complete, arguments=(p,), is_optional=True) for p in self.state.pods
+                )
+                self._follow(deque(steps), lambda _: False)
         sim.place = None
         if together is not None:
             together.separates_volumes = True

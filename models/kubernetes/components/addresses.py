@@ -8,9 +8,11 @@ from clusterproof.models.kubernetes.components.endpoints import (
     Availability,
     answers,
     availability,
+    port_targets,
     sends_to_stopped_pod,
 )
 from clusterproof.models.kubernetes.components.load_balancers import is_excluded
+from clusterproof.models.kubernetes.decisions.service_ports import Target
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import AddressId, LoadBalancerId, ServiceId, TargetGroupId
 from clusterproof.models.kubernetes.state.traffic import TargetState
@@ -42,7 +44,8 @@ def _backend_availability(c: Cluster, backend: BackendScope, of_service: OfServi
     """The availability of the worst hop. A sender that chooses the pod itself does not depend on kube-proxy's rules."""
     parts = [of_service(c, backend.service)]
     if backend.group is not None and parts[0] is not Availability.NONE_ANSWERED:
-        parts = [_group_availability(c, backend.group)]
+        ports = range(max(len(c.scope.services[backend.service].ports), 1))
+        parts = [_group_availability(c, backend.group, port) for port in ports]
     if backend.load_balancer is not None:
         parts.append(_nodes_availability(c, backend.load_balancer))
     if backend.controller is not None:
@@ -50,9 +53,14 @@ def _backend_availability(c: Cluster, backend: BackendScope, of_service: OfServi
     return max(parts, key=list(Availability).index)
 
 
-def _group_availability(c: Cluster, g: TargetGroupId) -> Availability:
+def _group_availability(c: Cluster, g: TargetGroupId, port: int) -> Availability:
+    """The availability of one port of the Service. A pod that lacks the name of the port gets no requests."""
     group = c.scope.traffic.groups[g]
-    found = [(each.state, answers(c, p, group.service)) for p, each in c.target_groups[g].targets.items()]
+    found = [
+        (each.state, answers(c, p, group.service, port))
+        for p, each in c.target_groups[g].targets.items()
+        if port_targets(c, p, group.service)[port] is not Target.ABSENT
+    ]
     falls_back = group.sender.targets == "nodes" and (TargetState.TERMINATING, True) in found
     if (TargetState.HEALTHY, True) in found or falls_back:
         fails = (TargetState.HEALTHY, False) in found or sends_to_stopped_pod(c, g)

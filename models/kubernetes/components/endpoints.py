@@ -37,6 +37,11 @@ def answers(c: Cluster, p: PodId, s: ServiceId, port: int | None = None) -> bool
     return all(each is Target.ANSWERS for each in (found if port is None else found[port : port + 1]))
 
 
+def answers_what_it_gets(c: Cluster, p: PodId, s: ServiceId) -> bool:
+    """Whether a pod answers at all ports of a Service that lead to it. A port whose name it lacks does not."""
+    return listens(c, p) and Target.REFUSES not in port_targets(c, p, s)
+
+
 def listens(c: Cluster, p: PodId) -> bool:
     """Whether the application of a pod listens: its containers run, and have started up.
 
@@ -170,7 +175,7 @@ def sends_to_stopped_pod(c: Cluster, g: TargetGroupId) -> bool:
     """Whether a sender has not learnt yet that a pod has stopped or crashed."""
     group, s = c.target_groups[g], c.scope.traffic.groups[g].service
     late = (p for p, target in group.targets.items() if target.state is TargetState.NOT_READY)
-    return group.stale.armed or not all(answers(c, p, s) for p in late)
+    return group.stale.armed or not all(answers_what_it_gets(c, p, s) for p in late)
 
 
 def _fails_on_a_node(c: Cluster, s: ServiceId) -> bool:

@@ -13,8 +13,9 @@ from clusterproof import Component, Timer, require, weak
 from clusterproof.models.kubernetes.api.traffic import EXCLUDE_NODE
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
-from clusterproof.models.kubernetes.components.endpoints import answers
+from clusterproof.models.kubernetes.components.endpoints import answers_what_it_gets, port_targets
 from clusterproof.models.kubernetes.components.endpointslice_controller import wanted_condition
+from clusterproof.models.kubernetes.decisions.service_ports import Target
 from clusterproof.models.kubernetes.decisions.stop_race import listening_seconds
 from clusterproof.models.kubernetes.state import Cluster, DrainState, Pod
 from clusterproof.models.kubernetes.state.names import LoadBalancerId, NodeId, PodId, TargetGroupId
@@ -70,6 +71,8 @@ def _is_wanted(c: Cluster, g: TargetGroupId, p: PodId) -> bool:
     if pod is None or not (pod.ready or is_published or (group.gate == "yes" and _containers_are_ready(c, p, pod))):
         return False
     if (pod.deleting and not is_published) or pod.node is None or wanted_condition(c, group.service, p) is None:
+        return False
+    if all(each is Target.ABSENT for each in port_targets(c, p, group.service)):
         return False
     return not (_goes_through_nodes(c, g) and is_excluded(c, pod.node))
 
@@ -149,7 +152,7 @@ def _check_health(c: Cluster, g: TargetGroupId, p: PodId) -> None:
     group, target = c.scope.traffic.groups[g], c.target_groups[g].targets[p]
     is_healthy = target.state is TargetState.HEALTHY
     if target.node is None:
-        passes, until_dropped = answers(c, p, group.service), group.sender.health_check
+        passes, until_dropped = answers_what_it_gets(c, p, group.service), group.sender.health_check
     else:
         passes, until_dropped = c.machines[target.node].up, group.sender.delay
     seconds = until_dropped if is_healthy else group.sender.registration

@@ -1,4 +1,4 @@
-"""The workloads that a release deletes and creates anew, whatever their strategy and budget say.
+"""The hooks and sync options by which a release deletes a workload or a Job, whatever its strategy and budget say.
 
 Sources: https://helm.sh/docs/topics/charts_hooks/#hook-deletion-policies,
 https://argo-cd.readthedocs.io/en/stable/user-guide/sync-options/#force-sync
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.jobs import Job
 
 HELM_HOOK, ARGO_HOOK, SYNC_OPTIONS = "helm.sh/hook", "argocd.argoproj.io/hook", "argocd.argoproj.io/sync-options"
 _HOOKS = {
@@ -21,11 +22,19 @@ def recreated_by(workload: Workload) -> str:
     """The annotation that makes each release delete a workload; empty if there is none."""
     if isinstance(workload, objects.Rollout | objects.ReplicaSet | objects.Pod):
         return ""
-
-    def words(key: str, default: str = "") -> set[str]:
-        return {each.strip() for each in workload.metadata.annotations.get(key, default).split(",")}
-
     for key, (phases, policy) in _HOOKS.items():
-        if words(key) & phases and policy in words(f"{key}-delete-policy", policy):
+        if _words(workload, key) & phases and policy in _words(workload, f"{key}-delete-policy", policy):
             return key
-    return SYNC_OPTIONS if words(SYNC_OPTIONS) >= {"Force=true", "Replace=true"} else ""
+    return SYNC_OPTIONS if _words(workload, SYNC_OPTIONS) >= {"Force=true", "Replace=true"} else ""
+
+
+def leaves_its_pods(job: Job) -> bool:
+    """Whether a Job exists after a release that has succeeded."""
+    hooks = _words(job, HELM_HOOK) | _words(job, ARGO_HOOK)
+    policies = _words(job, f"{HELM_HOOK}-delete-policy") | _words(job, f"{ARGO_HOOK}-delete-policy")
+    runs = {"pre-install", "post-install"}.union(*(phases for phases, _ in _HOOKS.values()))
+    return not hooks or (bool(hooks & runs) and policies.isdisjoint(("hook-succeeded", "HookSucceeded")))
+
+
+def _words(found: Workload | Job, key: str, default: str = "") -> set[str]:
+    return {each.strip() for each in found.metadata.annotations.get(key, default).split(",")} - {""}

@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from clusterproof.models.kubernetes.components import kubectl
-from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
+from clusterproof.models.kubernetes.components.disruption_controller import budgets_of, covered_pods, wanted_status
 from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import changes_for_drains, one_at_a_time
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import change, listed
 from clusterproof.models.kubernetes.state import Cluster, DrainState
-from clusterproof.models.kubernetes.state.names import BudgetId, NodeId, PodId
+from clusterproof.models.kubernetes.state.names import BudgetId, JobId, NodeId, PodId
 from clusterproof.system import Diagnosis
 
 
@@ -65,6 +65,10 @@ def _blocked(c: Cluster, n: NodeId, pods: Sequence[PodId], b: BudgetId) -> Diagn
     budget, manifest = c.budgets[b], c.scope.budgets[b]
     name = f"PodDisruptionBudget/{b}"
     counts = f"healthy pods: {budget.current_healthy}, needed: {budget.desired_healthy}"
+    if wanted_status(c, b) is None:
+        owners = dict.fromkeys(each.controller for each in covered_pods(c, b) if each.controller)
+        unscaled = (each for each in owners if JobId(each) in c.scope.jobs or each.startswith("DaemonSet/"))
+        counts = f"it cannot count its pods, because it also selects those of {listed(unscaled)}"
     happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {listed(pods)} ({counts})"
     if budget.desired_healthy < budget.expected_pods:
         text = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
