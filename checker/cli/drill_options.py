@@ -15,6 +15,7 @@ examples:
   clusterproof drill -f .                                  a repository: charts, kustomizations, Flux, Argo CD
   clusterproof drill -f k8s/ --nodes nodes.yaml            your manifests, and the output of kubectl get nodes -o yaml
   clusterproof drill -f k8s/ --workers 6 --zones 3         without a file for the nodes
+  clusterproof drill --live --node worker-3                may this node be drained now?
   clusterproof drill -f k8s/ --accept "worker-lost<=60s"   for continuous integration
 
 events:
@@ -51,9 +52,16 @@ def add_drill_options(parser: argparse.ArgumentParser) -> None:
         metavar="KEY=VALUE",
         action="append",
         default=[],
-        help="such as deployment/web.startup=30s or deployment/web.replicas=3",
+        help="such as deployment/web.startup=30s, .replicas=3 or .memory=2Gi",
     )
     drill.add_argument("--event", metavar="NAME", action="append", default=[], help="only this event")
+    place = drill.add_mutually_exclusive_group()
+    place.add_argument(
+        "--node", metavar="NAME", default="", help="only drain, reboot and lose this worker, as it is now"
+    )
+    place.add_argument("--zone", metavar="NAME", default="", help="the same for the workers of this zone")
+    drill.add_argument("--healthy", action="store_true", help="drill a dump or --live as if all in it were healthy")
+    drill.add_argument("--now", metavar="DATE", default="", help="the date for certificates and ages; default: now")
     drill.add_argument(
         "--once",
         metavar="WORKLOAD",

@@ -19,11 +19,13 @@ from clusterproof.checker.drill.plan.coverage import Coverage, coverage_of
 from clusterproof.checker.drill.plan.dependencies import drilled_dependencies, simulated_needs
 from clusterproof.checker.drill.plan.grouping import Application, applications, with_addresses
 from clusterproof.checker.drill.plan.leaders import with_leaders
+from clusterproof.checker.drill.plan.present import present_of
 from clusterproof.checker.drill.plan.second_pods import ALL
 from clusterproof.checker.drill.rules.rule import Facts
 from clusterproof.checker.drill.rules.wrong_selectors import never_answering
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.building import drilled_cluster
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
@@ -40,6 +42,7 @@ from clusterproof.checker.inputs.targets.startup import DEFAULT as DEFAULT_START
 from clusterproof.checker.inputs.targets.startup import startup_seconds
 from clusterproof.checker.reports.acceptance import accepted_by
 from clusterproof.checker.stages import stage
+from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 
 EXAMPLE = "shop"
@@ -52,11 +55,10 @@ NODES = {"control_plane": "managed", "workers": "4", "zones": "2"}
 def planned_drill(request: Request) -> DrillPlan:
     """The drill for an expanded request. Raises UsageError and ManifestError, each with one line."""
     choice = request.drill or DrillChoice()
-    events = _events(request, choice.events)
-    text = request.settings.get("startup", DEFAULT_STARTUP)
-    startup = startup_seconds(text, request.place("scope", "startup") or f"--startup {text}")
+    events = _events(request, choice.events or _events_of_place(choice))
     inputs = drilled_inputs(request)
     manifests = inputs.applied[0]
+    request = attrs.evolve(request, nodes=_file_of_nodes(request, manifests))
     stage("planning")
     check_annotations(manifests)
     written, traffic = manifests.written, traffic_of(request, inputs.applied[:1], default_on=True)
@@ -66,20 +68,16 @@ def planned_drill(request: Request) -> DrillPlan:
     coverage = coverage_of(manifests, applications, inputs.folders)
     if not applications:
         raise _nothing_to_drill(coverage)
-    labels_known = bool(request.nodes or request.cluster)
-    sizes = None if request.nodes else [resource for key, resource in SIZES.items() if key in request.settings]
     dependencies = drilled_dependencies(manifests, request, applications)
     blocks = blocks_in(manifests, backends, dependencies.edges)
-    cluster = drilled_cluster(
-        manifests, applications, inputs.topology, startup_seconds=startup, labels_known=labels_known, sizes=sizes
-    )
+    cluster, setting = _cluster_and_setting(request, inputs, applications)
     cluster = attrs.evolve(
         cluster,
         needs=simulated_needs(manifests, dependencies, applications),
         traffic=traffic,
         dependencies=dependencies.edges,
         cuts=[each.cut for each in blocks if each.doubt is Doubt.NONE],
-        startup_given="startup" in request.settings,
+        startup_given=setting.startup_given,
         pools=pools_of(request, inputs.topology.nodes, written, is_asked="node-replacement" in choice.events),
     )
     events = tuple(event for event in events if choice.events or event.may_add_harm(cluster.site))
@@ -87,13 +85,6 @@ def planned_drill(request: Request) -> DrillPlan:
     wrong = with_dead_ends(never_answering(manifests, names), backends, addresses)
     large = (row for each in applications if each not in cluster.applications for row in too_large(each, names))
     cluster = attrs.evolve(cluster, unsimulated=(*wrong, *large))
-    setting = Setting(
-        topology=inputs.topology,
-        labels_known=labels_known,
-        sizes_known=sizes != [],
-        startup_seconds=startup,
-        startup_given="startup" in request.settings,
-    )
     accepted = accepted_by(request, written)
     return DrillPlan(
         are_named=bool(choice.events),
@@ -121,6 +112,34 @@ def planned_drill(request: Request) -> DrillPlan:
     )
 
 
+def _cluster_and_setting(
+    request: Request, inputs: Inputs, applications: Sequence[Application]
+) -> tuple[DrilledCluster, Setting]:
+    """The applications on their nodes, in their present state, and what the user has said about both."""
+    manifests, topology = inputs.applied[0], inputs.topology
+    text, is_given = request.settings.get("startup", DEFAULT_STARTUP), "startup" in request.settings
+    startup = startup_seconds(text, request.place("scope", "startup") or f"--startup {text}")
+    labels_known = bool(request.nodes or request.cluster)
+    sizes = None if request.nodes else [resource for key, resource in SIZES.items() if key in request.settings]
+    present = present_of(request, manifests, applications, topology, startup if is_given else 0)
+    cluster = drilled_cluster(
+        manifests,
+        applications,
+        topology,
+        startup_seconds=startup,
+        labels_known=labels_known,
+        sizes=sizes,
+        present=present,
+    )
+    return cluster, Setting(
+        topology=topology,
+        labels_known=labels_known,
+        sizes_known=sizes != [],
+        startup_seconds=startup,
+        startup_given=is_given,
+    )
+
+
 def drilled_inputs(request: Request) -> Inputs:
     """Read the manifests and nodes. Assumed nodes are numerous enough for pods that must not share one."""
     complete = _with_default_cluster(request)
@@ -128,8 +147,15 @@ def drilled_inputs(request: Request) -> Inputs:
         complete, ROLLOUTS, keep_going=True, operator_kinds=table_of(complete.drill.kinds if complete.drill else ())
     )
     inputs = attrs.evolve(inputs, applied=tuple(with_leaders(without_namesakes(each)) for each in inputs.applied))
+    if request.drill is not None and request.drill.healthy:
+        first = inputs.applied[0]
+        inputs = attrs.evolve(
+            inputs, applied=(attrs.evolve(first, status=attrs.evolve(first.status, sizes={})), *inputs.applied[1:])
+        )
     if complete.nodes or complete.cluster:
         return inputs
+    if _file_of_nodes(request, inputs.applied[0]):
+        return attrs.evolve(inputs, topology=read_topology(request, inputs.applied[0].nodes))
     wanted = dict(zip(("workers", "zones"), workers_and_zones(inputs.applied[0]), strict=True))
     size = {key: int(complete.settings[key]) for key in wanted}
     larger = {key: max(size[key], count) for key, count in wanted.items() if key not in request.settings}
@@ -137,6 +163,12 @@ def drilled_inputs(request: Request) -> Inputs:
     size["zones"] = min(size["zones"], size["workers"])
     settings = {**complete.settings, **{key: str(number) for key, number in size.items()}}
     return attrs.evolve(inputs, topology=read_topology(attrs.evolve(complete, settings=settings)))
+
+
+def _file_of_nodes(request: Request, manifests: Manifests) -> str:
+    """The file with the nodes: that of --nodes, or one among the manifests unless the request describes others."""
+    is_described = request.nodes or request.cluster or NODES.keys() & request.settings.keys()
+    return request.nodes if is_described or not manifests.nodes else manifests.nodes[0].file
 
 
 def _with_default_cluster(request: Request) -> Request:
@@ -177,9 +209,17 @@ def _nothing_to_drill(coverage: Coverage) -> UsageError:
     return UsageError("there is no workload that runs permanently, such as a Deployment, so there is nothing to drill")
 
 
+def _events_of_place(choice: DrillChoice) -> tuple[str, ...]:
+    """The events that can happen to the one node or zone that the user asks about; none without such a question."""
+    of_worker = ("upgrade", "worker-reboot", "worker-lost")
+    return (*of_worker, "zone-lost") if choice.zone else of_worker if choice.node else ()
+
+
 def _events(request: Request, names: Sequence[str]) -> tuple[Event, ...]:
     known = {event.name: event for event in EVENTS}
     for name in names:
         if name not in known:
             raise unknown("event", name, known, request.place("drill", "events") or "--event")
+        if request.drill and (place := _events_of_place(request.drill)) and name not in (*place, "node-replacement"):
+            raise UsageError(f"--event {name}: it does not happen to one node or zone; write {' or '.join(place)}")
     return tuple(event for event in EVENTS if event.name in names) if names else EVENTS

@@ -18,6 +18,7 @@ from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Sampling, drill_cluster, with_scenes
 from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
@@ -90,7 +91,7 @@ class DrillPlan:
 
         def result(results: Sequence[ApplicationResult]) -> DrillResult:
             whole = attrs.evolve(plan.result(results, found, runner), played=self.events, with_all_cells=with_all_cells)
-            return self._with_notes(whole)
+            return self._with_notes(whole, found.evictions)
 
         if not has_fixes:
             return result(self._without_fixes(rows))
@@ -99,10 +100,10 @@ class DrillPlan:
         tried = with_fixes(player, rows, plan.events, self.sampling, runner)
         return result(confirmed(self.cluster, tried, plan.events, self.sampling, runner))
 
-    def _with_notes(self, result: DrillResult) -> DrillResult:
+    def _with_notes(self, result: DrillResult, evictions: Sequence[Eviction]) -> DrillResult:
         """Apply the rules to a result, and mark the notes that the user accepts."""
         rows = result.with_all_cells or {row.name: row for row in (*result.entry_points, *result.rows)}
-        notes = notes_of(attrs.evolve(self.facts, events=self.events, rows=rows))
+        notes = notes_of(attrs.evolve(self.facts, events=self.events, rows=rows, evictions=evictions))
         found = [*zip(notes, with_accepted(map(note_answer, notes), self.accepted), strict=True)]
         return attrs.evolve(
             result,

@@ -13,6 +13,7 @@ from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.components import autoscaler_controller, faults, kubelet, lost_disks
 from clusterproof.models.kubernetes.components.user_commands import STEPS
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.models.kubernetes.state.names import WorkloadId
 from clusterproof.models.kubernetes.state.scope import SchedulerChoice
 from clusterproof.system import Timing
 
@@ -67,6 +68,8 @@ class Scope:
     """How long after their start containers listen, unless their PodSpec says otherwise; 0: once they are ready."""
     traffic: Traffic | None = None
     """The addresses, and how late proxies and load balancers learn of changes; None: they learn at once."""
+    failing_workloads: tuple[WorkloadId, ...] = ()
+    """The workloads whose pods a simulation may let fail, as they do in a real cluster."""
     as_in_first_release: bool = False
     """Whether the check uses the initial states of the first release, so that its traces can be replayed."""
     reductions: bool = True
@@ -97,12 +100,16 @@ class Scope:
             "back_off_grows": self._back_off_grows(),
             "probes_may_fail": faults["fail-probe"].budget != 0,
             "images_may_fail": any(faults[name].budget != 0 for name in ("stop-registry", "break-images")),
+            "memory_may_run_out": faults["exhaust-memory"].budget != 0,
+            "failing_workloads": self.failing_workloads,
             "disks_may_be_lost": faults["lose-disk"].budget != 0,
         }
 
     def _back_off_grows(self) -> bool:
         """Whether faults may make a container exit more than once."""
-        budgets = [self.fault_budgets()[name].budget for name in ("crash-container", "fail-probe")]
+        budgets = [
+            self.fault_budgets()[name].budget for name in ("crash-container", "exceed-memory-limit", "fail-probe")
+        ]
         return unbounded in budgets or sum(budgets) > 1
 
     def action_budgets(self, *, apply_is_under_way: bool, has_needs: bool = False) -> dict[Action[...], Budget]:

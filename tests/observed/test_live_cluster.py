@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 from observed.control_plane import GUEST, ControlPlane
@@ -12,6 +13,7 @@ from observed.control_plane import GUEST, ControlPlane
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.targets.live import LIVE, LIVE_NODES, read_cluster
 from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.manifests.stored import STATUS_ONLY
 
 pytestmark = pytest.mark.slow
 
@@ -143,6 +145,10 @@ def drill(capsys: pytest.CaptureFixture[str], *words: str) -> tuple[int, str]:
     return code, " ".join("".join(capsys.readouterr()).split())
 
 
+def _is_read(item: dict[str, Any]) -> bool:
+    return "namespace" in item["metadata"] and STATUS_ONLY not in item["metadata"].get("annotations", {})
+
+
 def test_routes_and_operators_are_read(api_server: ControlPlane, log_in: LogIn) -> None:
     """Each pod is described once, owners of other pods are named, and no secret value is kept."""
     log_in(api_server.kubeconfig)
@@ -150,7 +156,7 @@ def test_routes_and_operators_are_read(api_server: ControlPlane, log_in: LogIn) 
     read = read_cluster(LIVE, TEAM, with_nodes=True)
 
     items = json.loads(read.texts[LIVE])["items"]
-    assert {f"{each['kind']}/{each['metadata']['name']}" for each in items if "namespace" in each["metadata"]} == {
+    assert {f"{each['kind']}/{each['metadata']['name']}" for each in items if _is_read(each)} == {
         *(f"{kind}/web" for kind in ("Deployment", "Service", "ConfigMap", "Ingress")),
         *(f"{kind}/web" for kind in ("Route", "HTTPRoute", "VirtualService")),
         *("Prometheus/idle", "StatefulSet/prometheus-main", "Rollout/canary"),

@@ -106,8 +106,9 @@ def _drilled(plan: DrillPlan, options: argparse.Namespace, workers: int, progres
     try:
         with machines_at(ray_address_of(options, is_cluster=True), progress.say) as machines:
             runner = Runner(cores=workers, machines=machines, progress=progress.tasks)
+            has_fixes = not (options.node or options.zone) or bool(options.write_fixes)
             preview = show_table if progress.stream.isatty() else None
-            return plan.run(runner, has_scenes=options.html is not None, before_fixes=preview)
+            return plan.run(runner, has_scenes=options.html is not None, has_fixes=has_fixes, before_fixes=preview)
     finally:
         if before is not None:
             signal.signal(signal.SIGTERM, before)
@@ -131,6 +132,10 @@ def _request(options: argparse.Namespace) -> Request:
         once=tuple(options.once),
         twice=tuple(options.twice),
         kinds=tuple(options.kinds),
+        healthy=options.healthy,
+        now=options.now,
+        node=options.node,
+        zone=options.zone,
         seed=_number(options.seed, "--seed", MAX_SEED),
         placements=_number(options.placements, "--placements", MAX_PLACEMENTS),
     )

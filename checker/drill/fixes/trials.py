@@ -227,7 +227,9 @@ class _SmallCluster:
             return self._drilled(application, events)
         shape = shape_of(application, (*_SIZES, *_UNUSED))
         namespaces = tuple(each.metadata.namespace for each in application.workloads if application.is_webhook)
-        key = shape, namespaces, tuple(each.name for each in events)
+        real = [self._around.present.workloads.get(full_name(each)) for each in application.workloads]
+        state = [each and (each.missing, each.cannot_start, each.startup_seconds) for each in real]
+        key = shape, namespaces, repr(state), tuple(each.name for each in events)
         if key in self._known:
             like, rows = self._known[key]
             return Renaming(like, application).rows(rows)
@@ -246,7 +248,7 @@ class _SmallCluster:
         )
         if self._known is not None:
             topology = with_unlimited_room(fewer_nodes(small.manifests, small.topology), small.manifests)
-            small = attrs.evolve(small, topology=topology, running_on={})
+            small = attrs.evolve(small, topology=topology, present=small.present.without_nodes())
         return Player(small)
 
 

@@ -141,7 +141,7 @@ EVENTS: tuple[Event, ...] = (
         kind=Kind.ZONE_LOSS,
         heading=("zone", "lost"),
         says="a zone is lost",
-        scripts=lambda site: [tuple(map(_LOSE.on, zone)) for zone in zones_of(site.nodes).values()],
+        scripts=lambda site: [tuple(map(_LOSE.on, z)) for z in map(site.struck, zones_of(site.nodes).values()) if z],
         strikes="zone",
         also_after=("rollout", "upgrade"),
     ),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 
 import attrs
 from attrs import Factory
@@ -14,7 +14,7 @@ from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.models.kubernetes.state.names import NodeId, PodId
 
 
 @frozen(kw_only=True)
@@ -71,6 +71,8 @@ class Scaler:
     """The maximum. It equals the minimum if the scaler never removes pods."""
     may_grow: bool
     """Whether it allows more than one pod."""
+    size: int = 0
+    """The replicas that a dump shows; 0 without one."""
     reset_to: int | None = None
     """The replicas in the manifest of the workload, which each release sets again; None if there are none."""
 
@@ -88,6 +90,15 @@ class Site:
     """Whether pods may wait for each other to be created, to start or to become ready."""
     pods: Mapping[str, Sequence[PodId]] = Factory(dict)
     """The pods that each workload has now; empty before the cluster is deployed."""
+
+    dead_nodes: frozenset[str] = frozenset()
+    """The nodes that are down before any event."""
+    only_nodes: frozenset[str] = frozenset()
+    """The nodes to which the user limits the events; empty for all."""
+
+    def struck(self, nodes: Iterable[NodeId]) -> list[NodeId]:
+        """Those of some nodes that an event may strike."""
+        return [n for n in nodes if n not in self.dead_nodes and (n in self.only_nodes or not self.only_nodes)]
 
     @property
     def deployments(self) -> list[objects.Deployment]:

@@ -46,6 +46,7 @@ class Happening(Enum):
     # The reactions of the cluster
     NODE_NOTICED = auto()
     POD_EVICTED = auto()
+    POD_OUT_OF_MEMORY = auto()
     POD_PREEMPTS = auto()
     POD_DELETED = auto()
     POD_STOPPED = auto()
@@ -106,6 +107,7 @@ class Why(Enum):
     NO_NODE = auto()
     POD_REFUSED = auto()
     NOT_MOUNTED = auto()
+    FAILING_NOW = auto()
     # Why a subject does not work before any event
     DIAGNOSED = auto()
     NEEDS_BROKEN = auto()
@@ -142,6 +144,7 @@ class Why(Enum):
     CORRECT_SELECTOR = auto()
     RESTORE_ACCESS = auto()
     REPAIR_SERVICE = auto()
+    REPAIR_PODS = auto()
     INVESTIGATE = auto()
 
 

@@ -9,6 +9,7 @@ import attrs
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event, Kind
 from clusterproof.checker.drill.model.outcome import Origin, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import WITH_SIZES, Placement, Source
+from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.outcomes.merging import Merging, PlacementResult
 from clusterproof.checker.drill.outcomes.player import Assignment, Player, earlier_events
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -49,6 +50,7 @@ class ClusterResult:
     rows: Mapping[str, ServiceResult]
     drawn: int = 0
     """The number of random placements that were tried."""
+    evictions: Sequence[Eviction] = ()
 
 
 def drill_cluster(
@@ -72,7 +74,8 @@ def drill_cluster(
         drill.play(drawn[first:])
         rows = drill.rows()
     count = sum(each.source is Source.RANDOM for each in drill.found)
-    return ClusterResult(rows=rows, drawn=count)
+    evictions = [each for result in drill.found.values() for each in result.evictions]
+    return ClusterResult(rows=rows, drawn=count, evictions=evictions)
 
 
 def _placements(
@@ -81,7 +84,9 @@ def _placements(
     """Return the placements that are not random, the first number of random ones, and their maximum number."""
     varies = cluster.is_coupled or any(each.pods not in (1, None) for each in subjects)
     affordable = _affordable(cluster) if varies else 0
-    chosen = [*([Placement(Source.REAL)] if cluster.running_on else []), Placement(Source.WORST)]
+    if cluster.present.has_placement and cluster.present.only_nodes:
+        return [Placement(Source.REAL)], 0, 0
+    chosen = [*([Placement(Source.REAL)] if cluster.present.has_placement else []), Placement(Source.WORST)]
     if cluster.is_coupled or (sampling.reverses and affordable):
         chosen.append(Placement(Source.WORST, 1))
     if sampling.placements is not None:

@@ -9,6 +9,7 @@ from attrs import Factory
 
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
+from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.excuses import with_excuses
@@ -39,11 +40,13 @@ class PlacementResult:
     """The outages that did not need several pods in one place."""
     at_once: set[tuple[Key, Grade]] = Factory(set)
     """The outages without an earlier event."""
+    evictions: list[Eviction] = Factory(list)
 
     def add(self, other: PlacementResult) -> None:
         """Merge in the facts of other events in the same placement."""
         self.defects = {**self.defects, **other.defects}
         self.events |= other.events
+        self.evictions += other.evictions
         self.unavoidable |= other.unavoidable
         self.at_once |= other.at_once
         for key, outcome in other.outcomes.items():
@@ -108,7 +111,7 @@ class Merging:
     def _cells(self, name: str, fact: Fact, called: Collection[str]) -> dict[str, Outcome]:
         """A placement in which pods of the subject, or of what it calls, do not run counts only if none is better.
 
-        It is reported as a defect, and users make sure that their pods run.
+        It is reported as a defect, and users make sure that their pods run. The real placement always counts.
         """
 
         def defects(result: PlacementResult) -> tuple[int, int]:
@@ -118,7 +121,7 @@ class Merging:
             return own, sum(others)
 
         fewest = min(map(defects, self.found), default=None)
-        used = [each for each in self.found if defects(each) == fewest]
+        used = [each for each in self.found if defects(each) == fewest or each.placement.source is Source.REAL]
         is_unknown = any(row.name in called and not row.broken for row in self.cluster.unsimulated)
         unknown = Reason(Why.TOO_LARGE) if is_unknown else None
         cells = {event: self._cell(name, event, fact, used, unknown) for event in self.events}
@@ -147,7 +150,7 @@ class Merging:
         """Whether a subject is down in the real placement or, without one, in a placement that no other dominates."""
         real = [each for each in self.found if each.placement.source is Source.REAL]
         down = [each for each in real or self.found if name in each.defects and each.defects[name].is_down]
-        return any(not any(other.defects.keys() < each.defects.keys() for other in self.found) for each in down)
+        return any(not any(other.defects.keys() < each.defects.keys() for other in real or self.found) for each in down)
 
     def _broken_call(self, name: str) -> Reason | None:
         for other, call in self.cluster.calls.certain(name, Share.ALL).items():

@@ -19,6 +19,7 @@ from clusterproof.checker.drill.outcomes.scenes import scenes_of
 from clusterproof.checker.drill.outcomes.story import story_of
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.defects import defects_of, known_defects
+from clusterproof.checker.drill.simulate.present import evictions_in
 from clusterproof.checker.drill.simulate.strikes import Strike, strikes_of
 from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.drill.simulate.world import World, why_unanswered
@@ -160,6 +161,7 @@ class _AssignmentRun:
                 outcomes = RunOutcomes(world.play(event, strike.script, pod_nodes), world, left_out)
                 _raise_for_more_names(outcomes.run.limit, world.cluster.spare_names)
                 if event.name in self.assignment.wanted:
+                    self.found.evictions += evictions_in(outcomes.run.history, event.name, world.workload_of)
                     origin = Origin(self.assignment.placement, here, world.cluster.spare_names)
                     self._record(outcomes, strike, origin, earlier=path[-1][0] if is_again else "")
                 if not strike.is_part:

@@ -28,6 +28,7 @@ _READY = ("application.listen", "kubelet.become_ready")
 _REACTIONS: Mapping[str, Happening] = {
     _NOTICED: Happening.NODE_NOTICED,
     _EVICTED: Happening.POD_EVICTED,
+    "eviction-manager.evict_pod": Happening.POD_OUT_OF_MEMORY,
     _PREEMPTED: Happening.POD_PREEMPTS,
     _KILLED: Happening.CONTAINER_KILLED,
     "dependency.go_away": Happening.NEED_GOES,

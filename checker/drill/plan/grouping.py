@@ -224,7 +224,7 @@ def _groups(index: WorkloadIndex, selected_together: Iterable[Sequence[Workload]
 
 
 def with_min_replicas(manifests: objects.Manifests, scaled: Mapping[str, Scaler]) -> objects.Manifests:
-    """Set each scaled workload to the minimum of its scaler, but to at least one pod if a Service selects it."""
+    """Set each scaled workload to its present size, or else to its minimum; to at least one pod behind a Service."""
     services = services_by_workload(manifests)
 
     def sized(workload: Any) -> Any:
@@ -234,7 +234,7 @@ def with_min_replicas(manifests: objects.Manifests, scaled: Mapping[str, Scaler]
         ):
             return workload  # an autoscaler leaves a workload alone that was scaled to zero by hand
         needed = int(bool(services[full_name(workload)]))
-        return attrs.evolve(workload, replicas=max(scaler.min_replicas, needed))
+        return attrs.evolve(workload, replicas=max(scaler.min_replicas, scaler.size, needed))
 
     smaller: dict[str, Any] = {field: tuple(map(sized, getattr(manifests, field))) for field in FIELDS}
     return attrs.evolve(manifests, autoscalers=(), **smaller)

@@ -65,8 +65,9 @@ def scalers(manifests: objects.Manifests) -> dict[str, Scaler]:
                 max_replicas=most if isinstance(most, int) else MAX_PODS,
                 may_grow=most not in (0, 1),
             )
+    sizes = {f"{kind}/{qualified(space, name)}": size for (kind, space, name), size in manifests.status.sizes.items()}
     return {
-        name: attrs.evolve(each, reset_to=written_replicas.get(name))
+        name: attrs.evolve(each, size=sizes.get(name, 0), reset_to=written_replicas.get(name))
         for name, each in found.items()
         if name.partition("/")[0] not in _NOT_SCALABLE
     }

@@ -6,6 +6,8 @@
 | `{key}` | a value of `Note.data`; a tuple gives its first items and the number of the others |
 | `{0:kind}` | the name with its kind, such as `Service/web` |
 | `{key:duration}` | seconds, such as `2m10` |
+| `{key:age}`, `{key:date}`, `{key:bytes}` | seconds, such as `3d`; a time, such as `2026-01-31`; `512Mi` |
+| `{key:event}` | the name of an event, as a clause after "when" |
 | `{key:#pod}` | a number with its noun, such as `2 pods` |
 | `{0:is|are}` | the first word for one item or the number 1, else the second |
 | `[[, and {key}]]` | nothing if one of its fields is empty or missing |
@@ -14,14 +16,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from math import inf
 from typing import Any
 
+from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.report.table import some_names
-from clusterproof.checker.drill.report.words import duration
+from clusterproof.checker.drill.report.words import age, amount, date, duration
 from clusterproof.checker.drill.rules.rule import Wording
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.render.escape import printable
@@ -31,6 +34,7 @@ from clusterproof.checker.reports.words import counted
 
 _FIELD = re.compile(r"\{(\w+)(?::([^{}]*))?\}")
 _OPTIONAL = re.compile(r"\[\[(.*?)\]\]")
+_FORMS: Mapping[str, Callable[[Any], str]] = {"duration": duration, "age": age, "date": date, "bytes": amount}
 _STATES: Mapping[Severity, State] = {
     Severity.ERROR: "finding",
     Severity.MISTAKE: "warning",
@@ -99,8 +103,10 @@ def _shown(value: Any, form: str) -> str:
         return some_names([*dict.fromkeys(_shown(each, form) for each in value)])
     if isinstance(value, Ref):
         return f"{value.kind}/{value.name}" if form == "kind" and value.kind != ADDRESS else value.name
-    if form == "duration":
-        return duration(value)
+    if form == "event":
+        return BY_NAME[value].says
+    if form in _FORMS:
+        return _FORMS[form](value)
     return counted(value, form[1:]) if form.startswith("#") else str(value)
 
 

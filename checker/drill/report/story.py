@@ -34,6 +34,7 @@ CLAUSES: Mapping[Happening, str] = {
     Happening.POD_FORCED: "the drain has waited too long and deletes its pod",
     Happening.NODE_NOTICED: "the cluster notices that {0} is gone",
     Happening.POD_EVICTED: "its pod is evicted",
+    Happening.POD_OUT_OF_MEMORY: "its worker runs out of memory and evicts its pod",
     Happening.POD_PREEMPTS: "{0} has a higher priority and preempts it",
     Happening.POD_DELETED: "its pod is deleted",
     Happening.POD_STOPPED: "an old pod is stopped",
@@ -80,6 +81,7 @@ REASONS: Mapping[Why, str] = {
     Why.NO_NODE: "a new pod fits no node",
     Why.POD_REFUSED: "the API server refuses a new pod",
     Why.NOT_MOUNTED: "a new pod cannot mount its volume",
+    Why.FAILING_NOW: "the cluster has pods of it that do not become ready",
     Why.DIAGNOSED: "its pods do not answer",
     Why.NEEDS_BROKEN: "it needs {0}, which never answers ({evidence})",
     Why.PROXY_BROKEN: "its proxy {0} never answers",
@@ -114,6 +116,7 @@ REASONS: Mapping[Why, str] = {
     Why.CORRECT_SELECTOR: "correct its selector",
     Why.RESTORE_ACCESS: "let it reach {0}",
     Why.REPAIR_SERVICE: "repair {0}",
+    Why.REPAIR_PODS: "repair what keeps its pods from starting now",
     Why.INVESTIGATE: "find out why its pods do not answer",
 }
 _WITH_QUOTE: Mapping[Why, str] = {

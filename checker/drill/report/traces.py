@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -20,7 +21,7 @@ from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.world import why_unanswered
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import TraceFileError, write_trace
@@ -31,6 +32,7 @@ from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.replay.whole_run import Run
 from clusterproof.checker.search.simulator import LimitError
 
+PRESENT = "present"
 MAX_SIZE = 60
 """Pods times nodes. A trace has whole states, which grow with this product."""
 
@@ -59,14 +61,17 @@ def write_traces(plan: DrillPlan, result: DrillResult, directory: Path) -> Itera
         events.append(origin.path[-1][0])
         path = directory / f"{events[-1]}-{events.count(events[-1])}.itf.json"
         trace, _ = _traced(player, origin)
-        fields = {**trace.run, "request": request}
+        fields = {**trace.run, "request": request, PRESENT: _choice_to_json(plan)}
         write_trace(as_file(attrs.evolve(trace, run=fields), directory), path)
         yield printable(f"wrote {path}: {some_names(who)}")
 
 
 def played_again(recorded: Trace, request: Request) -> tuple[Trace, Run]:
     """Play a recorded drill on the current manifests; return its trace and states. Raises ReplayError if it differs."""
-    origin, plan = _from_json(recorded.run[DRILL]), planned_drill(expanded(request))
+    origin, plan = (
+        _from_json(recorded.run[DRILL]),
+        planned_drill(expanded(_as_then(request, recorded.run.get(PRESENT)))),
+    )
     refuse_large(plan.cluster)
     try:
         trace, run = _traced(Player(plan.cluster), origin)
@@ -89,6 +94,24 @@ def _traced(player: Player, origin: Origin) -> tuple[Trace, Run]:
     trace = build_run(compiled, path, is_replayed=False)
     says = f"when {BY_NAME[origin.path[-1][0]].says}"
     return attrs.evolve(trace, says=says, run={**trace.run, DRILL: _to_json(origin)}), run
+
+
+def _choice_to_json(plan: DrillPlan) -> dict[str, object]:
+    """The options that decide from which state of a dump a run starts."""
+    choice, present = plan.facts.request.drill or DrillChoice(), plan.cluster.present
+    now = datetime.fromtimestamp(present.taken, UTC).isoformat() if present.status.pods else ""
+    return {"healthy": choice.healthy, "now": now, "node": choice.node, "zone": choice.zone}
+
+
+def _as_then(request: Request, choice: Any) -> Request:
+    """The request with these options. Without them, the trace is of a release that read no status and no Nodes."""
+    if not isinstance(choice, Mapping):
+        assumed = {} if request.nodes or request.cluster else {"control_plane": "managed"}
+        return attrs.evolve(request, drill=DrillChoice(healthy=True), settings={**assumed, **request.settings})
+    now, node, zone = (str(choice.get(name, "")) for name in ("now", "node", "zone"))
+    return attrs.evolve(
+        request, drill=DrillChoice(healthy=choice.get("healthy") is True, now=now, node=node, zone=zone)
+    )
 
 
 def _to_json(origin: Origin) -> dict[str, object]:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from math import inf
+from datetime import UTC, datetime, timedelta
+from math import ceil, inf
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome
@@ -21,6 +22,31 @@ def duration(seconds: float) -> str:
         return f"{whole}s"
     large, small, unit = (whole // 3600, whole % 3600 // 60, "h") if whole >= 3600 else (whole // 60, whole % 60, "m")
     return f"{large}{unit}{small:02d}" if small else f"{large}{unit}"
+
+
+def age(seconds: int) -> str:
+    """Format seconds in their largest unit, as kubectl does.
+
+    >>> age(100), age(7300), age(200_000)
+    ('100s', '2h', '2d')
+    """
+    units = ((86_400, "d"), (3600, "h"), (60, "m"))
+    return next((f"{seconds // size}{unit}" for size, unit in units if seconds >= 2 * size), f"{seconds}s")
+
+
+def date(time: int) -> str:
+    """Format seconds since 1970 as a day in UTC."""
+    return (datetime.fromtimestamp(0, UTC) + timedelta(seconds=time)).date().isoformat()
+
+
+def amount(size: int) -> str:
+    """Format bytes as a manifest would have them, to the next Mi.
+
+    >>> amount(0), amount(2**31), amount(1_600_000_000)
+    ('0', '2Gi', '1526Mi')
+    """
+    mebibytes = ceil(size / 2**20)
+    return f"{mebibytes}Mi" if mebibytes % 1024 else f"{mebibytes // 1024}Gi" if size else "0"
 
 
 def length(outcome: Outcome) -> str:

@@ -9,7 +9,6 @@ from clusterproof.checker.drill.model.notes import Basis, Note, Severity
 from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.rules.pods_left import max_left
 from clusterproof.checker.drill.rules.rule import Facts, rule
-from clusterproof.checker.drill.simulate.building import running_on
 from clusterproof.checker.inputs.clusters.room import shortage
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.checker.inputs.clusters.workloads import (
@@ -35,10 +34,10 @@ from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread imp
 )
 def together_now(facts: Facts) -> Iterator[Note]:
     """As a dump or the live cluster shows them."""
-    running = running_on(facts.manifests)
+    real = facts.cluster.present.workloads
     zone_of = {str(node): zone for zone, workers in zones_of(facts.nodes).items() for node in workers}
     for row in facts.services:
-        on = [node for name in row.workloads for node in running.get(name, ())]
+        on = [node for name in row.workloads if name in real for node in real[name].nodes]
         for case, places in (("node", set(on)), ("zone", {zone_of.get(node, "") for node in on})):
             if len(on) > 1 and len(places) == 1 and "" not in places:
                 yield Note(objects=(Ref.named(row.name),), case=case, data={"pods": len(on), "place": places.pop()})

@@ -11,6 +11,7 @@ from clusterproof.checker.drill.fixes.application_drill import Setting
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.model.present import Eviction, Present
 from clusterproof.checker.drill.plan.blocks import Block
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.plan.grouping import Application
@@ -42,6 +43,12 @@ class Facts:
     """The events that were played, including the conditional ones that the table leaves out."""
     rows: Mapping[str, ServiceResult] = Factory(dict)
     """The rows of all addresses, Services and workloads by name, with a cell for each of `events`."""
+    evictions: Sequence[Eviction] = ()
+
+    @property
+    def present(self) -> Present:
+        """The state of the real cluster; empty unless a dump shows it."""
+        return self.cluster.present
 
     @property
     def services(self) -> list[ServiceResult]:

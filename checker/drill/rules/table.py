@@ -7,11 +7,14 @@ from collections.abc import Mapping
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.rules import (
     assumptions,
+    certificates,
     cold_starts,
     events,
+    memory,
     network_policies,
     placement,
     ports,
+    present,
     reading,
     resources,
     selectors,
@@ -21,6 +24,8 @@ from clusterproof.checker.drill.rules import (
 from clusterproof.checker.drill.rules.rule import Facts, Rule
 
 _MODULES = (
+    present,
+    certificates,
     resources,
     reading,
     selectors,
@@ -30,6 +35,7 @@ _MODULES = (
     placement,
     events,
     unchecked,
+    memory,
     traffic,
     assumptions,
     # Every rule that a module defines is in the table.

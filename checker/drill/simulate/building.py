@@ -7,14 +7,16 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.drill.model.present import Present
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.load_generators import is_load_generator
+from clusterproof.checker.drill.plan.present import with_present_nodes
 from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.room import with_unlimited_room
 from clusterproof.checker.inputs.clusters.assumed_labels import contested_labels, with_wanted_labels
-from clusterproof.checker.inputs.clusters.workloads import FIELDS, full_name, kind_of, replicas_of, workloads_of
+from clusterproof.checker.inputs.clusters.workloads import FIELDS, full_name, replicas_of
 from clusterproof.models.kubernetes import api as objects
 
 MAX_PODS = 500
@@ -31,40 +33,43 @@ def drilled_cluster(
     startup_seconds: int = 10,
     labels_known: bool = True,
     sizes: Collection[str] | None = None,
+    present: Present | None = None,
 ) -> DrilledCluster:
     """The cluster with the applications that are small enough.
 
     sizes: the resources whose amounts on the nodes are known, None for all. Nodes have enough of the others.
     """
+    present = present or Present()
+    topology = with_present_nodes(topology, present)
     cluster = DrilledCluster(
         applications=tuple(applications),
         topology=topology if sizes is None else with_unlimited_room(topology, manifests, keep=sizes),
         startup_seconds=startup_seconds,
-        rest=_rest(manifests, applications),
-        running_on=running_on(manifests),
+        rest=_rest(_without_placed(manifests, present), applications),
+        present=present,
     )
     if not labels_known:
         cluster = attrs.evolve(cluster, unknown_labels=contested_labels(cluster.manifests))
         cluster = attrs.evolve(cluster, topology=with_wanted_labels(cluster.topology, cluster.manifests))
     pairs = zip(applications, cluster.simulated, strict=True)
     cluster = cluster.with_applications(each for each, simulated in pairs if _pods(simulated) <= MAX_PODS)
-    known = {node.name for node in topology.nodes}
-    if not any(known.intersection(nodes) for nodes in cluster.running_on.values()):
-        cluster = attrs.evolve(cluster, running_on={})
-    if len(known) > MAX_NODES and cluster.has_ample_room and not cluster.running_on:
+    if len(topology.nodes) > MAX_NODES and cluster.has_ample_room and not (present.has_placement or present.only_nodes):
         smaller = fewer_nodes(cluster.manifests, cluster.topology, MAX_NODES)
         cluster = attrs.evolve(cluster, topology=with_unlimited_room(smaller, cluster.manifests))
     return cluster
 
 
-def running_on(manifests: objects.Manifests) -> dict[str, tuple[str, ...]]:
-    """The node of each pod in a dump, by its workload's full name. The pods of a Rollout look like a Deployment's."""
-    found = {}
-    for each in workloads_of(manifests):
-        kind = "Deployment" if isinstance(each, objects.Rollout) else kind_of(each)
-        if nodes := manifests.running_on.get((kind, each.metadata.namespace, each.metadata.name)):
-            found[full_name(each)] = nodes
-    return found
+def _without_placed(manifests: objects.Manifests, present: Present) -> objects.Manifests:
+    """Leave out the Jobs and Deployments whose real pods are already subtracted from their nodes."""
+    nodes = present.status.nodes if present.is_exact else {}
+    placed = {pod.workload for pod in present.status.pods if pod.is_active and pod.node in nodes}
+    kept: dict[str, Any] = {
+        field: tuple(
+            e for e in getattr(manifests, field) if (kind, e.metadata.namespace, e.metadata.name) not in placed
+        )
+        for field, kind in (("jobs", "Job"), ("deployments", "Deployment"))
+    }
+    return attrs.evolve(manifests, **kept)
 
 
 def _pods(application: Application) -> int:

@@ -13,6 +13,7 @@ from attrs import Factory
 from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.events import EVENTS, Release
 from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.model.present import Present
 from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.script import Scaler, Site
 from clusterproof.checker.drill.model.scripts.workloads import released_replicas, sizes
@@ -21,6 +22,7 @@ from clusterproof.checker.drill.plan.failing_starts import failing_starts
 from clusterproof.checker.drill.plan.fewer_pods import with_fewer_pods
 from clusterproof.checker.drill.plan.finished_jobs import selected_jobs
 from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.present import with_present_pods
 from clusterproof.checker.drill.plan.quotas import counted_namespaces
 from clusterproof.checker.drill.plan.related_objects import disk_users
 from clusterproof.checker.drill.plan.selecting import selects
@@ -54,7 +56,7 @@ from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE, REPLA
 from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
-from clusterproof.models.kubernetes.state.names import ServiceId
+from clusterproof.models.kubernetes.state.names import ServiceId, WorkloadId
 from clusterproof.system import Diagnosis
 
 RELEASED = "clusterproof/release"
@@ -75,8 +77,8 @@ class DrilledCluster:
     """Objects without a row that take room or limit others: load generators, running Jobs, quotas and LimitRanges."""
     background: tuple[FixedPod, ...] = ()
     """The pods of other applications, which never move."""
-    running_on: Mapping[str, tuple[str, ...]] = Factory(dict)
-    """The node of each pod in the real cluster, by workload; empty unless a dump has pods."""
+    present: Present = Factory(Present)
+    """The state of the real cluster; empty unless a dump shows it."""
     unknown_labels: frozenset[str] = frozenset()
     """The node labels whose values are unknown. Every worker is assumed to have the value that a pod asks for."""
     needs: Mapping[str, tuple[Need, ...]] = Factory(dict)
@@ -103,6 +105,8 @@ class DrilledCluster:
         is_limited = any(node.allocatable for node in self.topology.nodes)
         if self.background and is_limited:
             return False
+        if self.present.may_run_out_of_memory and not self.present.has_placement:
+            return False
         return not is_limited or has_ample_room(self._merged(self.applications), self.topology.nodes)
 
     @cached_property
@@ -115,7 +119,10 @@ class DrilledCluster:
             if self.rest.resource_quotas
             else ()
         )
-        return tuple(with_fewer_pods(each, counted) for each in self.applications)
+        return tuple(
+            each if self.present.counts_pods(map(full_name, each.workloads)) else with_fewer_pods(each, counted)
+            for each in self.applications
+        )
 
     @cached_property
     def manifests(self) -> objects.Manifests:
@@ -171,6 +178,8 @@ class DrilledCluster:
         return Site(
             nodes=self.topology.nodes,
             pools=self.pools,
+            dead_nodes=self.present.dead_nodes,
+            only_nodes=self.present.only_nodes,
             workloads=[each for application in self.simulated for each in application.workloads],
             scalers={name: each for one in self.simulated for name, each in _own_scalers(one)},
             may_deadlock=bool(self.manifests.webhook_configurations) or _has_cycle(self.needs, self.applications),
@@ -242,7 +251,7 @@ class DrilledCluster:
         found["webhook_configurations"] = _joined(found["webhook_configurations"])
         if self.rest.resource_quotas:
             found["resource_quotas"] = tuple(_raised(quota, applications) for quota in self.rest.resource_quotas)
-        return without_labels(objects.Manifests(**found), self.unknown_labels)
+        return without_labels(with_present_pods(objects.Manifests(**found), self.present), self.unknown_labels)
 
 
 def _has_cycle(needs: Mapping[str, tuple[Need, ...]], applications: Sequence[Application]) -> bool:
@@ -317,6 +326,8 @@ def scope_of(cluster: DrilledCluster, new_nodes: Sequence[objects.NodeSpec] = ()
     nodes = cluster.topology.nodes
     steps = (step for event in EVENTS for script in event.scripts(cluster.site) for step in script)
     names = dict.fromkeys(step.action.name.replace("_", "-") for step in steps)
+    names |= {"exhaust-memory": None} if cluster.present.may_run_out_of_memory else {}
+    failing = filter(cluster.present.is_failing, map(full_name, cluster.site.workloads))
     replaced = tuple(node.name for node in (*nodes, *new_nodes)) if new_nodes else ()
     targets = {"delete_node": replaced, "exclude_from_balancers": replaced}
     # `Calls` adds the outages of a proxy to its addresses, so that the fixes of applications need no proxy.
@@ -327,6 +338,7 @@ def scope_of(cluster: DrilledCluster, new_nodes: Sequence[objects.NodeSpec] = ()
         scheduler="highest-score",
         startup_seconds=cluster.startup_seconds,
         default_faults=False,
+        failing_workloads=tuple(map(WorkloadId, failing)),
         faults={name: FaultBudget() for name in names if name in FAULTS},
         actions={name: 1 for name in names if name in USER_ACTIONS},
         user_actions=UserActions(

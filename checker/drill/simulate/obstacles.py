@@ -10,7 +10,7 @@ from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.inputs.clusters.workers import workers_of
-from clusterproof.models.kubernetes.components import images, volumes, webhooks
+from clusterproof.models.kubernetes.components import failing_pods, images, volumes, webhooks
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unreachable, services_out_of_reach
 from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refused
@@ -47,6 +47,8 @@ def remedy_for(event: Event, c: Cluster) -> Reason:
         return Reason(Why.RETURN_ANY_WORKER)
     if _is_refused_by_a_webhook(c):
         return Reason(Why.DELETE_WEBHOOK)
+    if any(_never_starts(c, p) for p in c.pods):
+        return Reason(Why.REPAIR_PODS)
     if kind := _remedy_for_lost_workers(c, lost):
         return Reason(kind)
     others = chain(drains_blocked(c), pods_without_node(c), pods_refused(c), _not_mounted(c))
@@ -121,7 +123,18 @@ def why_pending(c: Cluster) -> Reason | None:
         _quoting(Why.NO_NODE, pods_without_node(c))
         or _quoting(Why.POD_REFUSED, pods_refused(c))
         or _quoting(Why.NOT_MOUNTED, _not_mounted(c))
+        or _failing_now(c)
     )
+
+
+def _failing_now(c: Cluster) -> Reason | None:
+    """The reason for pods that fail because real ones do."""
+    names = (c.scope.failing_workload_of.get(p) for p, pod in c.pods.items() if not (pod.ready or pod.deleting))
+    return next((Reason(Why.FAILING_NOW, (Ref.named(name),)) for name in names if name is not None), None)
+
+
+def _never_starts(c: Cluster, p: PodId) -> bool:
+    return c.pods[p].node is not None and failing_pods.never_starts(c, p, c.pods[p])
 
 
 def workloads_lacking_pods(c: Cluster, workload_of: Mapping[PodId, str]) -> set[str]:
@@ -139,6 +152,8 @@ def _not_mounted(c: Cluster) -> Iterator[Diagnosis]:
 def why_lacking(c: Cluster) -> Reason:
     """The reason why pods do not run before any event."""
     found = _joined([*pods_without_node(c), *pods_refused(c), *_not_mounted(c)])
+    if not found.happened and (failing := _failing_now(c)):
+        return failing
     return Reason(Why.NOT_MOUNTED if any(_not_mounted(c)) else Why.DIAGNOSED, quoted=found)
 
 
@@ -156,6 +171,8 @@ def _quoting(kind: Why, found: Iterable[Diagnosis]) -> Reason | None:
 def why_never_answered(c: Cluster, subject: Subject) -> Reason:
     """The reason why a subject does not work before any event."""
     found = [*pods_refused(c), *pods_without_node(c), *pods_without_keys(c), *pods_never_ready(c)]
+    if not found and (failing := _failing_now(c)):
+        return failing
     if subject.services and not found:
         found = list(address_unreachable(c, AddressId(subject.name)))
     if subject.takes_requests and not found:

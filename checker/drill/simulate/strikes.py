@@ -16,6 +16,7 @@ from clusterproof.checker.inputs.clusters.workloads import full_name, template_o
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.faults import APPLICATION, SIDECARS
+from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 
 PodNodes = Mapping[PodId, NodeId | None]
@@ -36,7 +37,8 @@ class Strike:
 
 def strikes_of(event: Event, world: World, pod_nodes: PodNodes, *, one_by_one: bool = False) -> list[Strike]:
     """Every way in which an event can happen to the cluster now. one_by_one: every pod is struck, and alone."""
-    nodes = world.cluster.topology.nodes
+    if world.cluster.site.only_nodes and event.release != "none":
+        return []  # the question is about the pods where they are now
     pods = {name: [p for p in own if p in pod_nodes] for name, own in world.pods_of.items()}
     site = attrs.evolve(world.cluster.site, pods=pods)
     scripts = event.scripts(site)
@@ -47,7 +49,7 @@ def strikes_of(event: Event, world: World, pod_nodes: PodNodes, *, one_by_one: b
         rounds = [[(p, each)] for p in pod_nodes for each in (APPLICATION, SIDECARS)] if one_by_one else _rounds(world)
         return [Strike(script=_on_pods(script, each)) for script in scripts for each in rounds]
     if event.strikes == "worker":
-        scripts = [_on(script, n) for script in scripts for n in workers_of(nodes)]
+        scripts = [_on(script, n) for script in scripts for n in site.struck(workers_of(site.nodes))]
     strikes = list(_on_nodes(scripts, world, pod_nodes))
     return [*strikes, *_with_followers_last(strikes, world, pod_nodes)]
 
@@ -127,7 +129,7 @@ def _rounds(world: World) -> list[list[tuple[PodId, str]]]:
             services[p].append(a)
     rounds: list[tuple[list[tuple[PodId, str]], set[str], set[str]]] = []
     for name, pods in world.pods_of.items():
-        kinds = {(name, *services.get(p, ())): p for p in reversed(pods) if p in c.containers}
+        kinds = {(name, *services.get(p, ())): p for p in reversed(pods) if _runs(c, p)}
         needed = {each.removeprefix("Service/") for each in world.needs.of(name)}
         for affected, p in kinds.items():
             for choice in (APPLICATION, SIDECARS) if p in c.scope.sidecar_pods else (APPLICATION,):
@@ -139,6 +141,10 @@ def _rounds(world: World) -> list[list[tuple[PodId, str]]]:
                 free[1].update(affected)
                 free[2].update(needed)
     return [pods for pods, _, _ in rounds]
+
+
+def _runs(c: Cluster, p: PodId) -> bool:
+    return p in c.containers and c.containers[p].state is ContainerState.RUNNING
 
 
 def _on_nodes(scripts: list[Script], world: World, pod_nodes: PodNodes) -> Iterator[Strike]:

@@ -24,6 +24,7 @@ from clusterproof.checker.drill.simulate.needs import NeededServices
 from clusterproof.checker.drill.simulate.obstacles import why_drain_waits
 from clusterproof.checker.drill.simulate.part import part_of
 from clusterproof.checker.drill.simulate.placements import Colocation, real_nodes
+from clusterproof.checker.drill.simulate.present import RealState
 from clusterproof.checker.drill.simulate.room import with_unlimited_room
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
 from clusterproof.checker.drill.simulate.timeline import Timeline
@@ -133,6 +134,7 @@ class World:
             self.sim.watch((name, "running"), subject.running)
             if subject.leader is not None:
                 self.sim.watch((name, "candidates"), subject.leader.candidates)
+        self._real = RealState(self.sim, cluster.present, workloads)
         self._together: Colocation | None = None
         self._choice: object = None
         self._restarts_history = False
@@ -162,12 +164,14 @@ class World:
             return
         sim, self._deployed = self.sim, None
         sim.undo(self._empty)
-        is_worst = placement.source is Source.WORST
+        is_real, present = placement.source is Source.REAL, self.cluster.present
+        is_worst = placement.source is Source.WORST or (is_real and bool(present.only_nodes))
         together = self._together = Colocation(sim, self.pods_of, reverse=bool(placement.number)) if is_worst else None
         sim.seed = placement.number
         sim.arrival = together.arrival if together else None
         sim.taint_order = together.tainted if together else None
-        sim.place = self._as_in_reality() if placement.source is Source.REAL else None
+        sim.place = self._as_in_reality() if is_real else None
+        sim.pin(self._real.pinned if is_real and present.is_exact else None)
         for batch in range(self._batches):
             self._follow(deque([EventStep(action=kubectl.apply)]), lambda _: False)
             if batch == 0 and self.cluster.finished_jobs:  # the first batch has no other pods
@@ -175,14 +179,19 @@ class World:
                     EventStep(action=application.complete, arguments=(p,), is_optional=True) for p in self.state.pods
                 )
                 self._follow(deque(steps), lambda _: False)
+        if is_real and present.is_exact:
+            self._real.release_other_pods()
+            self._follow(deque(), lambda _: False)
         sim.place = None
+        sim.pin(None)
         if together is not None:
             together.separates_volumes = True
+        self._real.damage(lambda: self._follow(deque(), lambda _: False), is_real=is_real)
         self._deployed = placement, sim.mark()
 
     def _as_in_reality(self) -> Callable[[PodId, Sequence[NodeId]], NodeId | None]:
         nodes = self.sim.scope.nodes
-        wanted = {name: real_nodes(on, nodes) for name, on in self.cluster.running_on.items() if name in self.pods_of}
+        wanted = {name: real_nodes(each.nodes, nodes) for name, each in self.cluster.present.workloads.items()}
         self.sim.allow_skew(
             {p: keys for name, keys in self.cluster.spread_as_written.items() for p in self.pods_of[name]}
         )

@@ -14,7 +14,8 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import KINDS, name_among
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import startup_seconds
-from clusterproof.models.kubernetes.api import Manifests, NodeSpec, Topology
+from clusterproof.models.kubernetes.api import Manifests, NodeSpec, PodSpec, Topology
+from clusterproof.models.kubernetes.api.pods import MemoryUse
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.manifests.quantity import resource_amount
 from clusterproof.models.kubernetes.state.names import qualified
@@ -53,8 +54,8 @@ _FIELDS = {
     "poddisruptionbudget": {"minAvailable": "min_available", "maxUnavailable": "max_unavailable"},
     "pod": {},
 }
-_STARTUP = "startup"
-"""The seconds that a container needs before it listens. Every kind with pods has this parameter."""
+_OF_PODS = ("startup", "memory")
+"""The parameters of every kind with pods: the seconds until a container listens, and the memory that a pod uses."""
 
 _PERCENT = re.compile(r"[0-9]{1,3}%", re.ASCII)
 
@@ -74,7 +75,7 @@ def _with_parameter(applied: list[Manifests], request: Request, key: str, text: 
     kind = KINDS.get(written.lower(), written).lower()
     if kind not in _KINDS:
         raise unknown("kind with parameters", written, _KINDS, place)
-    fields = (*_FIELDS[kind], *([_STARTUP] if kind != "poddisruptionbudget" else []))
+    fields = (*_FIELDS[kind], *(_OF_PODS if kind != "poddisruptionbudget" else ()))
     if field not in fields:
         raise unknown(f"parameter of a {kind}", field, fields, place)
     names = dict.fromkeys(_qualified(each) for manifests in applied for each in getattr(manifests, _KINDS[kind]))
@@ -91,15 +92,24 @@ def _with_parameter(applied: list[Manifests], request: Request, key: str, text: 
 
 
 def _with_field(each: Any, kind: str, field: str, text: str, place: str) -> Any:
-    """Set one field of an object, or the start-up time of its pods."""
-    if field == _STARTUP:
+    """Set one field of an object, or a parameter of its pods."""
+    if field in _OF_PODS:
         pods = each if kind == "pod" else each.template
-        pods = attrs.evolve(pods, spec=attrs.evolve(pods.spec, startup_seconds=startup_seconds(text, place)))
+        pods = attrs.evolve(pods, spec=_with_behaviour(pods.spec, field, text, place))
         return pods if kind == "pod" else attrs.evolve(each, template=pods)
     changed: dict[str, int | str | None] = {_FIELDS[kind][field]: _value(field, text, place)}
     if kind == "poddisruptionbudget":  # one of the two is set, never both
         changed = {"min_available": None, "max_unavailable": None, **changed}
     return attrs.evolve(each, **changed)
+
+
+def _with_behaviour(spec: PodSpec, field: str, text: str, place: str) -> PodSpec:
+    if field == "startup":
+        return attrs.evolve(spec, startup_seconds=startup_seconds(text, place))
+    try:
+        return attrs.evolve(spec, memory_use=MemoryUse(anywhere=resource_amount("memory", text)))
+    except ValueError as error:
+        raise UsageError(f"{place}: {text!r} {error}") from None
 
 
 def _qualified(each: Any) -> str:

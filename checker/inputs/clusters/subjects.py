@@ -65,6 +65,7 @@ def cluster_subject(title: str, request: Request, preparation: Preparation) -> S
         return cluster.restricted(request.group).subject(preparation)
     # With delays, Services influence their pods and the clock, and an address joins several of them.
     may_split = preparation.separate_groups and scope.traffic is None
+    may_split &= not scope.constants()["memory_may_run_out"]  # all pods of a node share its memory
     if may_split and all(each.parameters and each.name not in CLUSTER_WIDE for each in properties):
         groups = independent_groups(
             inputs.applied, inputs.topology, scope.user_actions, scope.scheduler, pods_stay=scope.pods_stay()

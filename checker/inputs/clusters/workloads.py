@@ -8,7 +8,7 @@ import attrs
 
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
-from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, PodId, ReplicaSetId, StatefulSetId
+from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, WorkloadId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
 Workload = objects.Deployment | objects.StatefulSet | objects.DaemonSet | objects.ReplicaSet | objects.Pod
@@ -74,18 +74,7 @@ def replicas_of(workload: Workload) -> int | None:
 
 def pods_of(scope: ClusterScope, workload: Workload) -> tuple[PodId, ...]:
     """The ids of all pods that a workload may have."""
-    name = name_of(workload)
-    match workload:
-        case objects.Deployment():
-            return scope.pods_of_deployment[DeploymentId(name)]
-        case objects.StatefulSet():
-            return scope.stateful_sets[StatefulSetId(name)].all_pods
-        case objects.DaemonSet():
-            return scope.daemon_sets[DaemonSetId(name)].all_pods
-        case objects.ReplicaSet():
-            return scope.replica_sets[ReplicaSetId(name)].pods
-        case objects.Pod():
-            return (PodId(name),)
+    return scope.pods_of_workload(WorkloadId(full_name(workload)))
 
 
 def waits_for_deletion(workload: Workload) -> bool:

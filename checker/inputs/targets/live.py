@@ -1,12 +1,13 @@
 """Reads a running cluster: the objects that people and operators wrote, as far as the user may list them.
 
-Secrets are never read, and ConfigMaps only with their names and keys.
+Of Secrets only the certificates reach this process, and of ConfigMaps only the names and keys.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import attrs
@@ -64,6 +65,10 @@ CONFIG_MAP_KEYS = (
     "{{range .items}}{{.metadata.namespace}} {{.metadata.name}}{{range $key, $value := .data}} {{$key}}{{end}}"
     ' /{{range $key, $value := .binaryData}} {{$key}}{{end}}{{"\\n"}}{{end}}'
 )
+CERTIFICATES = (
+    "{{range .items}}{{.metadata.namespace}} {{.metadata.name}} "
+    '{{range $key, $value := .data}}{{if eq $key "tls.crt"}}{{$value}}{{end}}{{end}}{{"\\n"}}{{end}}'
+)
 PARALLEL_CALLS = 4
 
 
@@ -97,7 +102,8 @@ def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> LiveCluster:
 
     stage("asking the cluster")
     kubectl = Kubectl(context=name.partition(CONTEXT)[2], scope=("-n", namespace) if namespace else ("-A",))
-    deployments, *kinds = _kinds(kubectl, with_nodes=with_nodes)
+    versions = _versions(kubectl)
+    deployments, *kinds = _kinds(versions, with_nodes=with_nodes)
 
     def listed(kind: _Kind) -> list[Object] | None:
         stage(f"asking the cluster for {kind.resource}")
@@ -114,11 +120,13 @@ def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> LiveCluster:
         kubectl = attrs.evolve(kubectl, scope=())
         found[deployments] = listed(deployments)
     with ThreadPoolExecutor(PARALLEL_CALLS) as threads:
+        extras = threads.map(_if_possible, _extras(kubectl, versions, namespace))
         found |= zip(kinds, threads.map(listed, kinds), strict=True)
     forbidden = [kind for kind, items in found.items() if items is None]
     _refuse_without_workloads(forbidden, namespace)
     nodes = found.pop(_NODES, None)
     items, of_operators = written_objects([item for items in found.values() for item in items or ()])
+    items += (item for each in extras for item in each)
     missing = [kind.name for kind in forbidden if kind.name in REQUIRED_KINDS or kind.makes_pods]
     omitted = [Omission(kind=kind, name="", reason=Reason.FORBIDDEN) for kind in dict.fromkeys(missing)]
     warnings = [*_warnings([kind.name for kind in forbidden], has_no_nodes=nodes == [])]
@@ -137,20 +145,60 @@ def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> LiveCluster:
 _NODES = _Kind("Node", "nodes")
 
 
-def _kinds(kubectl: Kubectl, *, with_nodes: bool) -> Iterator[_Kind]:
-    """The kinds to ask for, Deployments first. This is the first call, so that a login happens once."""
-    from clusterproof.models.kubernetes.api.operators import OTHERS_WITH_PODS
-
+def _versions(kubectl: Kubectl) -> dict[str, str]:
+    """The version of each API group. This is the first call, so that a login happens once."""
     try:
-        versions = {"": "v1", **kubectl.versions()}
+        return {"": "v1", **kubectl.versions()}
     except ForbiddenError:
         raise UsageError("--live: the cluster does not let you read anything; log in, or choose a --context") from None
+
+
+def _kinds(versions: Mapping[str, str], *, with_nodes: bool) -> Iterator[_Kind]:
+    """The kinds to ask for, Deployments first."""
+    from clusterproof.models.kubernetes.api.operators import OTHERS_WITH_PODS
+
     yield from (_Kind(*each) for each in (REQUIRED_KINDS | OPTIONAL_KINDS).items())
     yield from [_NODES] if with_nodes else []
     for group, version in versions.items():
         with_pods = OTHERS_WITH_PODS.get(group, ())
         for kind in dict.fromkeys((*EXTENSIONS.get(group, ()), *with_pods)):
             yield _Kind(kind, f"{kind}.{version}.{group}" if group else kind, makes_pods=kind in with_pods)
+
+
+def _extras(kubectl: Kubectl, groups: Collection[str], namespace: str) -> Iterator[Callable[[], list[Object]]]:
+    """The calls for what makes a drill more exact: certificates, the use of memory, and pods of other namespaces."""
+    from clusterproof.models.kubernetes.manifests import live_objects
+
+    everywhere = attrs.evolve(kubectl, scope=("-A",))
+
+    def other_pods() -> list[Object]:
+        return everywhere.objects("pods", partial(live_objects.pod_outside, namespace))
+
+    def metrics() -> list[Object]:
+        read = partial(Kubectl.objects, resource="pods.metrics.k8s.io", reduced=lambda each: each)
+        found = _if_possible(partial(read, everywhere)) if kubectl != everywhere else []
+        return [*map(live_objects.memory_of_pod, found or read(kubectl))]
+
+    def secrets() -> list[Object]:
+        only_tls = attrs.evolve(kubectl, scope=(*kubectl.scope, "--field-selector=type=kubernetes.io/tls"))
+        lines = (line.split() for line in only_tls.lines("secrets", CERTIFICATES))
+        return [live_objects.secret_with_certificate(*words) for words in lines if len(words) == 3]
+
+    yield secrets
+    if namespace:
+        yield other_pods
+    if "metrics.k8s.io" in groups:
+        yield metrics
+    if "cert-manager.io" in groups:
+        yield partial(kubectl.objects, "certificates.cert-manager.io", live_objects.dates_of_certificate)
+
+
+def _if_possible(call: Callable[[], list[Object]]) -> list[Object]:
+    """The objects; none if the user may not list them or their server is down. The report says what is unknown."""
+    try:
+        return call()
+    except (ForbiddenError, UsageError):
+        return []
 
 
 def _refuse_without_workloads(forbidden: Sequence[_Kind], namespace: str) -> None:

@@ -80,6 +80,13 @@ class DrillChoice:
     seed: int | None = None
     placements: int | None = None
     """How many placements are drawn at random; None for the default."""
+    healthy: bool = False
+    """Whether to drill a dump as if all its pods and nodes were healthy."""
+    now: str = ""
+    """The date to assume; empty for the present one."""
+    node: str = ""
+    """The only worker that events strike; empty for all."""
+    zone: str = ""
 
 
 @frozen(kw_only=True)
@@ -274,7 +281,8 @@ def _merged_drills(first: DrillChoice | None, over: DrillChoice | None) -> Drill
     """The events of the second choice, if it has any, and the accepted outages of both."""
     if first is None or over is None:
         return first or over
-    return DrillChoice(
+    return attrs.evolve(
+        over,
         events=over.events or first.events,
         accept=(*first.accept, *over.accept),
         once=(*first.once, *over.once),

@@ -60,6 +60,8 @@ class SchedulerIndex:
     def __init__(self, scope: ClusterScope) -> None:
         self.place: Callable[[PodId, Sequence[NodeId]], NodeId | None] | None = None
         """Overrides the scores: it gets a pod and its feasible nodes, and returns the node for the pod or None."""
+        self.pinned: Callable[[PodId], Sequence[NodeId] | None] | None = None
+        """Overrides all filters but that of volumes: it returns a pod's node, no node to let it wait, or None."""
         self.may_be_skewed: Mapping[PodId, Collection[str]] = {}
         """For each pod, the topology keys of the spread constraints that `place` may violate."""
         self._scope = scope
@@ -257,6 +259,9 @@ class SchedulerIndex:
     # ---------------------------------------------------------------- scores
     def nodes_to_bind_to(self, p: PodId) -> Sequence[NodeId]:
         """The feasible nodes that the scheduler may choose."""
+        pinned = self.pinned and self.pinned(p)
+        if pinned is not None and all(n in each.nodes for n in pinned for each in self._pending_pod(p).volumes):
+            return pinned
         feasible, c = self.feasible_nodes(p), self._simulator.state
         if (nominated := c.pods[p].nominated) is not None and nominated in feasible:
             return [nominated]

@@ -96,6 +96,10 @@ class SimulatedCluster(Simulator[Cluster]):
     def place(self, place: PickNode | None) -> None:
         self._index.place = place
 
+    def pin(self, pinned: Callable[[PodId], Sequence[NodeId] | None] | None) -> None:
+        """Bind pods to nodes that the filters may refuse: see `SchedulerIndex.pinned`."""
+        self._index.pinned = pinned
+
     def allow_skew(self, keys: Mapping[PodId, Collection[str]]) -> None:
         """Let `place` ignore the spread constraints of pods that have these topology keys, as a scale-down does."""
         self._index.may_be_skewed = keys

@@ -21,6 +21,7 @@ from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.other import OtherObject, Secret
 from clusterproof.models.kubernetes.api.remarks import Remark
+from clusterproof.models.kubernetes.api.status import ClusterStatus
 from clusterproof.models.kubernetes.api.storage import (
     PersistentVolume,
     PersistentVolumeClaim,
@@ -28,6 +29,7 @@ from clusterproof.models.kubernetes.api.storage import (
 )
 
 if TYPE_CHECKING:
+    from clusterproof.models.kubernetes.manifests.resources import Resource
     from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
 from clusterproof.models.kubernetes.api.pods import Pod
@@ -71,7 +73,9 @@ class Manifests:
     """The objects, charts and files that belong to the manifests, but could not be read."""
     written: tuple[WrittenObject, ...] = field(default=(), repr=False)
     """All objects as they are written in their files."""
-    running_on: Mapping[tuple[str, str, str], tuple[str, ...]] = field(factory=dict, repr=False, eq=False)
-    """The node of each pod in a dump, by the kind, namespace and name of its workload."""
+    status: ClusterStatus = field(factory=ClusterStatus, repr=False, eq=False)
+    """What a dump says about the present."""
+    nodes: tuple[Resource, ...] = field(default=(), repr=False, eq=False)
+    """The Nodes in the files, which `node_list.topology_of` reads."""
     made: Mapping[tuple[str, str, str], Maker] = field(factory=dict, repr=False, eq=False)
     """The custom object behind each workload, Service and budget of an operator, by kind, namespace and name."""

@@ -93,6 +93,19 @@ class Container:
 
 
 @frozen(kw_only=True)
+class MemoryUse:
+    """The bytes that a pod uses once it has started. No manifest says this."""
+
+    anywhere: int
+    measured: Mapping[str, int] = Factory(dict)
+    """By the nodes on which pods of the same workload run now."""
+
+    def on(self, node: str) -> int:
+        """The use of a pod on a node."""
+        return self.measured.get(node, self.anywhere)
+
+
+@frozen(kw_only=True)
 class PodSpec:
     """The part of a pod that the scheduler and the kubelet use."""
 
@@ -133,6 +146,7 @@ class PodSpec:
     """Its other fields as (path, value). They only distinguish templates."""
     startup_seconds: int | None = None
     """How long after their start its containers listen. No manifest says this; None means as in the scope."""
+    memory_use: MemoryUse | None = field(default=None, repr=False)
     listens: bool = True
     """False for a bad release, whose containers run but never listen."""
     needs: tuple[Need, ...] = field(default=(), repr=False)

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from attrs import Factory
+from attrs import Factory, field
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.metadata import Labels
 from clusterproof.models.kubernetes.api.scheduling import Taint
+from clusterproof.models.kubernetes.api.status import ClusterStatus
 from clusterproof.models.kubernetes.api.storage import (
     StorageKind,
 )
@@ -45,6 +46,13 @@ class NodeSpec:
     """CPU in millicores, memory in bytes, and pods. A standard resource that is missing is unlimited."""
     unschedulable: bool = False
     """Whether it is cordoned from the beginning."""
+    usable_memory: int | None = field(default=None, repr=False)
+    """The allocatable memory without what pods outside the manifests use; None if there are no such pods."""
+
+    @property
+    def memory_for_pods(self) -> int | None:
+        """The bytes that the pods of the manifests may use before the kubelet evicts one; None if unlimited."""
+        return self.allocatable.get("memory") if self.usable_memory is None else self.usable_memory
 
 
 @frozen(kw_only=True)
@@ -61,3 +69,5 @@ class Topology:
     kubernetes_version: str = DEFAULT_VERSION
     not_modelled: tuple[str, ...] = ()
     """The fields of the cluster's own configuration that the model ignores, as in `Manifests`."""
+    status: ClusterStatus = field(factory=ClusterStatus, repr=False, eq=False)
+    """The conditions of the nodes, if they come from a cluster."""

@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.components import (
     container_runtime,
     control_plane,
+    eviction_manager,
     images,
     kube_proxy,
     kubelet,
@@ -22,11 +23,13 @@ from clusterproof.models.kubernetes.components import (
     node_heartbeat,
     prober,
 )
+from clusterproof.models.kubernetes.decisions import memory
 from clusterproof.models.kubernetes.decisions.probes import ProbeKind
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Disk, Machine
 from clusterproof.models.kubernetes.state.names import (
     REGISTRY,
     InitPodId,
+    MonitoredNodeId,
     NodeId,
     PodId,
     ProbedPodId,
@@ -252,6 +255,27 @@ def restart_process(c: Cluster, n: NodeId) -> None:
     machine.kubelet = machine.runtime = machine.proxy = True
 
 
+# --- memory
+
+
+@faults.fault(writes=eviction_manager.EVICTING)
+def exhaust_memory(c: Cluster, n: MonitoredNodeId) -> None:
+    """A node runs out of memory: its kubelet evicts a pod, whatever the budgets say, and takes none for 5 minutes."""
+    require(eviction_manager.can_act(c, n))
+    known, unknown = eviction_manager.running_pods(c, n)
+    victims = (*memory.pods_to_evict(known), *(each for pod in unknown for each in memory.pods_to_evict([pod])))
+    eviction_manager.evict(c, n, choose([*(PodId(each.name) for each in victims), None], label="victim"))
+
+
+@faults.fault(writes=(*container_runtime.ENDING, "containers.back_off"))
+def exceed_memory_limit(c: Cluster, p: PodId) -> None:
+    """A container needs more memory than its limit, and the kernel kills it."""
+    container, spec = require(c.containers.get(p)), _spec(c, p)
+    require(container.state is ContainerState.RUNNING)
+    require(any(each.limits.get("memory") for each in (spec, *spec.containers)))
+    container_runtime.exit_container(c, p)
+
+
 # --- images
 
 
@@ -322,6 +346,8 @@ FAULTS: tuple[Fault, ...] = (
     ),
     Fault(kill_process, keeps_pods=True),
     Fault(lose_disk, then=(lost_disks.start_empty_store,)),
+    Fault(exhaust_memory, then=tuple(eviction_manager.manager.actions)),
+    Fault(exceed_memory_limit, keeps_pods=True),
     Fault(stop_registry, repair=start_registry, keeps_pods=True),
     Fault(break_images, repair=mend_images, keeps_pods=True),
 )

@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.components import (
     apiserver,
     application,
     container_runtime,
+    failing_pods,
     images,
     initialization,
     kubelet_admission,
@@ -87,12 +88,14 @@ def start_container(c: Cluster, n: NodeId, p: PodId) -> None:
     require(pod.phase in (PodPhase.PENDING, PodPhase.RUNNING) and c.machines[n].runtime and c.machines[n].synced)
     require(apiserver.is_reachable_from(c, n))
     require(kubelet_admission.why_rejected(c, n, p, pod) is None)
+    require(not failing_pods.never_starts(c, p, pod))
     volumes.mount(c, n, p, pod)
     again = pod.phase is PodPhase.RUNNING
     require(not (again and _may_not_run_again(c, p, pod)))
     lost = status_of_lost_container(was_running=again, restarts=pod.restarts)
     container_runtime.create(c, n, p, restarts=lost.restarts)
-    _start(c, p, pod)
+    if not failing_pods.stays_down(c, p):
+        _start(c, p, pod)
 
 
 @kubelet.action(writes=("pods.phase", "pods.resource_version", *apiserver.COMMIT))
@@ -168,6 +171,7 @@ def restart_container(c: Cluster, n: NodeId, p: PodId) -> None:
     pod = require(c.pods.get(p))
     require(c.machines[n].runtime and c.machines[n].synced)
     require(not container.back_off.armed or container.back_off.due())
+    require(not failing_pods.stays_down(c, p))
     spec = spec_of(c, p, pod)
     if initialization.is_over(container, spec):
         require(decisions.should_container_be_restarted("exited", 1, spec.restart_policy, pod_deleting=False))

@@ -26,6 +26,7 @@ from clusterproof.models.kubernetes.state.template_hashes import hash_label
 scheduler = Component("scheduler", runs_when=scheduler_runs, fair=weak)
 
 UNREACHABLE_NO_SCHEDULE = Taint(key=UNREACHABLE_TAINT.key, effect="NoSchedule")
+MEMORY_PRESSURE = Taint(key="node.kubernetes.io/memory-pressure", effect="NoSchedule")
 
 
 def taints_of(c: Cluster, n: NodeId) -> tuple[Taint, ...]:
@@ -36,6 +37,8 @@ def taints_of(c: Cluster, n: NodeId) -> tuple[Taint, ...]:
         taints = (*taints, UNSCHEDULABLE_TAINT)
     if node.unreachable_no_schedule:
         taints = (*taints, UNREACHABLE_NO_SCHEDULE)
+    if c.scope.memory_may_run_out and c.memory[n].pressure.armed:
+        taints = (*taints, MEMORY_PRESSURE)
     if node_objects.is_out_of_service(c, n):
         taints = (*taints, node_objects.OUT_OF_SERVICE_TAINT)
     return (*taints, UNREACHABLE_TAINT) if node.unreachable_no_execute else taints

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
 from clusterproof.models.kubernetes.manifests.lists import text_at
+from clusterproof.models.kubernetes.manifests.pod_status import POD_PARTS
 from clusterproof.models.kubernetes.manifests.stored import MADE_BY_CONTROLLERS, is_made_by_owner
 from clusterproof.models.kubernetes.manifests.yaml_tree import OTHERS, Entry, MapNode, Node, Parts, parse_documents
 
@@ -13,8 +14,6 @@ DEFINITION = "CustomResourceDefinition"
 
 _METADATA: Parts = {"managedFields": False, OTHERS: True}
 _NODE: Mapping[str, Parts] = {"spec": True, "status": {"images": False, OTHERS: True}}
-_OWNED: Mapping[str, Parts] = {"spec": {"nodeName": True}, "status": {"phase": True}}
-"""The fields that are kept, besides the metadata, of an object that a controller created."""
 
 
 def parse_manifests(text: str, file: str, allowance: Allowance | None = None) -> tuple[Node, ...]:
@@ -34,6 +33,6 @@ def _needed(before: Mapping[str, Entry], field: str) -> Parts:
         return False
     if kind == "Node":
         return _NODE.get(field, True)
-    if is_made_by_owner(known) or (kind in MADE_BY_CONTROLLERS and text_at(known, "metadata", "uid")):
-        return _OWNED.get(field, False)
-    return True
+    if is_made_by_owner(known):
+        return POD_PARTS.get(field, False) if kind == "Pod" else False
+    return not (kind in MADE_BY_CONTROLLERS and text_at(known, "metadata", "uid"))

@@ -2,19 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import OTHERS_WITH_PODS
+from clusterproof.models.kubernetes.manifests.certificates import CERTIFICATE_KEY
 from clusterproof.models.kubernetes.manifests.operator_kinds.generation import fields_read
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
-from clusterproof.models.kubernetes.manifests.stored import WORKLOADS
+from clusterproof.models.kubernetes.manifests.pod_status import POD_PARTS
+from clusterproof.models.kubernetes.manifests.stored import STATUS_ONLY, WORKLOADS
+from clusterproof.models.kubernetes.manifests.yaml_tree import Parts
 
 LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
-STATUS_FIELDS = ("allocatable", "completionTime", "nodeInfo", "phase")
-"""The status fields of nodes, Jobs and pods that are read."""
-TEMPLATE_HASH = "pod-template-hash"
+_CONDITIONS: Parts = dict.fromkeys(("lastHeartbeatTime", "lastTransitionTime", "reason", "status", "type"), True)
+STATUS_PARTS: Parts = {
+    **dict.fromkeys(("allocatable", "nodeInfo", "completionTime", "phase"), True),
+    **dict.fromkeys(("availableReplicas", "currentReplicas", "desiredReplicas", "readyReplicas", "replicas"), True),
+    **dict.fromkeys(("currentNumberScheduled", "desiredNumberScheduled", "numberReady"), True),
+    **dict.fromkeys(("currentHealthy", "desiredHealthy", "disruptionsAllowed", "expectedPods"), True),
+    **dict.fromkeys(("notAfter", "notBefore", "renewalTime"), True),
+    "conditions": _CONDITIONS,
+}
+"""The status fields that are read, of all kinds but pods."""
+_POD_METADATA: Parts = dict.fromkeys(
+    ("creationTimestamp", "deletionTimestamp", "labels", "name", "namespace", "ownerReferences"), True
+)
 ROLLOUT = "Rollout"
 """The only custom kind whose whole spec a drill reads."""
 
@@ -26,11 +39,13 @@ Identity = tuple[str, str, str]
 def reduced(item: Object) -> Object | None:
     """An object without its unused and possibly secret fields; None if a workload or a node owns it.
 
-    A running pod of a workload is kept, but only with its owner and its node.
+    Of a pod that has a controller, only the status is kept.
     """
     metadata, owner = item["metadata"], _controller_of(item)
+    if item["kind"] == "Pod" and owner is not None:
+        return _status_of_pod(item)
     if owner is not None and owner[0] in (*WORKLOADS, "Node"):
-        return _placement_only(item) if item["kind"] == "Pod" and owner[0] != "Node" else None
+        return None
     metadata.pop("managedFields", None)
     metadata.get("annotations", {}).pop(LAST_APPLIED, None)
     if _is_operator_kind(item) and item["kind"] != ROLLOUT:
@@ -40,28 +55,56 @@ def reduced(item: Object) -> Object | None:
         return {"apiVersion": item["apiVersion"], "kind": item["kind"], "metadata": metadata, **spec}
     if item["kind"] == "Route":
         item.get("spec", {}).pop("tls", None)  # it holds a private key
-    status = item.pop("status", None) or {}
-    return item | {"status": {name: status[name] for name in STATUS_FIELDS if name in status}}
+    parts = POD_PARTS["status"] if item["kind"] == "Pod" else STATUS_PARTS
+    return item | {"status": _only(item.get("status") or {}, parts)}
 
 
-def _placement_only(pod: Object) -> Object | None:
-    """A pod with only its owner and node; None if it is unscheduled, terminating or finished."""
-    metadata, node = pod["metadata"], pod.get("spec", {}).get("nodeName")
-    if not node or "deletionTimestamp" in metadata or pod.get("status", {}).get("phase") in ("Succeeded", "Failed"):
+def _status_of_pod(pod: Object) -> Object:
+    """A pod with only the fields that say where it is, what it requests and how it is doing."""
+    kept = _status_only(pod, {"metadata": _POD_METADATA, **POD_PARTS})
+    kept.setdefault("spec", {})["restartPolicy"] = pod.get("spec", {}).get("restartPolicy", "Always")
+    return kept
+
+
+def pod_outside(namespace: str, pod: Object) -> Object | None:
+    """What a pod of another namespace takes from its node; None for a pod of this namespace, or one without a node."""
+    if pod["metadata"].get("namespace") == namespace or not pod.get("spec", {}).get("nodeName"):
         return None
-    kept = {key: metadata[key] for key in ("name", "namespace", "ownerReferences") if key in metadata}
-    labels = {key: value for key, value in metadata.get("labels", {}).items() if key == TEMPLATE_HASH}
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": kept | {"labels": labels}, "spec": {"nodeName": node}}
+    metadata: Parts = dict.fromkeys(("deletionTimestamp", "name", "namespace"), True)
+    return _status_only(pod, {"metadata": metadata, "spec": POD_PARTS["spec"], "status": {"phase": True}})
 
 
-def _workload_of(item: Object) -> Identity | None:
-    """The workload that owns a pod; None for any other object."""
-    owner = _controller_of(item)
-    if item["kind"] != "Pod" or owner is None or owner[0] not in WORKLOADS:
-        return None
-    suffix = f"-{item['metadata'].get('labels', {}).get(TEMPLATE_HASH)}"
-    is_of_deployment = owner[0] == "ReplicaSet" and owner[2].endswith(suffix)
-    return ("Deployment", owner[1], owner[2].removesuffix(suffix)) if is_of_deployment else owner
+def memory_of_pod(metrics: Object) -> Object:
+    """PodMetrics with only the use of memory."""
+    parts: dict[str, Parts] = {"timestamp": True, "containers": {"name": True, "usage": {"memory": True}}}
+    return _status_only(metrics, parts)
+
+
+def dates_of_certificate(certificate: Object) -> Object:
+    """A Certificate of cert-manager with only its Secret and its dates. Its spec may hold a password."""
+    return _status_only(certificate, {"spec": {"secretName": True}, "status": STATUS_PARTS})
+
+
+def secret_with_certificate(namespace: str, name: str, certificate: str) -> Object:
+    """A Secret that has only its certificate, in base64."""
+    secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name, "namespace": namespace}}
+    return _status_only(secret, {}) | {"data": {CERTIFICATE_KEY: certificate}}
+
+
+def _status_only(item: Object, parts: Mapping[str, Parts]) -> Object:
+    kept: Object = _only(
+        item, {"apiVersion": True, "kind": True, "metadata": {"name": True, "namespace": True}, **parts}
+    )
+    kept.setdefault("metadata", {})["annotations"] = {STATUS_ONLY: "true"}
+    return kept
+
+
+def _only(value: Any, parts: Parts) -> Any:
+    if isinstance(value, list):
+        return [_only(each, parts) for each in value]
+    if isinstance(parts, bool) or not isinstance(value, dict):
+        return value
+    return {name: _only(each, parts[name]) for name, each in value.items() if name in parts}
 
 
 def written_objects(items: Sequence[Object]) -> tuple[list[Object], list[Omission]]:
@@ -70,14 +113,12 @@ def written_objects(items: Sequence[Object]) -> tuple[list[Object], list[Omissio
     No pod is described twice: an operator's StatefulSet is an ordinary workload and replaces the custom object, and
     a Rollout replaces its ReplicaSets.
     """
-    pods = [item for item in items if _workload_of(item)]
-    items = [item for item in items if not _workload_of(item)]
     rollouts = {_identity(item) for item in items if item["kind"] == ROLLOUT and "template" in item.get("spec", {})}
     of_pods = {
         owner: None
         for item in items
         if item["kind"] == "Pod" and (owner := _controller_of(item))
-        if item.get("spec", {}).get("restartPolicy", "Always") == "Always"
+        if owner[0] not in (*WORKLOADS, "Node") and item["spec"]["restartPolicy"] == "Always"
     }
     described = {
         _controller_of(item)
@@ -88,14 +129,11 @@ def written_objects(items: Sequence[Object]) -> tuple[list[Object], list[Omissio
     kept = [
         item
         for item in items
-        if not (item["kind"] == "Pod" and _controller_of(item))
         if not (item["kind"] == "ReplicaSet" and _controller_of(item) in rollouts)
         if not (_is_operator_kind(item) and _identity(item) in described)
     ]
     named = set(map(_identity, filter(_is_operator_kind, kept)))
     unknown = (owner for owner in of_pods if owner not in named)
-    there = set(map(_identity, kept))
-    kept += [pod for pod in pods if _workload_of(pod) in there]
     return kept, [Omission(kind=kind, name=name, reason=Reason.OPERATOR) for kind, _, name in unknown]
 
 

@@ -53,6 +53,7 @@ from clusterproof.models.kubernetes.manifests.priorities import with_priorities
 from clusterproof.models.kubernetes.manifests.resources import Resource, with_text
 from clusterproof.models.kubernetes.manifests.routes import missing_backends
 from clusterproof.models.kubernetes.manifests.setters import setter_of
+from clusterproof.models.kubernetes.manifests.status import StatusReader
 from clusterproof.models.kubernetes.manifests.stored import StoredObjects
 from clusterproof.models.kubernetes.manifests.written import WrittenObject, canonical, plain
 from clusterproof.models.kubernetes.manifests.yaml_tree import Node
@@ -136,6 +137,8 @@ class _Loader:
     keep_going: bool = False
     read: dict[Key, tuple[ModelledObject | OtherObject, WrittenObject]] = Factory(dict)
     stored: StoredObjects = Factory(StoredObjects)
+    status: StatusReader = Factory(lambda self: StatusReader(self.namespace or "default"), takes_self=True)
+    nodes: dict[str, Resource] = Factory(dict)
     notes: list[str] = Factory(list)
     warnings: list[str] = Factory(list)
     remarks: list[Remark] = Factory(list)
@@ -167,6 +170,9 @@ class _Loader:
             if resource.kind in ("ConfigMap", "Secret") or resource.kind.startswith("ENC["):
                 return
             resource = evolve(resource, node=with_text(resource.node, ("sops",), None))
+        self.status.add(resource.node, resource.file)
+        if (resource.group, resource.kind) == ("", "Node") and resource.keys("status"):
+            self.nodes[resource.name] = resource
         for node in self.stored.written(in_namespace([resource.node], self.namespace), resource.file):
             try:
                 self._read(evolve(resource, node=node), is_stored=bool(resource.text("metadata", "uid")))
@@ -331,6 +337,7 @@ class _Loader:
             omitted=(*self.omitted, *self.stored.omissions(kept)),
             written=tuple(written),
             made=self.made,
-            running_on={name: tuple(nodes) for name, nodes in self.stored.running_on.items()},
+            status=self.status.status(),
+            nodes=tuple(self.nodes.values()),
         )
         return with_filled_keys(with_priorities(read))

@@ -6,6 +6,7 @@ https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/node-v1/
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
 
 from clusterproof.models.kubernetes.api import NodeSpec, Taint, Topology
@@ -19,6 +20,8 @@ from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.limits import MAX_LISTED_NODES
 from clusterproof.models.kubernetes.manifests.lists import flatten
+from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.status import StatusReader
 from clusterproof.models.kubernetes.manifests.topology import CONTROL_PLANE, DEFAULT_ALLOCATABLE, WORKER
 
 CLUSTER_NAME = "cluster"
@@ -32,7 +35,7 @@ TRANSIENT_TAINTS = (
     "node.kubernetes.io/unreachable",
     "node.kubernetes.io/unschedulable",
 )
-"""The taints that controllers set and remove. They are ignored; a cordon is read from spec.unschedulable.
+"""The taints that controllers set and remove. A check ignores them, and a drill reads the conditions instead.
 
 Source: https://kubernetes.io/docs/reference/labels-annotations-taints/
 """
@@ -47,27 +50,34 @@ def load_nodes(path: str | Path, version: str = "") -> Topology:
 
 
 def read_nodes(text: str, file: str, version: str = "") -> Topology:
-    """The cluster with the nodes in a text; file: its name in errors."""
-    found = [node for document in parse_manifests(text, file) for node in flatten(document, file)]
+    """The cluster with the nodes in a text, which may be a dump with other objects; file: its name in errors."""
+    found = [Resource(node, file) for document in parse_manifests(text, file) for node in flatten(document, file)]
     if not found:
         raise ManifestError(file, 1, "document", "lists no node; write the output of kubectl get nodes -o yaml")
+    return topology_of([each for each in found if each.kind == "Node"] or found, version)
+
+
+def topology_of(found: Sequence[Resource], version: str = "") -> Topology:
+    """The cluster with some Nodes. Raises ManifestError."""
     if len(found) > MAX_LISTED_NODES:
         message = f"lists {len(found)} nodes, and at most {MAX_LISTED_NODES} are read; keep some of each kind"
-        raise ManifestError(file, found[MAX_LISTED_NODES].line, "document", message)
+        raise ManifestError(found[MAX_LISTED_NODES].file, found[MAX_LISTED_NODES].node.line, "document", message)
     notes: list[str] = []
-    nodes, versions = [], []
-    for node in found:
-        document = Document(file, "Node")
-        top = Fields.of(node, "", document)
+    nodes, versions, status = [], [], StatusReader()
+    for each in found:
+        document = Document(each.file, "Node")
+        top = Fields.of(each.node, "", document)
         nodes.append(_read_node(top))
         versions.append(version or _read_version(top))
         notes.extend(document.notes())
+        status.add(each.node, each.file)
     return Topology(
         name=CLUSTER_NAME,
         nodes=tuple(nodes),
         is_managed=all(node.role == WORKER for node in nodes),
         kubernetes_version=max(versions, key=_numbers),
         not_modelled=tuple(notes),
+        status=status.status(),
     )
 
 

@@ -39,6 +39,9 @@ MADE_IN_SPEC = {
 }
 """The fields of the spec that the API server or the scheduler fills in, by kind."""
 
+STATUS_ONLY = "clusterproof/status-only"
+"""The annotation of an object of which `--live` has kept only what `StatusReader` reads."""
+
 KindAndName = tuple[str, str]
 
 
@@ -50,19 +53,17 @@ class StoredObjects:
     """The file and line of each dropped object."""
     owners: dict[KindAndName, KindAndName] = Factory(dict)
     """The controller of each dropped object that has one."""
-    running_on: dict[tuple[str, str, str], list[str]] = Factory(dict)
-    """The node of each running pod, by the kind, namespace and name of its workload."""
 
     def written(self, nodes: Iterable[Node], file: str) -> Iterator[Node]:
         """The objects that a person wrote and that are not finished, without the API server's additions."""
         for node in nodes:
-            if not isinstance(node, MapNode) or not _is_stored(node):
+            if text_at(node, "kind") == "PodMetrics" or text_at(node, "metadata", "annotations", STATUS_ONLY):
+                continue
+            if not isinstance(node, MapNode) or not is_stored(node):
                 yield node
                 continue
             name = text_at(node, "kind") or "", text_at(node, "metadata", "name") or ""
             owner = _controller_of(node)
-            if name[0] == "Pod":
-                self._note_node(node, name if owner is None else _deployment_of(node, owner))
             if owner is not None and is_made_by_owner(node):
                 self.owners[name] = _deployment_of(node, owner)
                 self.left_out[name] = str(Source(file, node.line))
@@ -70,12 +71,6 @@ class StoredObjects:
                 self.left_out[name] = str(Source(file, node.line))
             else:
                 yield _as_written(node)
-
-    def _note_node(self, pod: MapNode, workload: KindAndName) -> None:
-        node = text_at(pod, "spec", "nodeName")
-        if node and not _is_finished(pod) and not text_at(pod, "metadata", "deletionTimestamp"):
-            namespace = text_at(pod, "metadata", "namespace") or "default"
-            self.running_on.setdefault((workload[0], namespace, workload[1]), []).append(node)
 
     def omissions(self, kept: Iterable[KindAndName]) -> list[Omission]:
         """An omission for each controller of pods that is not in the files."""
@@ -101,7 +96,7 @@ def is_made_by_owner(node: MapNode) -> bool:
     return owner is not None and (owner[0] in WORKLOADS or text_at(node, "kind") == "Pod")
 
 
-def _is_stored(node: MapNode) -> bool:
+def is_stored(node: MapNode) -> bool:
     """Whether an object comes from a cluster: it has a status, or metadata that only the API server writes."""
     metadata, status = node.entries.get("metadata"), node.entries.get("status")
     given = metadata.node.entries if metadata is not None and isinstance(metadata.node, MapNode) else {}
@@ -122,6 +117,12 @@ def _controller_of(node: MapNode) -> KindAndName | None:
         ):
             return text_at(each, "kind") or "", text_at(each, "name") or ""
     return None
+
+
+def workload_of(pod: MapNode) -> KindAndName:
+    """The Deployment of a pod, or else its controller, or else the pod itself."""
+    owner = _controller_of(pod)
+    return ("Pod", text_at(pod, "metadata", "name") or "") if owner is None else _deployment_of(pod, owner)
 
 
 def _deployment_of(node: Node, owner: KindAndName) -> KindAndName:

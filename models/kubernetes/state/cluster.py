@@ -47,10 +47,11 @@ from clusterproof.models.kubernetes.state.nodes import (
     Lease,
     Machine,
     Node,
+    NodeMemory,
     Registry,
     RemovableNode,
 )
-from clusterproof.models.kubernetes.state.pods import Container, Pod, StaticPod
+from clusterproof.models.kubernetes.state.pods import Container, FailingPods, Pod, StaticPod
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.services import ConfigMap, Proxy, Service
 from clusterproof.models.kubernetes.state.storage_state import Claim
@@ -122,3 +123,5 @@ class Cluster:
     excluded: Map[NodeId, bool] = field(default=Map({}), display="label that load balancers leave out Node")
     """Whether the user has given a node the label exclude-from-external-load-balancers."""
     registries: Map[RegistryId, Registry] = field(default=Map({}), display="image")
+    memory: Map[NodeId, NodeMemory] = field(default=Map({}), display="Node")
+    failing: Map[WorkloadId, FailingPods] = field(default=Map({}), display=".")

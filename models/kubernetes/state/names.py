@@ -31,6 +31,9 @@ NodeId = NewType("NodeId", str)
 RemovableNodeId = NewType("RemovableNodeId", NodeId)
 """A worker whose Node object the user may delete, or take out of service."""
 
+MonitoredNodeId = NewType("MonitoredNodeId", NodeId)
+"""A node that may run out of memory."""
+
 MemberId = NewType("MemberId", NodeId)
 """A control-plane node whose etcd member may lose its disk."""
 

@@ -69,6 +69,18 @@ class RemovableNode:
 
 
 @state
+class NodeMemory:
+    """What the kubelet's eviction manager knows about the memory of its node."""
+
+    is_monitored: bool = field(default=True, display=" memory is monitored")
+    """False while a drill places the pods."""
+    next_look: Timer = field(default=Timer(), display=" short of memory")
+    """The time until the kubelet sees a shortage. The timer runs only while there is one."""
+    pressure: Timer = field(default=Timer(), display=".status.conditions[MemoryPressure]")
+    """The time until the condition and its taint end."""
+
+
+@state
 class Lease:
     """A Lease by which several processes elect a leader."""
 

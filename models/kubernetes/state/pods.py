@@ -59,6 +59,16 @@ class Pod:
 
 
 @state
+class FailingPods:
+    """The pods of a workload that fail in a real cluster."""
+
+    pods: int = field(default=0, display=" failing pods")
+    new_pods: bool = field(default=False, display=" new pods never start")
+    spared: OwnerId | None = field(default=None, display=" except those of")
+    """The ReplicaSet whose new pods start all the same: the old one of a rollout that is stuck."""
+
+
+@state
 class StaticPod:
     """A process of the control plane: a static pod, which its kubelet starts without an API server."""
 

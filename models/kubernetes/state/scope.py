@@ -47,6 +47,7 @@ from clusterproof.models.kubernetes.state.names import (
     StatefulSetId,
     StaticPodId,
     VolumeId,
+    WorkloadId,
     ZoneId,
     qualified,
 )
@@ -154,6 +155,10 @@ class ClusterScope:
     """Whether etcd members may lose their disks, so that their content matters."""
     images_may_fail: bool = False
     """Whether the registry may be down, or its images broken."""
+    memory_may_run_out: bool = False
+    """Whether kubelets may evict pods."""
+    failing_workloads: tuple[WorkloadId, ...] = ()
+    """The workloads that may have pods which fail for an unknown reason."""
     timed: bool = True
     """Whether there is a clock."""
     startup_seconds: int = 0
@@ -249,6 +254,25 @@ class ClusterScope:
     def nodes_with_rules(self, s: ServiceId) -> Collection[NodeId]:
         """The nodes whose rules for a Service are in the state: all, or the representatives in a simulation."""
         return self.nodes if self.proxy_representatives is None else self.proxy_representatives.of(s)
+
+    def pods_of_workload(self, workload: WorkloadId) -> tuple[PodId, ...]:
+        """The pods that a long-running workload may have."""
+        kind, _, name = workload.partition("/")
+        match kind:
+            case "StatefulSet":
+                return self.stateful_sets[StatefulSetId(name)].all_pods
+            case "DaemonSet":
+                return self.daemon_sets[DaemonSetId(name)].all_pods
+            case "ReplicaSet":
+                return self.replica_sets[ReplicaSetId(name)].pods
+            case "Pod":
+                return (PodId(name),)
+        return self.pods_of_deployment[DeploymentId(name)]
+
+    @cached_property
+    def failing_workload_of(self) -> Mapping[PodId, WorkloadId]:
+        """The workload of each pod that may fail for an unknown reason."""
+        return {p: workload for workload in self.failing_workloads for p in self.pods_of_workload(workload)}
 
     @cached_property
     def job_of(self) -> Mapping[PodId, JobId]:

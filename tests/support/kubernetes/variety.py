@@ -82,6 +82,10 @@ SYSTEMS: Mapping[str, Callable[[], System[Any]]] = {
         deployment(spec=SIDECAR), faults={"fail-init-container": 1, "crash-container": 1}, actions={"delete-pod": 1}
     ),
     "images fail": _system(deployment(), faults={"stop-registry": 1, "break-images": 1}, actions={"delete-pod": 1}),
+    "memory runs out": _system(
+        deployment(container="resources: {limits: {memory: 1Gi}}"),
+        faults={"exhaust-memory": 1, "exceed-memory-limit": 1},
+    ),
     "node left out of load balancers": _system(
         deployment(), targets={"exclude_from_balancers": (WORKER,)}, actions={"exclude-from-balancers": 1}
     ),

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.live import read_cluster
+from clusterproof.checker.inputs.targets.live import CERTIFICATES, read_cluster
 
 SCRIPT = """\
 #!/bin/sh
@@ -31,11 +31,12 @@ def kubectl(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_a_cluster_is_only_read(here: Path) -> None:
-    """Every call is a `kubectl get` in the chosen context, and none asks for Secrets."""
+    """Every call is a `kubectl get` in the chosen context, and of Secrets it prints only certificates."""
     cluster = read_cluster("--live --context test", "", with_nodes=True)
 
     calls = (here / "calls").read_text().splitlines()
-    assert all(call.startswith("--context test get ") and "secret" not in call.lower() for call in calls)
+    assert all(call.startswith("--context test get ") for call in calls)
+    assert [CERTIFICATES in call for call in calls if "secret" in call.lower()] == [True]
     assert '"data": {"LEVEL": ""}, "binaryData": {"logo.png": ""}' in cluster.texts["--live --context test"]
 
 

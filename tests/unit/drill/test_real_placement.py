@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from clusterproof.checker.drill.simulate.building import running_on
 from clusterproof.checker.drill.simulate.placements import real_nodes
 from clusterproof.models.kubernetes.manifests.live_objects import reduced, written_objects
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
@@ -29,8 +28,8 @@ def pod(name: str, node: str, **metadata: str) -> dict[str, Any]:
     return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, **more}, "spec": SPEC | {"nodeName": node}}
 
 
-def test_live_pods_keep_only_their_nodes() -> None:
-    """The nodes of staying pods reach the drill, and nothing else of these pods or of those of unread workloads."""
+def test_live_pods_keep_only_their_status() -> None:
+    """The node of every pod reaches the drill, but none of its settings, and its workload is not missed."""
     leaving = pod("web-c", "two", deletionTimestamp="2026-01-01T00:00:00Z")
     listed = [
         dict(DEPLOYMENT),
@@ -45,7 +44,12 @@ def test_live_pods_keep_only_their_nodes() -> None:
     text = json.dumps({"kind": "List", "items": kept})
     manifests = load_document_texts([("--live", text)])
 
-    assert running_on(manifests) == {"Deployment/shop/web": ("one", "one")}
+    assert [(each.workload[2], each.node, each.is_active) for each in manifests.status.pods] == [
+        *[("web", "one", True)] * 2,
+        ("web", "two", False),
+        ("web", "", True),
+        ("api", "two", True),
+    ]
     assert (omitted, manifests.omitted, manifests.warnings) == ([], (), ())
     assert "TOKEN" not in text
 

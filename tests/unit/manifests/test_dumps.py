@@ -10,7 +10,7 @@ DUMP = """
 items:
 - kind: Pod
   metadata: {managedFields: [{manager: kubelet}], ownerReferences: [{controller: true, kind: Job}]}
-  spec: {containers: [{name: a}], nodeName: one}
+  spec: {containers: [{name: a, image: a}], nodeName: one}
   status: {phase: Running, podIP: 10.0.0.1}
 - {kind: Pod, metadata: {name: bare}, spec: {containers: [{name: a}]}}
 - {kind: CustomResourceDefinition, metadata: {name: things}, spec: {versions: [{name: v1}]}}
@@ -20,14 +20,14 @@ kind: List
 
 
 def test_parts_that_nothing_reads_are_left_out():
-    """Of an owned pod only its place is kept, and schemas, images and managed fields are not kept at all."""
+    """Of an owned pod only its place and state are kept, and schemas, images and managed fields are not kept at all."""
     (dump,) = parse_manifests(DUMP, "dump.yaml")
 
     assert plain(dump)["items"] == [
         {
             "kind": "Pod",
             "metadata": {"ownerReferences": [{"controller": True, "kind": "Job"}]},
-            "spec": {"nodeName": "one"},
+            "spec": {"containers": [{"name": "a"}], "nodeName": "one"},
             "status": {"phase": "Running"},
         },
         {"kind": "Pod", "metadata": {"name": "bare"}, "spec": {"containers": [{"name": "a"}]}},

@@ -33,7 +33,7 @@ def upgrade(site: Site) -> Script:
     """Each worker is drained, rebooted, and uncordoned when it is ready."""
     return tuple(
         step
-        for n in workers_of(site.nodes)
+        for n in site.struck(workers_of(site.nodes))
         for step in (
             _DRAIN.on(n),
             _once_drained(REBOOT.on(n), [n]),
@@ -72,7 +72,7 @@ def replacement(site: Site) -> Script:
     """The script that replaces the workers, pool by pool."""
     pools: dict[tuple[str, Replacement], list[NodeId]] = {}
     for node in site.nodes:
-        if node.name in site.pools:
+        if node.name in site.pools and site.struck([NodeId(node.name)]):
             pools.setdefault(site.pools[node.name], []).append(NodeId(node.name))
     return tuple(step for (_, how), nodes in pools.items() for step in _of_pool(nodes, how))
 

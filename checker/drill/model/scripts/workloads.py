@@ -127,7 +127,7 @@ def _crash(workload: Workload, p: PodId) -> EventStep:
 
 def restart_of_all(site: Site) -> Iterator[EventStep]:
     """The workers lose their power, so that no old pod helps a new one to start. A pod without a controller stays."""
-    workers = workers_of(site.nodes)
+    workers = site.struck(workers_of(site.nodes))
     yield from (EventStep(action=faults.reboot_node, arguments=(n,), is_optional=True) for n in workers)
     lost = EventStep(action=kubectl.delete_pod, tells=Happening.POD_LOST)
     for each in site.workloads:

@@ -42,7 +42,8 @@ from clusterproof.models.kubernetes.state.names import (
     PodId,
 )
 from clusterproof.models.kubernetes.state.needs import Presence
-from clusterproof.models.kubernetes.state.nodes import Registry
+from clusterproof.models.kubernetes.state.nodes import NodeMemory, Registry
+from clusterproof.models.kubernetes.state.pods import FailingPods
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.traffic import LoadBalancer, TargetGroup
 from clusterproof.models.kubernetes.state.workload_scopes import Document
@@ -106,6 +107,8 @@ def empty_cluster(scope: ClusterScope) -> Cluster:
         load_balancers=Map((b, LoadBalancer(lost_nodes=Table(scope.nodes))) for b in scope.traffic.load_balancers),
         excluded=Map(dict.fromkeys(scope.excludable_nodes, False)),
         registries=Map({REGISTRY: Registry()} if scope.images_may_fail else {}),
+        memory=Map(dict.fromkeys(scope.nodes if scope.memory_may_run_out else (), NodeMemory())),
+        failing=Map(dict.fromkeys(scope.failing_workloads, FailingPods())),
         needed=Map(dict.fromkeys(scope.needed, Presence.ASSUMED)),
         missed=Map(dict.fromkeys(scope.asking_pods, ())),
     )

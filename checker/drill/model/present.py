@@ -1,0 +1,101 @@
+"""The present state of a real cluster, in the terms of a drill: by the full names of its workloads."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Literal
+
+import attrs
+from attrs import Factory
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import PodDisruptionBudget, PodSpec
+from clusterproof.models.kubernetes.api.pods import MemoryUse
+from clusterproof.models.kubernetes.api.status import ClusterStatus, PodStatus
+
+
+@frozen(kw_only=True)
+class RealWorkload:
+    """What a dump shows of one workload."""
+
+    spec: PodSpec
+    """The specification that its pods were planned with. If a fix changes their placement, they are placed anew."""
+    pods: tuple[PodStatus, ...] = ()
+    """The pods that stand for its replicas, the healthy ones first."""
+    all_pods: tuple[PodStatus, ...] = ()
+    """Also the surplus pods of a rollout, and those that are leaving or have ended."""
+    healthy: frozenset[str] = frozenset()
+    """The names of the pods that are ready, on nodes that are ready."""
+    wanted: int = 0
+    missing: int = 0
+    """How many fewer healthy pods it has than it wants."""
+    starting: int = 0
+    """How many of the missing ones have only just begun to start, or are on a node that is down."""
+    unscheduled: int = 0
+    """How many of the missing ones have no node, or do not exist."""
+    cannot_start: Literal["", "released", "all"] = ""
+    """The new pods that would never start: none, those of the next release, or all."""
+    startup_seconds: int | None = None
+    memory_use: MemoryUse | None = None
+    injected: Mapping[str, int] = Factory(dict)
+    """The requests of the sidecars that its pods have, and its template has not."""
+
+    @property
+    def nodes(self) -> tuple[str, ...]:
+        """The node of each pod that has one."""
+        return tuple(each.node for each in self.pods if each.node)
+
+    @property
+    def is_failing(self) -> bool:
+        """Whether it is worse off than its manifest says."""
+        return bool(self.missing or self.cannot_start)
+
+
+@frozen(kw_only=True)
+class Present:
+    """The state from which the events start. It is empty for manifests alone."""
+
+    status: ClusterStatus = Factory(ClusterStatus)
+    """All that was read, of the manifests and of the nodes."""
+    workloads: Mapping[str, RealWorkload] = Factory(dict)
+    date: int = 0
+    """The time at which certificates are judged: now, unless the user sets it."""
+    taken: int = 0
+    """The time of the state. Ages count up to it."""
+    is_dated: bool = False
+    """Whether that time is known. Otherwise it is the latest one in a dump, which may have been taken much later."""
+    min_startup_seconds: int = 0
+    """The start-up time that the user has set for all workloads. A longer one that real pods show counts more."""
+    is_exact: bool = False
+    """False if the user asks for a healthy cluster: then the state gives only the nodes of the pods."""
+    has_placement: bool = False
+    """Whether some pod is on a known node."""
+    dead_nodes: frozenset[str] = frozenset()
+    blocked_budgets: tuple[PodDisruptionBudget, ...] = ()
+    """The budgets that allow no eviction, although the simulated pods would let them."""
+    may_run_out_of_memory: bool = False
+    only_nodes: frozenset[str] = frozenset()
+    """The nodes to which the user limits the events; empty for all."""
+
+    def without_nodes(self) -> Present:
+        """The same workloads, for a simulation on other nodes."""
+        return attrs.evolve(self, has_placement=False, dead_nodes=frozenset(), may_run_out_of_memory=False)
+
+    def counts_pods(self, workloads: Iterable[str]) -> bool:
+        """Whether every single pod of some workloads matters, so that none may be left out of the simulation."""
+        return self.may_run_out_of_memory or bool(self.only_nodes) or any(map(self.is_failing, workloads))
+
+    def is_failing(self, workload: str) -> bool:
+        """Whether the simulation lets pods of a workload fail."""
+        return self.is_exact and workload in self.workloads and self.workloads[workload].is_failing
+
+
+@frozen(kw_only=True)
+class Eviction:
+    """The fact that a kubelet evicts a pod for lack of memory, in some run."""
+
+    workload: str
+    event: str
+    node: str
+    times: int
+    """How often pods of the workload are evicted in that run."""

@@ -1,0 +1,205 @@
+"""Plans where a drill starts if a dump or `--live` shows a real cluster, and what that leaves of each node."""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.drill.model.present import Present, RealWorkload
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.real_workloads import Observer, pods_by_workload
+from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.clusters.workloads import (
+    FIELDS,
+    Workload,
+    full_name,
+    replicas_of,
+    template_of,
+    with_template,
+)
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.live import LIVE
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.status import NOT_READY, ClusterStatus, PodStatus
+from clusterproof.models.kubernetes.api.topology import ZONE
+from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
+from clusterproof.models.kubernetes.manifests.status_fields import parse_time
+
+DAY = 86_400
+TAINTS = {
+    "MemoryPressure": "node.kubernetes.io/memory-pressure",
+    "DiskPressure": "node.kubernetes.io/disk-pressure",
+    "PIDPressure": "node.kubernetes.io/pid-pressure",
+    "NetworkUnavailable": "node.kubernetes.io/network-unavailable",
+}
+"""The taint of each condition. Source: pkg/controller/nodelifecycle (nodeConditionToTaintKeyStatusMap)"""
+
+
+def present_of(
+    request: Request,
+    manifests: objects.Manifests,
+    applications: Sequence[Application],
+    topology: objects.Topology,
+    min_startup_seconds: int = 0,
+) -> Present:
+    """The state of the workloads that are drilled, and of the nodes. Raises UsageError."""
+    choice, status = request.drill or DrillChoice(), _joined(manifests.status, topology.status)
+    date, is_now = _date(choice), bool(choice.now) or any(name.startswith(LIVE) for name in request.manifests)
+    taken = date if is_now or status.latest_time is None else status.latest_time
+    workloads = [each for application in applications for each in application.workloads]
+    names = {node.name for node in topology.nodes}
+    dead = frozenset(name for name, node in status.nodes.items() if NOT_READY in node.problems and not choice.healthy)
+    observer, pods = Observer(status=status, dead_nodes=dead, taken=taken), pods_by_workload(workloads, status)
+    real = {full_name(each): observer.workload(each, pods.get(full_name(each), ())) for each in workloads}
+    present = Present(
+        status=status,
+        workloads=real,
+        date=date,
+        taken=taken,
+        is_dated=is_now or (status.latest_time is not None and date - taken < DAY),
+        min_startup_seconds=min_startup_seconds,
+        is_exact=not choice.healthy,
+        has_placement=any(not names.isdisjoint(each.nodes) for each in real.values()),
+        dead_nodes=dead & names,
+        blocked_budgets=tuple(budget for each in applications for budget in _blocked(each, real, status)),
+        only_nodes=_only_nodes(choice, topology.nodes, dead),
+    )
+    nodes = with_present_nodes(topology, present).nodes
+    return attrs.evolve(present, may_run_out_of_memory=_may_run_out(present, workloads, nodes))
+
+
+def _joined(status: ClusterStatus, of_nodes: ClusterStatus) -> ClusterStatus:
+    times = [each.latest_time for each in (status, of_nodes) if each.latest_time is not None]
+    return attrs.evolve(
+        status,
+        nodes=of_nodes.nodes,
+        latest_time=status.latest_time and max(times),
+        damaged=tuple(dict.fromkeys((*status.damaged, *of_nodes.damaged))),
+    )
+
+
+def _date(choice: DrillChoice) -> int:
+    try:
+        return parse_time(choice.now) if choice.now else int(time.time())
+    except (ValueError, OverflowError):
+        raise UsageError(f"--now {choice.now}: write a date such as 2026-01-31, or 2026-01-31T12:00:00Z") from None
+
+
+def _blocked(
+    application: Application, real: Mapping[str, RealWorkload], status: ClusterStatus
+) -> Iterator[objects.PodDisruptionBudget]:
+    """The budgets that allow no eviction for a reason that the simulated pods do not show, such as a pod of a Job."""
+    for budget in application.manifests.pod_disruption_budgets:
+        if (said := status.blocked_budgets.get((budget.metadata.namespace, budget.metadata.name))) is not None:
+            selected = [(each, real[full_name(each)]) for each in application.workloads if selects(budget, each)]
+            healthy = sum((replicas_of(workload) or each.wanted) - each.missing for workload, each in selected)
+            if said.failure or healthy > said.needed:
+                yield budget
+
+
+def _only_nodes(choice: DrillChoice, nodes: Sequence[objects.NodeSpec], dead: Collection[str]) -> frozenset[str]:
+    workers = [node for node in nodes if node.name in set(workers_of(nodes))] if choice.node or choice.zone else []
+    if choice.node and choice.node not in (names := [node.name for node in workers]):
+        raise unknown("worker", choice.node, names, "--node")
+    if choice.node in dead:
+        raise UsageError(f"--node {choice.node}: it is NotReady, so a drain cannot stop its pods; leave --node out")
+    if choice.zone and choice.zone not in (zones := {node.labels[ZONE] for node in workers if ZONE in node.labels}):
+        raise unknown("zone", choice.zone, sorted(zones), "--zone")
+    return frozenset(node.name for node in workers if choice.node == node.name or choice.zone == node.labels.get(ZONE))
+
+
+def with_present_nodes(topology: objects.Topology, present: Present) -> objects.Topology:
+    """The nodes without what the pods that are not simulated take of them, and with the taints of their conditions.
+
+    Pods that every drilled workload could preempt take no capacity.
+    """
+    if not present.is_exact or not (present.status.pods or present.status.nodes):
+        return topology
+    own = {(pod.namespace, pod.name) for each in present.workloads.values() for pod in each.pods}
+    lowest = min((each.spec.priority for each in present.workloads.values()), default=0)
+    others: dict[str, list[PodStatus]] = {}
+    for pod in present.status.pods:
+        if pod.is_active and (pod.namespace, pod.name) not in own:
+            others.setdefault(pod.node, []).append(pod)
+    in_use = Counter[str]()
+    for each in present.workloads.values():
+        for node in each.nodes:
+            in_use[node] += each.memory_use.measured.get(node, 0) if each.memory_use else 0
+
+    def changed(node: objects.NodeSpec) -> objects.NodeSpec:
+        there, taken = others.get(node.name, []), Counter[str]()
+        for pod in (each for each in there if each.priority >= lowest):
+            taken.update({**pod.requests, "pods": 1})
+        used = sum(sum(present.status.memory.get((pod.namespace, pod.name), {}).values()) for pod in there)
+        memory, state = node.allocatable.get("memory"), present.status.nodes.get(node.name)
+        keys = (key for condition, key in TAINTS.items() if state is not None and condition in state.problems)
+        return attrs.evolve(
+            node,
+            allocatable={name: max(amount - taken[name], 0) for name, amount in node.allocatable.items()},
+            usable_memory=None if memory is None else max(memory - used, in_use[node.name]),
+            taints=(*node.taints, *(objects.Taint(key=key, effect="NoSchedule") for key in keys)),
+            unschedulable=node.unschedulable or node.name in present.dead_nodes,
+        )
+
+    return attrs.evolve(topology, nodes=tuple(map(changed, topology.nodes)))
+
+
+def _may_run_out(present: Present, workloads: Iterable[Workload], nodes: Sequence[objects.NodeSpec]) -> bool:
+    """Whether some node could get more pods than its memory holds: they use more than they request, and it is small."""
+    uses = [(each, use) for each in workloads if (use := memory_use_of(present, each)) is not None]
+    total = sum(2 * use * (replicas_of(each) or 1) for each, use in uses)  # a rollout may double the pods
+    exceeds = any(use > pod_requests(template_of(each).spec).get("memory", 0) for each, use in uses)
+    return any(
+        node.memory_for_pods is not None
+        and total > node.memory_for_pods
+        and (exceeds or node.memory_for_pods < node.allocatable.get("memory", 0))
+        for node in nodes
+    )
+
+
+def memory_use_of(present: Present, workload: Workload) -> int | None:
+    """The bytes that a pod of a workload uses, by a setting or by its largest real pod; None if that is unknown."""
+    real = present.workloads.get(full_name(workload)) if present.is_exact else None
+    use = template_of(workload).spec.memory_use if real is None else real.memory_use
+    return None if use is None else use.anywhere
+
+
+def with_present_pods(manifests: objects.Manifests, present: Present) -> objects.Manifests:
+    """The workloads with the start-up time, the use of memory and the sidecars that their real pods show, and budgets
+    that block as the real ones do.
+
+    A setting for one workload counts more.
+    """
+    if not present.is_exact or not (present.status.pods or present.blocked_budgets):
+        return manifests
+
+    def changed(workload: Workload) -> Workload:
+        real, template = present.workloads.get(full_name(workload)), template_of(workload)
+        if real is None:
+            return workload
+        return with_template(
+            workload, attrs.evolve(template, spec=_as_seen(template.spec, real, present.min_startup_seconds))
+        )
+
+    workloads: dict[str, Any] = {field: tuple(map(changed, getattr(manifests, field))) for field in FIELDS}
+    budgets = tuple(
+        attrs.evolve(each, min_available="100%", max_unavailable=None) if each in present.blocked_budgets else each
+        for each in manifests.pod_disruption_budgets
+    )
+    return attrs.evolve(manifests, **workloads, pod_disruption_budgets=budgets)
+
+
+def _as_seen(spec: objects.PodSpec, real: RealWorkload, min_startup_seconds: int) -> objects.PodSpec:
+    seen = real.startup_seconds and max(real.startup_seconds, min_startup_seconds)
+    return attrs.evolve(
+        spec,
+        startup_seconds=seen if spec.startup_seconds is None else spec.startup_seconds,
+        memory_use=real.memory_use,
+        overhead=dict(Counter(spec.overhead) + Counter(real.injected)),
+    )

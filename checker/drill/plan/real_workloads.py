@@ -1,0 +1,169 @@
+"""Finds the pods of each workload in a dump, and what they show: their health, their start-up time and their use.
+
+Where a status leaves doubt, the worse reading counts, because an answer must not be better than the truth.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
+from statistics import mean, median_high
+from typing import Literal
+
+from clusterproof.checker.drill.model.present import RealWorkload
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, kind_of, replicas_of, template_of
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.pods import MemoryUse
+from clusterproof.models.kubernetes.api.status import ClusterStatus, PodStatus
+from clusterproof.models.kubernetes.components.initialization import long_running
+from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
+from clusterproof.models.kubernetes.decisions.selectors import matches
+
+STARTING = ("", "ContainerCreating", "PodInitializing")
+"""The reasons for which the containers of a sound pod wait."""
+CRASHING = "CrashLoopBackOff"
+MIN_STARTING_SECONDS = 120
+"""A pod that was never ready counts as starting for this long, or for twice the start-up time of its workload."""
+MAX_STARTUP_SECONDS = 1800
+"""A pod that became ready later than this has probably been ready before."""
+
+
+def pods_by_workload(workloads: Sequence[Workload], status: ClusterStatus) -> dict[str, list[PodStatus]]:
+    """The pods of each workload: by their owners or, for those of Argo Rollouts and operators, by their labels."""
+    named = {(kind_of(each), each.metadata.namespace, each.metadata.name): full_name(each) for each in workloads}
+    selecting: dict[str, list[objects.Deployment | objects.StatefulSet]] = {}
+    for each in workloads:
+        if isinstance(each, objects.Deployment | objects.StatefulSet):
+            selecting.setdefault(each.metadata.namespace, []).append(each)
+    found: dict[str, list[PodStatus]] = {}
+    for pod in status.pods:
+        if pod.workload not in named and pod.workload[0] not in ("DaemonSet", "Job", "Node", "Pod", "StatefulSet"):
+            owners = (each for each in selecting.get(pod.namespace, ()) if matches(each.selector, pod.labels))
+            is_own_kind = pod.workload[0] == "Deployment"
+            owners = (each for each in owners if not is_own_kind or each.metadata.name == pod.workload[2])
+            named[pod.workload] = next(map(full_name, owners), "")
+        if name := named.get(pod.workload):
+            found.setdefault(name, []).append(pod)
+    return found
+
+
+@frozen(kw_only=True)
+class Observer:
+    """Reads the workloads of one dump."""
+
+    status: ClusterStatus
+    dead_nodes: Collection[str]
+    taken: int
+    """The time of the dump."""
+
+    def workload(self, workload: Workload, all_pods: Sequence[PodStatus]) -> RealWorkload:
+        """What is known of a workload with these pods."""
+        spec = template_of(workload).spec
+        healthy = [each for each in all_pods if each.is_active and each.is_ready and each.node not in self.dead_nodes]
+        names = frozenset(each.name for each in healthy)
+        others = [each for each in all_pods if each.name not in names and self._holds_its_place(each, workload)]
+        others.sort(key=lambda each: not each.node)
+        wanted, ready, existing = self._counts(workload, len(healthy), len(healthy) + len(others))
+        missing = max(wanted - ready, 0)
+        if spec.memory_use is not None and is_killed_at_limit(spec.memory_use.anywhere, memory_limit(spec)):
+            wanted = missing = wanted or replicas_of(workload) or 1
+        lacking, startup = others[:missing], _startup_seconds(spec, healthy)
+        return RealWorkload(
+            spec=spec,
+            pods=(*healthy, *others)[: replicas_of(workload)],
+            all_pods=tuple(all_pods),
+            healthy=names,
+            wanted=wanted,
+            missing=missing,
+            starting=sum(each.node in self.dead_nodes or self._is_starting(each, startup) for each in lacking),
+            unscheduled=sum(not each.node and not self._is_starting(each, startup) for each in lacking)
+            + self._refused(workload, wanted - existing),
+            cannot_start=self._cannot_start(workload, healthy, others),
+            startup_seconds=startup,
+            memory_use=spec.memory_use or self._memory_use(healthy),
+            injected=_injected(spec, healthy),
+        )
+
+    def _holds_its_place(self, pod: PodStatus, workload: Workload) -> bool:
+        """Whether a pod has no replacement. A StatefulSet waits for a terminating pod, even on a node that is down."""
+        is_waited_for = pod.is_terminating and isinstance(workload, objects.StatefulSet | objects.DaemonSet)
+        return pod.is_active or is_waited_for
+
+    def _counts(self, workload: Workload, healthy: int, listed: int) -> tuple[int, int, int]:
+        """The wanted, the ready and the existing pods. The controller's counters stand in for unlisted pods."""
+        identity = kind_of(workload), workload.metadata.namespace, workload.metadata.name
+        counted = self.status.workloads.get(identity)
+        if counted is None:
+            wanted = min(self.status.sizes.get(identity, replicas_of(workload) or listed), listed)
+            return wanted, healthy, listed
+        if listed < counted.pods:
+            return counted.wanted, min(counted.ready, counted.pods - listed + healthy), counted.pods
+        return counted.wanted, healthy, listed
+
+    def _refused(self, workload: Workload, absent: int) -> int:
+        """The pods that its controller could not create."""
+        counted = self.status.workloads.get((kind_of(workload), workload.metadata.namespace, workload.metadata.name))
+        return max(absent, 0) if counted is not None and counted.cannot_create_pods else 0
+
+    def _is_starting(self, pod: PodStatus, startup_seconds: int | None) -> bool:
+        """Whether a pod is new, and shows no fault yet. So is one that is leaving, because its successor will be."""
+        if pod.is_terminating:
+            return True
+        if (
+            pod.reason
+            or pod.start_time is None
+            or pod.restarts
+            or any(c.waiting not in STARTING for c in pod.containers)
+        ):
+            return False
+        was_ready = pod.ready_time is not None and pod.ready_time > pod.start_time + 1
+        return not was_ready and self.taken - pod.start_time <= max(MIN_STARTING_SECONDS, 2 * (startup_seconds or 0))
+
+    def _cannot_start(
+        self, workload: Workload, healthy: Sequence[PodStatus], others: Sequence[PodStatus]
+    ) -> Literal["", "released", "all"]:
+        """Which new pods would fail. An image or a setting that is gone affects them all, and so does a bad release.
+
+        Only a Deployment still makes pods of the old template.
+        """
+        working = {each.revision for each in healthy}
+        broken = [each for each in others if each.node and each.node not in self.dead_nodes]
+        never_ran = [each for each in broken if any(c.waiting not in (*STARTING, CRASHING) for c in each.containers)]
+        if any(each.revision in working for each in never_ran):
+            return "all"
+        startup = _startup_seconds(template_of(workload).spec, healthy)
+        if working and any(each.revision not in working and not self._is_starting(each, startup) for each in broken):
+            return "released" if isinstance(workload, objects.Deployment) else "all"
+        return ""
+
+    def _memory_use(self, pods: Sequence[PodStatus]) -> MemoryUse | None:
+        """The use on each node as it was measured. A pod elsewhere uses as much as the largest one."""
+        on: dict[str, list[int]] = {}
+        for pod in pods:
+            if (use := self.status.memory.get((pod.namespace, pod.name))) is not None:
+                on.setdefault(pod.node, []).append(sum(use.values()))
+        measured = {node: int(mean(uses)) for node, uses in on.items()}
+        return MemoryUse(anywhere=max(map(max, on.values())), measured=measured) if on else None
+
+
+def _startup_seconds(spec: objects.PodSpec, pods: Sequence[PodStatus]) -> int | None:
+    """The typical time from getting a node to being ready. Without a probe, that says nothing about listening."""
+    if not any(each.readiness_probe or each.startup_probe for each in long_running(spec)):
+        return None
+    times = [
+        pod.ready_time - pod.start_time
+        for pod in pods
+        if pod.ready_time is not None and pod.start_time is not None and not pod.restarts
+    ]
+    plausible = [each for each in times if 0 < each <= MAX_STARTUP_SECONDS]
+    return median_high(plausible) if plausible else None
+
+
+def _injected(spec: objects.PodSpec, pods: Sequence[PodStatus]) -> Mapping[str, int]:
+    """Unless no name agrees, as for a workload that stands for an operator's pods."""
+    own, found = {each.name for each in long_running(spec)}, Counter[str]()
+    resources = pods[0].resources if pods and not own.isdisjoint(pods[0].resources) else {}
+    for name in resources.keys() - own:
+        found.update(resources[name].requests)
+    return dict(sorted(found.items()))

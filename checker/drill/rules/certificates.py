@@ -1,0 +1,122 @@
+"""Rules on the certificates of addresses. Their dates count, not the conditions that cert-manager reports."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from clusterproof.checker.drill.model.notes import Basis, Note, Severity
+from clusterproof.checker.drill.model.references import ADDRESS, Ref
+from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.models.kubernetes.api.status import Certificate
+from clusterproof.models.kubernetes.manifests.certificates import served_secrets
+
+DAY = 86_400
+SOON = 14 * DAY
+OVERDUE = DAY // 24
+"""A renewal takes minutes, and cert-manager repeats a failed one after an hour."""
+
+
+def _served(facts: Facts) -> Iterator[tuple[Ref, Ref, Certificate | None]]:
+    """Each address with its Secret, and the certificate in it."""
+    for host, namespace, name in served_secrets(facts.manifests.written):
+        found = facts.present.status.certificates.get((namespace, name))
+        yield Ref(ADDRESS, host), Ref("Secret", name, namespace), found
+
+
+def _note(facts: Facts, address: Ref, secret: Ref, certificate: Certificate) -> Note:
+    """A dump that is older than the renewal cannot tell whether it has happened."""
+    present, renewal = facts.present, certificate.renewal_time
+    is_stale = renewal is not None and not present.is_dated and present.status.pods and present.taken < renewal
+    return Note(
+        objects=(address, secret),
+        source=certificate.source,
+        data={"end": certificate.end_time, "renewal": renewal, "today": present.date},
+        case="stale" if is_stale else "",
+        origin=Basis.ASSUMED if is_stale else Basis.READ,
+    )
+
+
+@rule(
+    "certificate-expired",
+    Severity.ERROR,
+    "The certificate of an address has expired",
+    {
+        "": "Clients refuse {0}: {0:its|their} certificate expired on {end:date} (today is {today:date}).",
+        "stale": "The certificate of {0} ended on {end:date}, unless it was renewed after this dump.",
+    },
+    {"": "Renew {1:kind}."},
+    comes_first=True,
+)
+def expired(facts: Facts) -> Iterator[Note]:
+    """On the date that the drill assumes."""
+    for address, secret, found in _served(facts):
+        if found is not None and found.end_time < facts.present.date:
+            yield _note(facts, address, secret, found)
+
+
+@rule(
+    "renewal-overdue",
+    Severity.WARNING,
+    "cert-manager has not renewed a certificate",
+    "The certificate of {0} ends on {end:date}, and its renewal is overdue since {renewal:date} "
+    "(today is {today:date}).",
+    "kubectl describe certificate says why.",
+    comes_first=True,
+)
+def overdue(facts: Facts) -> Iterator[Note]:
+    """The early sign of an expiry."""
+    for address, secret, found in _served(facts):
+        if found is not None and found.renewal_time is not None:
+            note = _note(facts, address, secret, found)
+            if found.renewal_time + OVERDUE < facts.present.date <= found.end_time and note.origin is Basis.READ:
+                yield note
+
+
+@rule(
+    "certificate-ends-soon",
+    Severity.WARNING,
+    "A certificate ends soon, and nothing is known to renew it",
+    "The certificate of {0} ends on {end:date} (today is {today:date}), and nothing is known to renew it.",
+    "Renew {1:kind}.",
+    comes_first=True,
+)
+def ends_soon(facts: Facts) -> Iterator[Note]:
+    """Within two weeks, and in the last third of its life, because short lives are normal where something renews."""
+    for address, secret, found in _served(facts):
+        if found is not None and found.renewal_time is None:
+            life = found.end_time - (found.start_time or 0)
+            if 0 <= found.end_time - facts.present.date <= min(SOON, life // 3):
+                yield _note(facts, address, secret, found)
+
+
+@rule(
+    "certificate-valid",
+    Severity.ASSUMPTION,
+    "The end date of a certificate",
+    "The certificate of {0} is valid until {end:date} (today is {today:date}).",
+)
+def valid(facts: Facts) -> Iterator[Note]:
+    """Neither its names nor its issuer are checked."""
+    for address, secret, found in _served(facts):
+        if found is not None and found.end_time >= facts.present.date:
+            yield _note(facts, address, secret, found)
+
+
+@rule(
+    "certificates",
+    Severity.UNCHECKED,
+    "certificates",
+    "The certificates of {0}, because neither a Secret nor a Certificate of cert-manager shows them.",
+)
+def unknown(facts: Facts) -> Iterator[Note]:
+    """Also of addresses that name no Secret, because TLS may end at a load balancer."""
+    served = [*_served(facts)]
+    hosts = {address.name for address, _, _ in served}
+    addresses = (name for name, row in facts.rows.items() if row.is_address)
+    others = (Ref(ADDRESS, name) for name in addresses if not _is_among(name, hosts))
+    return (Note(objects=(each,)) for each in (*(address for address, _, found in served if found is None), *others))
+
+
+def _is_among(address: str, hosts: Collection[str]) -> bool:
+    wildcard = "*." + address.partition("/")[0].partition(".")[2]
+    return wildcard in hosts or any(f"{address}/".startswith(f"{host}/") for host in hosts)

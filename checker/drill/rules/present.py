@@ -1,0 +1,329 @@
+"""Rules on what is wrong right now in a real cluster. Their notes come first, with counts and ages."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Any
+
+from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
+from clusterproof.checker.drill.model.present import Present, RealWorkload
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.plan.real_workloads import CRASHING, STARTING
+from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.clusters.workloads import full_name
+from clusterproof.models.kubernetes.api.status import NOT_READY, ContainerStatus, PodStatus
+
+HOUR, DAY, WEEK = 3600, 86_400, 604_800
+MANY_RESTARTS = 3
+KILLED_FOR_MEMORY = "OOMKilled"
+MAX_MESSAGE = 110
+
+_WHY = "[[ ({why})]][[, for {age:age}]]"
+_SPARE = "{0} has {healthy:#healthy pod} of {wanted}" + _WHY + "."
+
+
+@rule(
+    "down-now",
+    Severity.WARNING,
+    "A Service is down right now",
+    "{0} {0:is|are} down now: {healthy} of {wanted:#pod} {healthy:is|are} ready" + _WHY + ".",
+    comes_first=True,
+)
+def down_now(facts: Facts) -> Iterator[Note]:
+    """The row of the Service fails the run."""
+    for row, data in _lacking_pods(facts):
+        if data["healthy"] < row.needed:
+            yield Note(objects=(Ref.named(row.name),), data=data)
+
+
+@rule(
+    "pods-not-ready",
+    Severity.WARNING,
+    "A Service has fewer healthy pods than it wants",
+    {
+        "": _SPARE,
+        Grade.DOWN.value: _SPARE + " If {node} is lost, it is down for {seconds:duration}.",
+        Grade.NEVER.value: _SPARE + " If {node} is lost, it stays down.",
+    },
+    comes_first=True,
+)
+def pods_not_ready(facts: Facts) -> Iterator[Note]:
+    """With what follows, if the healthy pods that are left share one node."""
+    found = []
+    for row, data in _lacking_pods(facts):
+        nodes = {pod.node for each in _real(facts, row) for pod in each.pods if pod.name in each.healthy}
+        lost, only = row.outcomes.get("worker-lost"), facts.present.only_nodes
+        case = lost.grade.value if lost and lost.seconds and len(nodes) == 1 and (nodes <= only or not only) else ""
+        if data["healthy"] >= row.needed:
+            more = {"node": nodes.pop(), "seconds": lost.seconds} if lost and case else {}
+            found.append(Note(objects=(Ref.named(row.name),), case=case, data=data | more))
+    return iter(sorted(found, key=lambda note: (not note.case, note.data["healthy"])))
+
+
+def _real(facts: Facts, row: ServiceResult) -> list[RealWorkload]:
+    present = facts.present
+    return [present.workloads[name] for name in row.workloads if present.is_exact and name in present.workloads]
+
+
+def _lacking_pods(facts: Facts) -> Iterator[tuple[ServiceResult, dict[str, Any]]]:
+    for row in facts.services:
+        real = _real(facts, row)
+        if missing := sum(each.missing for each in real):
+            wanted = sum(each.wanted or len(each.pods) or row.pods or 0 for each in real)
+            pods = [pod for each in real for pod in each.pods if pod.name not in each.healthy]
+            why = Counter(_why_not_ready(pod, facts.present) for pod in pods).most_common(1)
+            age = _age(facts.present, (pod.ready_time or pod.start_time for pod in pods if not pod.is_ready))
+            yield row, {"healthy": max(wanted - missing, 0), "wanted": wanted, "why": why and why[0][0], "age": age}
+
+
+def _why_not_ready(pod: PodStatus, present: Present) -> str:
+    """What `kubectl get pods` shows, or the condition of its node."""
+    if pod.node in present.dead_nodes:
+        return f"{pod.node} {NOT_READY}"
+    waiting = [each.waiting for each in pod.containers if each.waiting not in STARTING]
+    return "Terminating" if pod.is_terminating else next(iter(waiting), "Pending" if pod.phase == "Pending" else "")
+
+
+def _age(present: Present, times: Iterable[int | None]) -> int:
+    """The seconds since the latest of some times; 0 if none is known."""
+    return max(present.taken - max((each for each in times if each is not None), default=present.taken), 0)
+
+
+@rule(
+    "killed-for-memory",
+    Severity.WARNING,
+    "Containers were killed for memory",
+    "In {pods:#pod} of {0}, {container} was OOMKilled[[ at its limit of {limit:bytes}]] "
+    "({restarts:#restart}[[, the last {age:age} ago]]).",
+    "Raise the limit, or find the leak.",
+    comes_first=True,
+)
+def killed_for_memory(facts: Facts) -> Iterator[Note]:
+    """One kill counts for a day, if the date of the state is known. Repeated ones count for a week."""
+    present = facts.present
+
+    def counts(_: PodStatus, container: ContainerStatus) -> bool:
+        age, is_repeated = _age(present, [container.exit_time]), container.restarts >= MANY_RESTARTS
+        is_recent = age <= WEEK if is_repeated else age <= DAY and present.is_dated and bool(container.exit_time)
+        return container.exit_reason == KILLED_FOR_MEMORY and (is_recent or container.waiting == CRASHING)
+
+    return _of_containers(facts, counts)
+
+
+@rule(
+    "restarts",
+    Severity.WARNING,
+    "Containers restart again and again",
+    "In {pods:#pod} of {0}, {container} restarts again and again ({restarts:#restart}[[, the last {age:age} ago]]).",
+    "kubectl logs --previous and kubectl describe pod say why.",
+    comes_first=True,
+)
+def restarts(facts: Facts) -> Iterator[Note]:
+    """At least daily. A container that has since run three times as long as it used to has recovered."""
+
+    def counts(pod: PodStatus, container: ContainerStatus) -> bool:
+        if container.restarts < MANY_RESTARTS or container.exit_reason == KILLED_FOR_MEMORY:
+            return False
+        last = container.exit_time or container.start_time
+        is_init = bool(pod.resources) and container.name not in pod.resources
+        if container.waiting == CRASHING or last is None:
+            return container.waiting == CRASHING or not is_init
+        period = HOUR * 8 if pod.start_time is None else (last - pod.start_time) / container.restarts
+        return not is_init and period <= DAY and _age(facts.present, [last]) <= max(HOUR, 3 * period)
+
+    return _of_containers(facts, counts)
+
+
+def _of_containers(facts: Facts, counts: Callable[[PodStatus, ContainerStatus], bool]) -> Iterator[Note]:
+    """A note for each workload, on its container with the most restarts that count."""
+    for name, real in _workloads(facts):
+        found = [(pod, each) for pod in real.all_pods if pod.is_active for each in pod.containers if counts(pod, each)]
+        if found:
+            pod, worst = max(found, key=lambda each: each[1].restarts)
+            same = [each for _, each in found if each.name == worst.name]
+            data = {
+                "container": worst.name,
+                "pods": len(same),
+                "restarts": sum(each.restarts for each in same),
+                "age": _age(facts.present, (each.exit_time for each in same)),
+                "limit": pod.resources[worst.name].memory_limit if worst.name in pod.resources else None,
+            }
+            yield Note(objects=(Ref.named(name),), data=data)
+
+
+def _workloads(facts: Facts) -> Iterable[tuple[str, RealWorkload]]:
+    return facts.present.workloads.items() if facts.present.is_exact else ()
+
+
+@rule(
+    "evicted-pods",
+    Severity.WARNING,
+    "A kubelet has evicted pods",
+    "{pods:#pod} of {0} {pods:was|were} evicted[[, the last {age:age} ago]][[: {message}]].",
+    comes_first=True,
+)
+def evicted_pods(facts: Facts) -> Iterator[Note]:
+    """An evicted pod stays until somebody deletes it, so a single one counts only for a week."""
+    for name, real in _workloads(facts):
+        pods = [each for each in real.all_pods if each.phase == "Failed" and each.reason == "Evicted"]
+        age = _age(facts.present, map(_last_time, pods))
+        if len(pods) > 1 or (pods and age <= WEEK):
+            last = max(pods, key=lambda each: _last_time(each) or 0)
+            yield Note(
+                objects=(Ref.named(name),), data={"pods": len(pods), "age": age, "message": _short(last.message)}
+            )
+
+
+def _last_time(pod: PodStatus) -> int | None:
+    times = (pod.start_time, pod.ready_time, *(each.exit_time for each in pod.containers))
+    return max(filter(None, times), default=None)
+
+
+def _short(message: str) -> str:
+    """The first sentence of a message of Kubernetes."""
+    return message.strip().partition(". ")[0].removesuffix(".")[:MAX_MESSAGE]
+
+
+@rule(
+    "budget-blocks-now",
+    Severity.WARNING,
+    "A budget allows no eviction right now",
+    {
+        "": "The budget {0} allows no eviction now ({healthy} of {expected:#pod} healthy, {needed} needed)."
+        "[[ A drain of {nodes} waits.]]",
+        "failure": "The budget {0} allows no eviction now: {failure}.[[ A drain of {nodes} waits.]]",
+    },
+    comes_first=True,
+)
+def budget_blocks_now(facts: Facts) -> Iterator[Note]:
+    """As its status says."""
+    present = facts.present
+    for application in facts.applications if present.is_exact else ():
+        for budget in application.manifests.pod_disruption_budgets:
+            status = present.status.blocked_budgets.get((budget.metadata.namespace, budget.metadata.name))
+            if status is None:
+                continue
+            real = [present.workloads[full_name(each)] for each in application.workloads if selects(budget, each)]
+            nodes = {pod.node for each in real for pod in each.pods if pod.name in each.healthy}
+            if present.only_nodes and not (nodes := nodes & present.only_nodes):
+                continue
+            counts = {"healthy": status.healthy, "expected": status.expected, "needed": status.needed}
+            data = counts | {"failure": _short(status.failure), "nodes": tuple(sorted(filter(None, nodes)))}
+            yield Note(objects=(Ref.to(budget),), case="failure" if status.failure else "", data=data)
+
+
+@rule(
+    "node-problem",
+    Severity.WARNING,
+    "A node is down, under pressure or cordoned",
+    {
+        NOT_READY: "{0} {0:is|are} NotReady[[, for {age:age}]].",
+        "pressure": "{0} {0:has|have} {conditions}[[, for {age:age}]], so no new pod goes there.",
+        "cordoned": "{0} {0:is|are} cordoned.",
+    },
+    comes_first=True,
+)
+def node_problems(facts: Facts) -> Iterator[Note]:
+    """Pods on a node that is down count as not ready."""
+    present, workers = facts.present, set(workers_of(facts.nodes))
+    for node in facts.nodes if present.is_exact else ():
+        status, subject = present.status.nodes.get(node.name), (Ref("Node", node.name),)
+        if status is not None and status.problems:
+            data = {"conditions": tuple(status.problems), "age": _age(present, status.problems.values())}
+            yield Note(objects=subject, case=NOT_READY if NOT_READY in status.problems else "pressure", data=data)
+        elif node.unschedulable and node.name in workers and present.status.pods:
+            yield Note(objects=subject, case="cordoned")
+
+
+@rule(
+    "rollout-now",
+    Severity.WARNING,
+    "A rollout is under way, or new pods do not start",
+    {
+        "under way": "A rollout of {0} is under way.",
+        "stuck": "The rollout of {0} is stuck[[ ({why})]].",
+        "all": "New pods of {0} do not start[[ ({why})]], so a pod that is lost does not come back.",
+    },
+    comes_first=True,
+)
+def rollouts_now(facts: Facts) -> Iterator[Note]:
+    """Old and new pods count alike. A StatefulSet or DaemonSet may keep old pods on purpose."""
+    for name, real in _workloads(facts):
+        subject, pods = Ref.named(name), [each for each in real.all_pods if each.is_active]
+        counted = facts.present.status.workloads.get((subject.kind, subject.namespace, subject.name))
+        why = _first_reason([each for each in pods if each.name not in real.healthy], facts.present)
+        if real.cannot_start == "all":
+            yield Note(objects=(subject,), case="all", data={"why": why})
+        elif real.cannot_start or (counted is not None and counted.is_past_deadline):
+            yield Note(objects=(subject,), case="stuck", data={"why": why})
+        elif subject.kind == "Deployment" and len({each.revision for each in pods}) > 1:
+            yield Note(objects=(subject,), case="under way")
+
+
+def _first_reason(pods: Sequence[PodStatus], present: Present) -> str:
+    return next(filter(None, (_why_not_ready(each, present) for each in pods)), "")
+
+
+@rule(
+    "damaged-status",
+    Severity.WARNING,
+    "A part of a status cannot be read",
+    "{field} {mistake}. It is ignored[[, like {more:#more damaged field}]], so the cluster may be worse off.",
+    comes_first=True,
+)
+def damaged_status(facts: Facts) -> Iterator[Note]:
+    """Only the first, because a damaged dump may have thousands."""
+    damaged = facts.present.status.damaged
+    for source, field, mistake in damaged[:1]:
+        yield Note(source=source, data={"field": field, "mistake": mistake, "more": len(damaged) - 1})
+
+
+@rule(
+    "observed-startup",
+    Severity.ASSUMPTION,
+    "A start-up time comes from real pods",
+    "The pods of {0} took {seconds:duration} from getting a node to being ready.",
+)
+def observed_startups(facts: Facts) -> Iterator[Note]:
+    """Of pods that never restarted."""
+    for name, real in _workloads(facts):
+        if real.startup_seconds and real.spec.startup_seconds is None:
+            yield Note(objects=(Ref.named(name),), data={"seconds": real.startup_seconds})
+
+
+@rule(
+    "present-state",
+    Severity.UNCHECKED,
+    "the present state of pods",
+    {
+        "healthy": "The present state of pods and nodes, because of --healthy.",
+        "no pods": "The pods of {0}, which the dump does not list. Add pods to kubectl get.",
+    },
+)
+def unknown_state(facts: Facts) -> Iterator[Note]:
+    """A workload of a real cluster is never taken to be healthy in silence."""
+    present = facts.present
+    if not present.is_exact:
+        yield from [Note(case="healthy", origin=Basis.DECLARED)] if facts.request.drill else ()
+        return
+    stored = {each.source for each in facts.manifests.written if each.is_stored}
+    for workload in (each for application in facts.applications for each in application.workloads):
+        if workload.source in stored and not present.workloads[full_name(workload)].all_pods:
+            yield note_on(workload, case="no pods")
+
+
+@rule(
+    "present-placement",
+    Severity.UNCHECKED,
+    "where pods are now (add the nodes)",
+    "Where the pods are now, because their nodes are unknown. Add nodes to kubectl get, or pass --nodes.",
+)
+def unknown_placement(facts: Facts) -> Iterator[Note]:
+    """Failing pods count all the same."""
+    known = {node.name for node in facts.nodes}
+    if any(not known.issuperset(each.nodes) for each in facts.present.workloads.values()):
+        yield Note(origin=Basis.ASSUMED)

@@ -1,0 +1,144 @@
+"""What a running cluster reports about itself, as a dump or `--live` shows it. Times are seconds since 1970, in UTC."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from attrs import Factory
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.metadata import Labels, Source
+
+Identity = tuple[str, str, str]
+"""Kind, namespace and name."""
+
+
+@frozen(kw_only=True)
+class ContainerStatus:
+    """A container, init container or sidecar of a pod."""
+
+    name: str
+    restarts: int = 0
+    waiting: str = ""
+    """Why it does not run, such as CrashLoopBackOff."""
+    exit_reason: str = ""
+    """Why it ended last, such as OOMKilled."""
+    exit_time: int | None = None
+    start_time: int | None = None
+
+
+@frozen(kw_only=True)
+class ContainerResources:
+    """The resources of a container that runs as long as its pod."""
+
+    requests: Mapping[str, int]
+    memory_limit: int | None
+
+
+@frozen(kw_only=True)
+class PodStatus:
+    """A pod. One without a status counts as running and ready."""
+
+    namespace: str
+    name: str
+    workload: Identity
+    """Its Deployment, or else its controller, or else the pod itself."""
+    revision: str = ""
+    """The hash of its template."""
+    labels: Labels = Factory(dict)
+    node: str = ""
+    priority: int = 0
+    requests: Mapping[str, int] = Factory(dict)
+    """What the scheduler counts for it."""
+    resources: Mapping[str, ContainerResources] = Factory(dict)
+    """By the name of the container."""
+    is_terminating: bool = False
+    phase: str = "Running"
+    reason: str = ""
+    """Why it has failed or has no node, such as Evicted or Unschedulable."""
+    message: str = ""
+    is_ready: bool = True
+    start_time: int | None = None
+    """When it got its node; without a node, when it was created."""
+    ready_time: int | None = None
+    """When it last became ready or unready."""
+    containers: tuple[ContainerStatus, ...] = ()
+    source: Source
+
+    @property
+    def is_active(self) -> bool:
+        """Whether it counts as a replica: it has not finished, and is not being deleted."""
+        return not self.is_terminating and self.phase not in ("Succeeded", "Failed")
+
+    @property
+    def restarts(self) -> int:
+        """The restarts of all its containers."""
+        return sum(each.restarts for each in self.containers)
+
+
+@frozen(kw_only=True)
+class WorkloadStatus:
+    """The counters that the controller of a workload has written."""
+
+    wanted: int
+    pods: int
+    ready: int
+    is_past_deadline: bool = False
+    """Whether its rollout has exceeded progressDeadlineSeconds."""
+    cannot_create_pods: bool = False
+
+
+@frozen(kw_only=True)
+class NodeStatus:
+    """The conditions of a node."""
+
+    problems: Mapping[str, int | None]
+    """NotReady and the pressures that hold, such as DiskPressure, each with the time when it began."""
+    source: Source
+
+
+NOT_READY = "NotReady"
+
+
+@frozen(kw_only=True)
+class BudgetStatus:
+    """A PodDisruptionBudget that allows no eviction."""
+
+    healthy: int
+    needed: int
+    expected: int
+    failure: str = ""
+    """The controller's message, if it cannot count the pods."""
+
+
+@frozen(kw_only=True)
+class Certificate:
+    """The certificate in a TLS Secret, from the Secret itself or from cert-manager's Certificate."""
+
+    end_time: int
+    start_time: int | None = None
+    renewal_time: int | None = None
+    """When cert-manager renews it; None if nothing is known to."""
+    source: Source
+
+
+@frozen(kw_only=True)
+class ClusterStatus:
+    """All that is known about the present. It is empty for manifests that never were in a cluster."""
+
+    pods: tuple[PodStatus, ...] = ()
+    """They include the pods of namespaces that were not asked for, because these take capacity."""
+    workloads: Mapping[Identity, WorkloadStatus] = Factory(dict)
+    sizes: Mapping[Identity, int] = Factory(dict)
+    """The replicas that each workload has now, whatever its autoscaler allows."""
+    blocked_budgets: Mapping[tuple[str, str], BudgetStatus] = Factory(dict)
+    """By namespace and name."""
+    nodes: Mapping[str, NodeStatus] = Factory(dict)
+    memory: Mapping[tuple[str, str], Mapping[str, int]] = Factory(dict)
+    """The bytes that each container uses, by the namespace and name of its pod."""
+    certificates: Mapping[tuple[str, str], Certificate] = Factory(dict)
+    """By the namespace and name of the Secret."""
+    latest_time: int | None = None
+    """The latest time in the status of any object. The dump was taken then, or later."""
+    damaged: tuple[tuple[Source, str, str], ...] = ()
+    """The place, the field and the mistake of each part of a status that could not be read."""

@@ -1,0 +1,32 @@
+"""Pods that fail for a reason which no manifest shows. Only a drill that starts from a real cluster has any.
+
+Nobody knows whether a replacement would work, so their number stays: the pod that replaces a failing one fails too.
+"""
+
+from __future__ import annotations
+
+from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod, PodPhase
+from clusterproof.models.kubernetes.state.names import PodId
+
+
+def never_starts(c: Cluster, p: PodId, pod: Pod) -> bool:
+    """Whether a new pod gets no container, for example because its image is gone."""
+    workload = c.scope.failing_workload_of.get(p)
+    if workload is None:
+        return False
+    failing = c.failing[workload]
+    return failing.new_pods and pod.phase is PodPhase.PENDING and (pod.owner is None or pod.owner != failing.spared)
+
+
+def stays_down(c: Cluster, p: PodId) -> bool:
+    """Whether the containers of a pod do not run, because too few other pods of its workload are down."""
+    workload = c.scope.failing_workload_of.get(p)
+    if workload is None:
+        return False
+    others = (q for q in c.scope.pods_of_workload(workload) if q != p)
+    return sum(_is_down(c, q) for q in others) < c.failing[workload].pods
+
+
+def _is_down(c: Cluster, p: PodId) -> bool:
+    container, pod = c.containers.get(p), c.pods.get(p)
+    return container is not None and container.state is ContainerState.EXITED and pod is not None and not pod.deleting

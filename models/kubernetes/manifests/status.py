@@ -1,0 +1,165 @@
+"""Collects the status of a cluster from its objects, while their specifications are read elsewhere."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from functools import cached_property, partial
+
+from attrs import Factory, evolve
+
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.status import (
+    NOT_READY,
+    BudgetStatus,
+    Certificate,
+    ClusterStatus,
+    Identity,
+    NodeStatus,
+    PodStatus,
+    WorkloadStatus,
+)
+from clusterproof.models.kubernetes.manifests.certificates import read_managed_certificate, read_secret_certificate
+from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
+from clusterproof.models.kubernetes.manifests.document import Document
+from clusterproof.models.kubernetes.manifests.errors import shortened
+from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.lists import text_at
+from clusterproof.models.kubernetes.manifests.pod_status import read_pod_status
+from clusterproof.models.kubernetes.manifests.status_fields import StatusFields
+from clusterproof.models.kubernetes.manifests.stored import is_stored
+from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode, Node
+
+PRESSURES = ("MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable")
+
+
+@define(slots=False)
+class StatusReader:
+    """Reads the status of one object after the other."""
+
+    namespace: str = "default"
+    """The namespace of the objects that name none."""
+    fields: StatusFields = Factory(StatusFields)
+    pods: dict[tuple[str, str], PodStatus] = Factory(dict)
+    workloads: dict[Identity, WorkloadStatus] = Factory(dict)
+    sizes: dict[Identity, int] = Factory(dict)
+    scaled_to: dict[Identity, int] = Factory(dict)
+    budgets: dict[tuple[str, str], BudgetStatus] = Factory(dict)
+    nodes: dict[str, NodeStatus] = Factory(dict)
+    memory: dict[tuple[str, str], dict[str, int]] = Factory(dict)
+    in_secrets: dict[tuple[str, str], Certificate] = Factory(dict)
+    managed: dict[tuple[str, str], Certificate] = Factory(dict)
+
+    def add(self, node: Node, file: str) -> None:
+        """Read the status of an object, if it has one that matters."""
+        kind, group = text_at(node, "kind") or "", (text_at(node, "apiVersion") or "").rpartition("/")[0]
+        read = self._readers.get((group, kind))
+        if read is None or not isinstance(node, MapNode) or not (kind in ("Secret", "PodMetrics") or is_stored(node)):
+            return
+        namespace = text_at(node, "metadata", "namespace") or self.namespace
+        identity = kind, namespace, text_at(node, "metadata", "name") or ""
+        self.fields.attempt(partial(read, Fields.of(node, "", Document(file)), identity), None)
+
+    def status(self) -> ClusterStatus:
+        """All that was read."""
+        certificates = self.managed | self.in_secrets
+        for key in self.managed.keys() & self.in_secrets.keys():  # the Secret is what the proxy serves
+            certificates[key] = evolve(self.in_secrets[key], renewal_time=self.managed[key].renewal_time)
+        return ClusterStatus(
+            pods=tuple(self.pods.values()),
+            workloads=self.workloads,
+            sizes=self.scaled_to | self.sizes,
+            blocked_budgets=self.budgets,
+            nodes=self.nodes,
+            memory=self.memory,
+            certificates=certificates,
+            latest_time=self.fields.latest_time,
+            damaged=tuple((Source(e.file, e.line), shortened(e.field), e.message) for e in self.fields.damaged),
+        )
+
+    @cached_property
+    def _readers(self) -> Mapping[tuple[str, str], Callable[[Fields, Identity], None]]:
+        """By API group and kind."""
+        return {
+            ("", "Pod"): self._pod,
+            ("", "Node"): self._node,
+            ("", "Secret"): self._secret,
+            ("apps", "Deployment"): self._workload,
+            ("apps", "StatefulSet"): self._workload,
+            ("apps", "DaemonSet"): self._workload,
+            ("argoproj.io", "Rollout"): self._workload,
+            ("autoscaling", "HorizontalPodAutoscaler"): self._autoscaler,
+            ("policy", "PodDisruptionBudget"): self._budget,
+            ("metrics.k8s.io", "PodMetrics"): self._metrics,
+            ("cert-manager.io", "Certificate"): self._certificate,
+        }
+
+    def _pod(self, top: Fields, identity: Identity) -> None:
+        self.pods[identity[1:]] = read_pod_status(top, identity[1], self.fields)
+
+    def _workload(self, top: Fields, identity: Identity) -> None:
+        spec, status = top.fields_or_empty("spec"), top.fields_or_empty("status")
+        if identity[0] == "DaemonSet":
+            names = "desiredNumberScheduled", "currentNumberScheduled", "numberReady"
+            wanted, pods, ready = (status.integer(name, 0, minimum=0) for name in names)
+        else:
+            wanted = self.sizes[identity] = _replicas(spec)
+            pods, ready = (status.integer(name, 0, minimum=0) for name in ("replicas", "readyReplicas"))
+            if ready == 0:
+                ready = status.integer("availableReplicas", 0, minimum=0)
+        conditions = self.fields.conditions(status)
+        progress, failure = conditions.get("Progressing"), conditions.get("ReplicaFailure")
+        if pods or ready or conditions:  # otherwise no controller has seen it yet
+            self.workloads[identity] = WorkloadStatus(
+                wanted=wanted,
+                pods=max(pods, ready),
+                ready=ready,
+                is_past_deadline=progress is not None and progress.reason == "ProgressDeadlineExceeded",
+                cannot_create_pods=failure is not None and failure.holds,
+            )
+
+    def _autoscaler(self, top: Fields, identity: Identity) -> None:
+        target, status = top.fields_or_empty("spec").fields_or_empty("scaleTargetRef"), top.fields_or_empty("status")
+        if size := status.integer("desiredReplicas", 0, minimum=0) or status.integer("currentReplicas", 0, minimum=0):
+            self.scaled_to[target.text("kind", ""), identity[1], target.text("name", "")] = size
+
+    def _budget(self, top: Fields, identity: Identity) -> None:
+        status = top.fields_or_empty("status")
+        allowed = self.fields.conditions(status).get("DisruptionAllowed")
+        has_failed = allowed is not None and allowed.reason == "SyncFailed"
+        expected = status.integer("expectedPods", 0, minimum=0)
+        if status.integer("disruptionsAllowed", None) == 0 and (expected or has_failed):
+            self.budgets[identity[1:]] = BudgetStatus(
+                healthy=status.integer("currentHealthy", 0, minimum=0),
+                needed=status.integer("desiredHealthy", 0, minimum=0),
+                expected=expected,
+                failure=allowed.message or allowed.reason if allowed is not None and has_failed else "",
+            )
+
+    def _node(self, top: Fields, identity: Identity) -> None:
+        conditions = self.fields.conditions(top.fields_or_empty("status"))
+        problems = {name: each.since for name, each in conditions.items() if name in PRESSURES and each.holds}
+        if (ready := conditions.get("Ready")) is not None and not ready.holds:
+            problems = {NOT_READY: ready.since}
+        self.nodes[identity[2]] = NodeStatus(problems=problems, source=top.source)
+
+    def _metrics(self, top: Fields, identity: Identity) -> None:
+        self.fields.time(top, "timestamp")
+        uses = ((each.text("name", ""), read_resource_amounts(each, "usage")) for each in top.items("containers"))
+        if found := {name: use["memory"] for name, use in uses if "memory" in use}:
+            self.memory[identity[1:]] = found
+
+    def _secret(self, top: Fields, identity: Identity) -> None:
+        if (found := read_secret_certificate(top)) is not None:
+            self.in_secrets[identity[1:]] = found
+
+    def _certificate(self, top: Fields, identity: Identity) -> None:
+        if (found := read_managed_certificate(top, self.fields)) is not None:
+            self.managed[identity[1], top.fields_or_empty("spec").text("secretName", identity[2])] = found
+
+
+def _replicas(spec: Fields) -> int:
+    """The replicas of a specification. Its own reader reports a mistake in them."""
+    entry = spec.node.entries.get("replicas")
+    value = getattr(entry and entry.node, "value", 1)
+    return value if type(value) is int else 1

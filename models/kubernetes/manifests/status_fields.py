@@ -1,0 +1,90 @@
+"""Reads the parts of a status that all kinds share: times and conditions. A damaged part only gets a warning."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import UTC, datetime
+from functools import partial
+from typing import TypeVar
+
+from attrs import Factory
+
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
+from clusterproof.models.kubernetes.manifests.fields import Fields
+
+T = TypeVar("T")
+
+
+@frozen(kw_only=True)
+class Condition:
+    """An item of status.conditions."""
+
+    holds: bool
+    """False also if its status is Unknown."""
+    reason: str
+    message: str
+    since: int | None
+
+
+def parse_time(text: str) -> int:
+    """The seconds since 1970 of a date or a time in RFC 3339; without a zone, in UTC. Raises ValueError.
+
+    >>> parse_time("1970-01-02"), parse_time("1970-01-01T01:00:30+01:00")
+    (86400, 30)
+    """
+    time = datetime.fromisoformat(text)
+    return int((time if time.tzinfo else time.replace(tzinfo=UTC)).timestamp())
+
+
+@define
+class StatusFields:
+    """Reads fields of statuses, and remembers the damaged ones and the latest time."""
+
+    damaged: list[ManifestError] = Factory(list)
+    latest_time: int | None = None
+
+    def attempt(self, read: Callable[[], T], default: T) -> T:
+        """The result of a function; the default if a field is damaged."""
+        try:
+            return read()
+        except ManifestError as error:
+            self.damaged.append(error)
+            return default
+
+    def each(self, fields: Fields, name: str, read: Callable[[Fields], T]) -> list[T]:
+        """The results of a function for the items of a list that are not damaged."""
+        found = (self.attempt(partial(read, item), None) for item in self.attempt(partial(fields.items, name), ()))
+        return [each for each in found if each is not None]
+
+    def date(self, fields: Fields, name: str) -> int | None:
+        """A time that may lie in the future."""
+
+        def read() -> int | None:
+            text = fields.text(name, "")
+            try:
+                return parse_time(text) if text else None
+            except (ValueError, OverflowError):
+                fields.fail(name, f"must be a time such as 2026-01-31T12:00:00Z, not {quoted(text)}")
+
+        return self.attempt(read, None)
+
+    def time(self, fields: Fields, name: str) -> int | None:
+        """The time of something that has happened."""
+        found = self.date(fields, name)
+        if found is not None:
+            self.latest_time = max(found, self.latest_time or found)
+        return found
+
+    def conditions(self, status: Fields) -> dict[str, Condition]:
+        """The conditions by their type."""
+        return dict(self.each(status, "conditions", self._condition))
+
+    def _condition(self, fields: Fields) -> tuple[str, Condition]:
+        self.time(fields, "lastHeartbeatTime")
+        return fields.text("type", ""), Condition(
+            holds=fields.choice("status", ("True", "False", "Unknown"), "Unknown") == "True",
+            reason=fields.text("reason", ""),
+            message=fields.text("message", ""),
+            since=self.time(fields, "lastTransitionTime"),
+        )

@@ -1,0 +1,268 @@
+"""Drills of dumps start from the state that they show, and say what is wrong with it."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from support.kubernetes.dumps import (
+    DAY,
+    HOUR,
+    NODES,
+    Object,
+    ago,
+    budget,
+    condition,
+    container,
+    drill,
+    metrics,
+    node,
+    pod,
+    workload,
+)
+
+from clusterproof.checker.cli import main
+
+WEB = [*workload("web"), pod("web-a", "n1")]
+CRASHING = pod("web-b", "n2", waiting="CrashLoopBackOff", restarts=47, last_exit=("Error", 60))
+BLOCKED = {"disruptionsAllowed": 0, "currentHealthy": 1, "desiredHealthy": 1, "expectedPods": 2}
+
+
+def test_a_healthy_dump_has_no_finding(tmp_path: Path) -> None:
+    """Neither one old kill nor restarts at the start of a pod are worth a word."""
+    killed = pod("web-b", "n2", age=90 * DAY, restarts=1, last_exit=("OOMKilled", 30 * DAY))
+    calmed = pod("web-c", "n3", restarts=4, last_exit=("Error", DAY - 100))
+
+    found = drill(tmp_path, [*NODES, *workload("web", 3), pod("web-a", "n1"), killed, calmed], "--node=n1")
+
+    assert (found.data["exit_code"], found.said()) == (0, [])
+
+
+def test_a_crashing_pod_is_no_spare(tmp_path: Path) -> None:
+    """The report says what follows, and --healthy gives the answer for the manifests."""
+    dump = [*NODES, *WEB, CRASHING]
+
+    found, healthy = (drill(tmp_path, dump, "--event=worker-lost", *more) for more in ((), ("--healthy",)))
+
+    assert found.said() == [
+        "web has 1 healthy pod of 2 (CrashLoopBackOff), for 24h. If n1 is lost, it is down for 6m.",
+        "In 1 pod of web, web restarts again and again (47 restarts, the last 60s ago).",
+    ]
+    assert (healthy.cell("web", "worker-lost"), healthy.said()) == ("some", [])
+    assert healthy.said("present-state")
+
+
+@pytest.mark.parametrize(
+    ("others", "n1", "n2"),
+    [
+        ([CRASHING], "down 360", "ok"),
+        ([pod("web-b", "n2", ready=False, age=5)], "down 360", "ok"),
+        ([pod("web-b", "n2", waiting="ImagePullBackOff")], "never", "ok"),
+        ([pod("web-b", "")], "never", "ok"),
+        ([pod("web-b", "n2"), pod("web-c", "n3", revision="r2", waiting="ImagePullBackOff")], "some", "some"),
+    ],
+    ids=["crashing", "starting", "image is gone", "pending for an unknown reason", "stuck rollout"],
+)
+def test_pods_are_as_they_are(tmp_path: Path, others: list[Object], n1: str, n2: str) -> None:
+    """Only the loss of a healthy pod does harm, and it lasts if no new pod can start."""
+    found = (drill(tmp_path, [*NODES, *WEB, *others], "--event=worker-lost", f"--node={n}") for n in ("n1", "n2"))
+
+    assert [each.cell("web", "worker-lost") for each in found] == [n1, n2]
+
+
+@pytest.mark.parametrize("listed", [[CRASHING, pod("web-a", "n1", ready=False)], []], ids=["by pods", "by counters"])
+def test_a_service_without_a_ready_pod_is_down(tmp_path: Path, listed: list[Object]) -> None:
+    """It fails the run, also without nodes, and if the dump has only the Deployment."""
+    found = drill(tmp_path, [*workload("web", status={"replicas": 2}), *listed], "--event=rollout")
+
+    assert (found.data["exit_code"], bool(found.row("web")["broken"])) == (1, True)
+    assert found.said("down-now")[0].startswith("web is down now: 0 of 2 pods are ready")
+
+
+def test_a_later_pod_of_a_stateful_set_outlives_a_failing_one(tmp_path: Path) -> None:
+    """Pods keep their ordinals, although the controller would not create db-1 while db-0 fails."""
+    pods = [pod("db-0", "n3", owner="StatefulSet", waiting="CrashLoopBackOff"), pod("db-1", "n1", owner="StatefulSet")]
+
+    found = (drill(tmp_path, [*NODES, *workload("db", kind="StatefulSet"), *pods], f"--node={n}") for n in ("n1", "n3"))
+
+    assert [each.cell("db", "worker-lost") for each in found] == ["never", "ok"]
+
+
+def test_a_node_that_is_down_has_no_healthy_pod(tmp_path: Path) -> None:
+    """Its pod still says that it is ready, and an upgrade leaves the node out."""
+    nodes = [node("n1"), node("n2", "b", condition("Ready", "Unknown", 180)), node("n3")]
+
+    found = drill(tmp_path, [*nodes, *WEB, pod("web-b", "n2")], "--event=worker-lost", "--event=upgrade")
+
+    assert [found.row("web")["events"][each]["outcome"] for each in ("worker-lost", "upgrade")] == ["down", "down"]
+    assert "n2 is NotReady, for 3m." in found.said()
+
+
+@pytest.mark.parametrize(
+    ("second", "status"),
+    [
+        (CRASHING, BLOCKED),
+        (
+            pod("web-b", "n2"),
+            {"disruptionsAllowed": 0, "conditions": [condition("DisruptionAllowed", "False", reason="SyncFailed")]},
+        ),
+    ],
+    ids=["a pod crashes", "the controller fails"],
+)
+def test_a_budget_that_allows_no_eviction_blocks_the_drain(tmp_path: Path, second: Object, status: Object) -> None:
+    """The replacement of a crashing pod is not assumed to work."""
+    found = drill(tmp_path, [*NODES[::-1], *WEB, second, budget("web", status, minAvailable=1)], "--event=upgrade")
+
+    assert found.cell("web", "upgrade") == "stuck"
+    assert "A drain of n1" in found.said("budget-blocks-now")[0]
+
+
+@pytest.mark.parametrize(
+    ("other", "expected"),
+    [
+        ([], "down 360"),
+        ([pod("build-a", "n2", owner="Job", cpu="3")], "never"),
+        ([pod("kafka-0", "n2", owner="StrimziPodSet", cpu="3")], "never"),
+        ([node("n2", "b", condition("DiskPressure", "True"))], "never"),
+    ],
+    ids=["nothing", "a Job", "an operator", "pressure"],
+)
+def test_other_pods_and_pressure_take_capacity(tmp_path: Path, other: list[Object], expected: str) -> None:
+    """A replacement needs the one worker that is left."""
+    found = drill(
+        tmp_path, [*NODES[:2], *workload("web", 1, cpu="2"), pod("web-a", "n1", cpu="2"), *other], "--node=n1"
+    )
+
+    assert found.cell("web", "worker-lost") == expected
+
+
+def test_injected_sidecars_take_capacity(tmp_path: Path) -> None:
+    """A new pod gets the sidecar that the real ones have."""
+    injected = pod("web-a", "n1", cpu="1")
+    injected["spec"]["containers"].append(container("proxy", cpu="1"))
+
+    found = drill(tmp_path, [node("n1"), node("n2", cpu="1500m"), *workload("web", 1, cpu="1"), injected], "--node=n1")
+
+    assert found.cell("web", "worker-lost") == "never"
+
+
+@pytest.mark.parametrize(
+    ("seen", "words", "expected"),
+    [
+        ({"startup": 170}, (), "down 170"),
+        ({"startup": 170}, ("--set=deployment/web.startup=30s",), "down 30"),
+        ({"startup": 170, "restarts": 1}, (), "down 10"),
+        ({"startup": 5 * HOUR}, (), "down 10"),
+    ],
+)
+def test_start_up_times_come_from_pods(tmp_path: Path, seen: Object, words: tuple[str], expected: str) -> None:
+    """A pod that has restarted, or became ready hours after its start, shows none."""
+    found = drill(tmp_path, [*NODES, *workload("web", 1), pod("web-a", "n1", **seen)], "--node=n1", *words)
+
+    assert found.cell("web", "upgrade") == expected
+
+
+def test_pods_that_pile_up_are_evicted(tmp_path: Path) -> None:
+    """The request that the note proposes ends the evictions."""
+
+    def dump(**requests: str) -> list[Object]:
+        pods = [pod("web-a", "n1", **requests), pod("web-b", "n2", **requests)]
+        return [*NODES[:2], *workload("web", **requests), *pods, metrics("web-a", "5Gi"), metrics("web-b", "1Gi")]
+
+    small = drill(tmp_path, dump(), "--node=n1")
+    found = drill(tmp_path, dump(), "--node=n2")
+    mended = drill(tmp_path, dump(memory="6Gi"), "--node=n2")
+
+    assert small.said() == []  # n2 has the smaller pod
+    assert "n1 runs out of memory and evicts web" in found.said("memory-eviction")[0]
+    assert [each["fix"] for each in found.data["warnings"] if each["rule"] == "memory-eviction"] == ["Request 6Gi."]
+    assert mended.said("memory-eviction") == []
+    assert "n1, is at 63%" in found.said("memory-headroom")[0]
+
+
+def test_a_use_above_the_limit_is_an_outage(tmp_path: Path) -> None:
+    """A setting can say what no sample shows."""
+    manifests = workload("web")
+    manifests[0]["spec"]["template"]["spec"]["containers"][0]["resources"] = {"limits": {"memory": "1Gi"}}
+
+    found = drill(tmp_path, manifests, "--event=rollout", "--set=deployment/web.memory=2Gi")
+
+    assert found.row("web")["broken"]
+    assert found.said("use-above-limit") == ["The pods of web need 2Gi, and are killed at their limit of 1Gi."]
+
+
+@pytest.mark.parametrize(
+    ("command", "is_warned"),
+    [("java -Xmx1g -jar a.jar", True), ("java -Xmx2g -Xmx768m", False), ("node --max-old-space-size=1024", True)],
+)
+def test_a_heap_must_stay_below_the_limit(tmp_path: Path, command: str, is_warned: bool) -> None:
+    """The last flag counts."""
+    manifests = workload("web")
+    first = manifests[0]["spec"]["template"]["spec"]["containers"][0]
+    first |= {"command": ["sh", "-c", command], "resources": {"limits": {"memory": "1Gi"}}}
+
+    assert bool(drill(tmp_path, manifests, "--event=bad-release").said("heap-above-limit")) == is_warned
+
+
+@pytest.mark.parametrize(
+    ("today", "rules", "code"),
+    [("2026-03-02", [], 0), ("2026-04-10", ["renewal-overdue"], 0), ("2026-05-02", ["certificate-expired"], 1)],
+)
+def test_certificates_are_judged_on_the_given_date(tmp_path: Path, today: str, rules: list[str], code: int) -> None:
+    """The dates count, although cert-manager says that the certificate is ready."""
+    backend = {"service": {"name": "web", "port": {"number": 80}}}
+    spec = {"defaultBackend": backend, "tls": [{"hosts": ["shop.example.com"], "secretName": "tls"}]}
+    ingress = {"apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": {"name": "web"}, "spec": spec}
+    status = {"notAfter": ago(-60 * DAY), "renewalTime": ago(-30 * DAY), "conditions": [condition("Ready", "True")]}
+    managed = {"apiVersion": "cert-manager.io/v1", "kind": "Certificate", "metadata": {"name": "shop"}}
+    managed |= {"spec": {"secretName": "tls"}, "status": status}
+
+    found = drill(tmp_path, [*workload("web"), ingress, managed], "--event=bad-release", f"--now={today}")
+
+    assert [each["rule"] for each in found.data["warnings"] if each["severity"] in ("error", "warning")] == rules
+    assert found.data["exit_code"] == code
+    assert all(today in text for text in found.said(*rules, "certificate-valid"))
+
+
+def test_a_damaged_status_gets_a_warning_with_its_place(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The rest of that status still counts."""
+    monkeypatch.chdir(tmp_path)
+    damaged = pod("web-b", "n2", waiting="CrashLoopBackOff")
+    damaged["status"]["containerStatuses"][0]["restartCount"] = "many"
+
+    found = drill(tmp_path, [*NODES, *WEB, damaged], "--node=n1")
+
+    (note,) = (each for each in found.data["warnings"] if each["rule"] == "damaged-status")
+    assert '"many"' in (tmp_path / "dump.json").read_text().splitlines()[note["line"] - 1]
+    assert found.cell("web", "worker-lost") == "down 360"
+
+
+def test_a_zone_is_drained_and_lost(tmp_path: Path) -> None:
+    """Events strike only the zone that is named."""
+    found = (drill(tmp_path, [*NODES, *WEB, pod("web-b", "n3")], f"--zone={zone}") for zone in "ab")
+
+    assert [each.row("web")["events"]["zone-lost"]["outcome"] for each in found] == ["down", "ok"]
+
+
+@pytest.mark.parametrize(
+    ("words", "message"),
+    [
+        (["--node=worker-9"], "worker-9"),
+        (["--zone=moon"], "moon"),
+        (["--node=worker-1", "--event=rollout"], "does not happen to one node"),
+        (["--now=tomorrow"], "write a date such as"),
+    ],
+)
+def test_wrong_options_get_one_line(capsys: pytest.CaptureFixture[str], words: list[str], message: str) -> None:
+    """The line names the mistake."""
+    assert main(["drill", *words]) == 2
+    assert message in capsys.readouterr().err
+
+
+@pytest.mark.slow
+def test_a_trace_starts_from_the_same_state(tmp_path: Path) -> None:
+    """Its replay knows the failing pod and the node."""
+    drill(tmp_path, [*NODES, *WEB, CRASHING], "--node=n1", "--event=worker-lost", f"--out={tmp_path / 'traces'}")
+
+    (trace,) = (tmp_path / "traces").iterdir()
+    assert main(["replay", str(trace)]) in (0, 1)
