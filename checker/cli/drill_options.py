@@ -86,8 +86,15 @@ def add_drill_options(parser: argparse.ArgumentParser) -> None:
     add_ray_option(drill)
     results = parser.add_argument_group("results")
     results.add_argument("-v", "--verbose", action="store_true", help="show every Service and every detail")
+    results.add_argument(
+        "--explain",
+        metavar="NAME",
+        action="append",
+        default=[],
+        help="show everything about one Service, workload or address: its stories, its fixes and their YAML",
+    )
     add_finding_options(results)
     results.add_argument("--out", metavar="DIR", help="save a trace of each outage, for replay, kubectl and serve")
-    results.add_argument("--write-fixes", metavar="DIR", default="", help="write the changes as a kustomize component")
+    results.add_argument("--write-fixes", metavar="DIR", default="", help="write the fixes as a kustomize component")
     results.add_argument("--strict", action="store_true", help="exit code 3 if something was not drilled")
     results.add_argument("--debug", action="store_true", help=argparse.SUPPRESS)

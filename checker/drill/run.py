@@ -19,6 +19,7 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.present import Eviction
+from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Sampling, drill_cluster, with_scenes
 from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
@@ -35,6 +36,8 @@ from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import all_subjects, subjects_of
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_of
+from clusterproof.checker.inputs.targets.errors import unknown
+from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.acceptance import Accepted, with_accepted
 from clusterproof.checker.search.processes.tasks import cores
@@ -67,6 +70,17 @@ class DrillPlan:
         """The addresses, the Services, and the workloads without a Service, that get answers."""
         drilled = (subject.name for subject in all_subjects(self.applications))
         return [*dict.fromkeys((*(row.name for row in self.cluster.unsimulated), *drilled))]
+
+    def rows_called(self, name: str, place: str) -> list[str]:
+        """The rows that a user means by the name of a Service, a workload or an address. Raises UsageError."""
+        rows = {s.name: s.workloads for application in self.applications for s in subjects_of(application)}
+        known = [*self.services, *(workload for workloads in rows.values() for workload in workloads)]
+        meant = (
+            {name} if name in known else set(objects_called(name, [n for n in known if Ref.named(n).kind != ADDRESS]))
+        )
+        if not meant:
+            raise unknown("Service, workload or address", name, (Ref.named(each).name for each in known), place)
+        return [row for row in self.services if not meant.isdisjoint((row, *rows.get(row, ())))]
 
     def run(
         self,

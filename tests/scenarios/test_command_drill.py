@@ -241,7 +241,7 @@ def test_an_accepted_finding_names_something_that_exists(capsys: pytest.CaptureF
     main(["drill", "-f", "web.yaml", "--event", "worker-lost", "--accept", "wep:any<=1h", "--accept", "web:any<=1h"])
     said = " ".join(capsys.readouterr().out.split())
 
-    assert "Warning: accepted findings name wep, and there is no such Service or workload." in said
+    assert "Warning: Accepted findings name wep, and there is no such Service or workload." in said
     assert "name web," not in said
 
 
@@ -271,7 +271,7 @@ def test_a_service_with_a_wrong_selector_never_answers(
     assert main(["drill", "-f", "web.yaml", "--event", "container-crash"]) == code
     said = " ".join(capsys.readouterr().out.split())
     assert ("web never answers: it selects no pod" in said) is (code == 1)
-    assert ("Not drilled: other" in said) is (code == 0)
+    assert ("Services without pods" in said) is (code == 0)
 
 
 def test_a_service_of_the_leader_is_not_wrong() -> None:
@@ -300,7 +300,7 @@ def test_a_webhook_that_refuses_its_own_pods(capsys: pytest.CaptureFixture[str])
     assert "web stops answering until you delete its webhook configuration" in said
 
 
-def test_a_budget_that_selects_nothing_is_a_warning(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_budget_that_selects_nothing_is_a_mistake(capsys: pytest.CaptureFixture[str]) -> None:
     """A PodDisruptionBudget with a wrong label is named, because it protects no pod."""
     write(2)
     Path("budget.yaml").write_text(
@@ -310,17 +310,17 @@ def test_a_budget_that_selects_nothing_is_a_warning(capsys: pytest.CaptureFixtur
     main(["drill", "-f", "web.yaml", "-f", "budget.yaml", "--event", "container-crash"])
     said = " ".join(capsys.readouterr().out.split())
 
-    assert "No outage: 1 Service keeps answering." in said
-    assert "Warning: budget.yaml:1: PodDisruptionBudget/web protects no pod" in said
+    assert "No outage in what was drilled: 1 Service keeps answering." in said
+    assert "Mistake: budget.yaml:1: PodDisruptionBudget/web protects no pod" in said
 
 
-def test_a_probe_on_an_undeclared_port_is_an_assumption(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_probe_on_an_undeclared_port_is_a_question(capsys: pytest.CaptureFixture[str]) -> None:
     """The answer names a port that the probes ask and no container declares, because it may be a mistake."""
     write(2, "readinessProbe: {tcpSocket: {port: 8081}}")
     main(["drill", "-f", "web.yaml", "--event", "container-crash"])
     said = " ".join(capsys.readouterr().out.split())
 
-    assert "Assumed: something listens on port 8081, which the probes of web ask" in said
+    assert "Question: web.yaml:1: Does web listen on port 8081?" in said
 
 
 def test_no_component_without_changes(capsys: pytest.CaptureFixture[str]) -> None:
@@ -378,4 +378,4 @@ def test_broken_service_is_named_first(capsys: pytest.CaptureFixture[str]) -> No
     Path("web.yaml").write_text(Path("web.yaml").read_text().replace("targetPort: 8080", "targetPort: admin"))
 
     assert main(["drill", "-f", "web.yaml", "--event", "worker-lost"]) == 1
-    assert capsys.readouterr().out.startswith("web never answers: ")
+    assert capsys.readouterr().out.startswith("web never answers.")

@@ -56,6 +56,7 @@ def run(options: argparse.Namespace) -> int:
         if plan is None:
             progress.close()
             return _list_units(request)
+        explained = [row for name in options.explain for row in plan.rows_called(name, "--explain")]
         if options.out:
             refuse_large(plan.cluster)
         result = _drilled(plan, options, workers, progress)
@@ -75,7 +76,7 @@ def run(options: argparse.Namespace) -> int:
         result=result,
         answers=result.answers,
         exit_code=result.exit_code,
-        text=since + Screen(result=result, terminal=terminal, verbose=options.verbose).text(),
+        text=since + Screen(result=result, terminal=terminal, verbose=options.verbose, about=explained).text(),
         data=partial(json_report, result),
         diagram=lambda: map_markdown(service_map(result)),
         warnings=[*map(note_answer, result.notes)],

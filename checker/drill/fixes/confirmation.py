@@ -7,7 +7,6 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
-from clusterproof.checker.drill.fixes.causes import with_remaining_outages
 from clusterproof.checker.drill.fixes.quota_fixes import with_shared_quotas
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, Reach, applied
 from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
@@ -45,7 +44,7 @@ def confirmed(
     quotas = [quota for each in cluster.applications for quota in each.as_written.resource_quotas]
     found = _confirmed(cluster, results, events, sampling, runner)
     fixes = with_shared_quotas([one.fixes for one in found], quotas)
-    return with_remaining_outages([attrs.evolve(one, fixes=own) for one, own in zip(found, fixes, strict=True)])
+    return _with_remaining_outages([attrs.evolve(one, fixes=own) for one, own in zip(found, fixes, strict=True)])
 
 
 def _confirmed(
@@ -198,3 +197,20 @@ def _with_true_effects(fix: ProposedFix, rows: Rows) -> ProposedFix | None:
         if is_true or helps(attrs.evolve(effect, after=seen)):
             effects.append(effect if is_true else attrs.evolve(effect, after=seen))
     return attrs.evolve(fix, effects=tuple(effects)) if effects or not fix.effects else None
+
+
+def _with_remaining_outages(drilled: Sequence[ApplicationResult]) -> list[ApplicationResult]:
+    """Record in each effect the outage that remains because a proxy or a needed Service still goes down."""
+    changed = {row.name: row for one in drilled for row in (*one.fixed_rows, *one.fixed_entry_points)}
+
+    def completed(effect: Effect) -> Effect:
+        left = changed[effect.service].outcomes[effect.event]
+        after = attrs.evolve(effect.after, may_fail_with=left.may_fail_with)
+        return attrs.evolve(effect, after=after, remains=left if left.fails_with and left.is_outage else None)
+
+    def all_completed(fixes: Sequence[ProposedFix]) -> tuple[ProposedFix, ...]:
+        return tuple(attrs.evolve(fix, effects=tuple(map(completed, fix.effects))) for fix in fixes)
+
+    return [
+        attrs.evolve(one, fixes=all_completed(one.fixes), questions=all_completed(one.questions)) for one in drilled
+    ]

@@ -13,6 +13,7 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.proposals import MissingPause
+from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.request import Request
@@ -66,7 +67,12 @@ class DrillResult:
     def entry_points(self) -> list[ServiceResult]:
         """The answers for each address. Addresses that are named after an object come last."""
         rows = (row for one in self.drilled for row in one.entry_points)
-        return sorted(rows, key=lambda row: row.name[:1].isupper())
+        return sorted(rows, key=lambda row: Ref.named(row.name).kind != ADDRESS)
+
+    @property
+    def all_rows(self) -> list[ServiceResult]:
+        """The addresses, and then the Services."""
+        return [*self.entry_points, *self.rows]
 
     @property
     def outages(self) -> list[tuple[str, str]]:

@@ -9,10 +9,25 @@ from collections.abc import Mapping, Sequence
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.result import DrillResult
+from clusterproof.checker.drill.report.notes import warns
 from clusterproof.checker.drill.report.story import action_text
-from clusterproof.checker.drill.report.table import some_names
+from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import NEARLY, circumstances, duration
 from clusterproof.checker.reports.words import counted
+
+
+def first_sentences(result: DrillResult) -> str:
+    """An interruption, the rows that never answer, and the worst outage of the others."""
+    rows, names = result.all_rows, names_of(result.all_rows)
+    found = []
+    if result.is_interrupted:
+        found.append(f"Interrupted: {'answers are' if result.not_drilled else 'outages and fixes may be'} missing.")
+    if broken := [names[row.name] for row in rows if row.broken is not None]:
+        found.append(f"{some_names(broken)} never answer{'s' * (len(broken) == 1)}.")
+    if len(broken) < len(rows):
+        found.append(headline(rows, result.events, names, is_partial=result.coverage.is_partial or warns(result.notes)))
+    return " ".join(found)
 
 
 def headline(

@@ -7,27 +7,29 @@ from collections.abc import Iterator, Mapping, Sequence
 import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
-from clusterproof.checker.drill.fixes.causes import causes
 from clusterproof.checker.drill.model.events import Event
-from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.notes import Severity
+from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.model.result import NO_ANSWER, DrillResult
+from clusterproof.checker.drill.report.accepted import Accepted, accepted_outages
 from clusterproof.checker.drill.report.answers import fix_for, outage_text
-from clusterproof.checker.drill.report.causes import fix_facts, title, to_paste, typical
-from clusterproof.checker.drill.report.headline import headline
+from clusterproof.checker.drill.report.finding_text import Wording
+from clusterproof.checker.drill.report.findings import findings_of
+from clusterproof.checker.drill.report.headline import first_sentences
+from clusterproof.checker.drill.report.legend import harmless_events, legend, missing_pods
+from clusterproof.checker.drill.report.needs import dependency_lines
 from clusterproof.checker.drill.report.notes import joined, sentences
-from clusterproof.checker.drill.report.pauses import pause_change, pause_title, why_requests_fail
-from clusterproof.checker.drill.report.remaining_outages import remaining_outages
-from clusterproof.checker.drill.report.screen import Screen
-from clusterproof.checker.drill.report.service_map import Accepted, accepted_outages, service_map
-from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text
+from clusterproof.checker.drill.report.pauses import pause_facts, pause_title
+from clusterproof.checker.drill.report.service_map import service_map
+from clusterproof.checker.drill.report.story import line_text
 from clusterproof.checker.drill.report.table import harmful, names_of, short_names, some_names
 from clusterproof.checker.drill.report.words import cell, duration
+from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.render.html.document import Card, Cell, Document, Facts, Frame, Story, Table
+from clusterproof.checker.render.html.document import Card, Cell, Document, Frame, Story, Table
 from clusterproof.checker.render.html.document import Grade as Colour
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.picture_state import picture_state
-from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import command_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 
@@ -38,10 +40,6 @@ GRADES: Mapping[Grade, Colour] = {
     Grade.NEVER: "bad",
     Grade.UNFINISHED: "bad",
 }
-WIDE = Terminal(width=100_000)
-"""A terminal that is so wide that no line is broken."""
-
-NOTHING_ANSWERS = "Nothing answers, even before anything happens."
 
 Stories = Mapping[tuple[str, str], Story]
 """By Service and event."""
@@ -50,7 +48,7 @@ Stories = Mapping[tuple[str, str], Story]
 def drill_document(result: DrillResult) -> Document:
     """The page of a drill that ran with scenes."""
     asked = result.request or Request(target="")
-    names = names_of(_rows(result))
+    names = names_of(result.all_rows)
     stories = {
         (row.name, event.name): _story(one, row, event, names[row.name], asked)
         for one in result.drilled
@@ -58,32 +56,20 @@ def drill_document(result: DrillResult) -> Document:
         for event in result.events
         if row.outcomes[event.name].scenes
     }
-    broken = [names[row.name] for row in _rows(result) if row.broken is not None]
     accepted = accepted_outages(result)
+    is_bad = result.outages or any(row.broken is not None for row in result.all_rows)
     return Document(
         title="clusterproof drill",
         command=command_of(asked, "drill"),
-        headline=_headline(result, names, broken),
-        grade="bad" if result.outages or broken else "waiting" if result.exit_code == NO_ANSWER else "good",
+        headline=first_sentences(result),
+        grade="bad" if is_bad else "waiting" if result.exit_code == NO_ANSWER else "good",
         table=_table(result, names, stories, accepted),
         map=service_map(result),
         map_stories=stories,
-        heading="Changes to make",
-        cards=(*_broken(result, names), *_changes(result, stories, accepted), *_pauses(result)),
-        facts=tuple(_facts(result, names)),
+        heading="Findings, the worst first",
+        cards=(*_notes_that_come_first(result), *_findings(result, stories), *_pauses(result)),
+        facts=tuple(_facts(result)),
     )
-
-
-def _rows(result: DrillResult) -> list[ServiceResult]:
-    return [*result.entry_points, *result.rows]
-
-
-def _headline(result: DrillResult, names: Mapping[str, str], broken: Sequence[str]) -> str:
-    """The first sentence, after the names of what never answers."""
-    if len(broken) == len(_rows(result)):
-        return NOTHING_ANSWERS
-    never = f"{some_names(broken)} never answer{'s' * (len(broken) == 1)}. " if broken else ""
-    return never + headline(_rows(result), result.events, names, is_partial=result.coverage.is_partial)
 
 
 def _story(one: ApplicationResult, row: ServiceResult, event: Event, name: str, asked: Request) -> Story:
@@ -96,7 +82,7 @@ def _story(one: ApplicationResult, row: ServiceResult, event: Event, name: str, 
     return Story(
         title=some if outcome.grade is Grade.SOME else outage_text(row, event, outcome, name),
         frames=frames,
-        facts=(("Reason", (fix.cause,)), ("Change", (fix.what_to_do,))) if fix else (),
+        facts=(("Reason", (fix.cause,)), ("Fix", (fix.what_to_do,))) if fix else (),
         replay=command_of(asked, "drill", "--event", event.name, "-v"),
         shown=len(frames) - 1 if outcome.grade is Grade.UNFINISHED else _worst(frames),
     )
@@ -115,10 +101,11 @@ def _worst(frames: Sequence[Frame]) -> int:
 
 def _table(result: DrillResult, names: Mapping[str, str], stories: Stories, accepted: Accepted) -> Table:
     """A line for equal rows, the worst first, and a column for each event that does harm."""
-    columns = harmful([row for row in _rows(result) if row.broken is None], result.events) or result.events
-    badness = {row.name: sorted((o.badness for o in row.outcomes.values()), reverse=True) for row in _rows(result)}
+    working = [row for row in result.all_rows if row.broken is None]
+    columns = harmful(working, result.events) or result.events
+    badness = {row.name: sorted((o.badness for o in row.outcomes.values()), reverse=True) for row in result.all_rows}
     alike: dict[tuple[object, ...], tuple[list[str], list[Cell]]] = {}
-    for row in sorted(_rows(result), key=lambda row: (row.is_address, badness[row.name]), reverse=True):
+    for row in sorted(result.all_rows, key=lambda row: (row.is_address, badness[row.name]), reverse=True):
         cells = [
             Cell(text="one a node" if row.pods is None else str(row.pods)),
             *(_cell(row, event, stories, accepted) for event in columns),
@@ -131,7 +118,14 @@ def _table(result: DrillResult, names: Mapping[str, str], stories: Stories, acce
             *("\n".join(event.heading) for event in columns),
         ),
         rows=tuple((_names_cell(found), *cells) for found, cells in alike.values()),
-        legend=tuple(Screen(result=result, terminal=WIDE).legend(columns, names)),
+        legend=(
+            legend(
+                working, [row.outcomes[each.name] for row in working for each in columns], result.drawn, verbose=True
+            ),
+            *harmless_events(working, result.events, names),
+            *dependency_lines(result, names),
+            *missing_pods(result, names),
+        ),
     )
 
 
@@ -150,37 +144,37 @@ def _cell(row: ServiceResult, event: Event, stories: Stories, accepted: Accepted
     return attrs.evolve(found, text=f"{found.text}, {word}", grade="accepted") if word else found
 
 
-def _broken(result: DrillResult, names: Mapping[str, str]) -> Iterator[Card]:
-    """The Services that do not answer even before any event."""
-    for row in _rows(result):
-        if row.broken is not None:
-            why = diagnosis_of(row.broken)
-            facts = (("Why", why.happened), ("Change", why.change))
-            yield Card(title=f"{names[row.name]} never answers", facts=facts)
+def _notes_that_come_first(result: DrillResult) -> Iterator[Card]:
+    """What is wrong now, and the certain mistakes."""
+    for group in joined(result.notes):
+        rule = RULES[group[0].rule]
+        if not group[0].accepted and (rule.comes_first or group[0].severity in (Severity.ERROR, Severity.MISTAKE)):
+            grade: Colour = "bad" if group[0].severity is Severity.ERROR else "waiting"
+            yield Card(title=rule.title, facts=(("Why", (sentences(*group),)),), grade=grade)
 
 
-def _changes(result: DrillResult, stories: Stories, accepted: Accepted) -> Iterator[Card]:
-    """Every cause with its fix and the story of a typical outage."""
-    for number, cause in enumerate(causes(result.drilled), 1):
-        shown = typical(cause.effects, result.events)
-        story = stories.get((shown.service, shown.event))
-        described = fix_facts(cause, result.events, yaml_follows=False)
-        words = {accepted.get((each.service, each.event)) for each in cause.effects if each.before.is_outage}
-        word = words.pop() if len(words) == 1 else None
+def _findings(result: DrillResult, stories: Stories) -> Iterator[Card]:
+    """Every finding with its fix and the story of a typical outage, in the order of the terminal."""
+    wording = Wording(result)
+    for number, finding in enumerate(findings_of(result, by_advice=True), 1):
+        harm = finding[0]
+        story = stories.get((harm.row.name, harm.event.name))
+        facts = [("Why", wording.summary(harm)), *wording.advice(harm), ("Tried", wording.tried(finding))]
+        facts.append(("Also", wording.others(finding, with_places=True)))
+        more = f" (and {len(finding) - 1} more)" * (len(finding) > 1) + f" ({harm.expected})" * bool(harm.expected)
         yield Card(
-            title=f"{number}. {title(cause, result)}" + (f" ({word})" if word else ""),
-            facts=(*_why(shown.before), *((heading, (text,)) for heading, text in described)),
-            grade="accepted" if word else "bad" if shown.before.badness[0] else "waiting",
-            code=to_paste(cause.fixes[0]),
-            code_by_workload=_code_by_workload({fix.workload: to_paste(fix) for fix in cause.fixes}),
+            title=f"{number}. {wording.title(harm)}{more}",
+            facts=tuple((heading, (text,)) for heading, text in facts if text),
+            grade="accepted" if harm.expected else "bad" if harm.outcome.badness[0] else "waiting",
+            code=wording.yaml(harm.fix) if harm.fix else "",
+            code_by_workload=_by_workload({each.workload: wording.yaml(each.fix) for each in finding if each.fix}),
             stories=(story,) if story else (),
         )
 
 
-def _code_by_workload(codes: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
+def _by_workload(codes: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
     """The YAML of each workload, if they do not all have the same."""
-    names = short_names(codes)
-    alike: dict[str, list[str]] = {}
+    names, alike = short_names(codes), dict[str, list[str]]()
     for workload, code in codes.items():
         alike.setdefault(code, []).append(names[workload])
     return tuple((", ".join(found), code) for code, found in alike.items()) if len(alike) > 1 else ()
@@ -190,25 +184,16 @@ def _pauses(result: DrillResult) -> Iterator[Card]:
     """The missing preStop pause, once for all workloads."""
     if pauses := result.pauses:
         yield Card(
-            title=pause_title(pauses, verbose=False),
-            facts=(("Why", (why_requests_fail(pauses),)), ("Change", (pause_change(pauses, yaml_follows=False),))),
+            title=pause_title(pauses),
+            facts=tuple((heading, (text,)) for heading, text in pause_facts(pauses)),
             grade="waiting",
             code=yaml_text(pauses[0].shown, "compact") if pauses[0].shown else "",
-            code_by_workload=_code_by_workload({p.workload: yaml_text(p.shown, "compact") for p in pauses if p.shown}),
+            code_by_workload=_by_workload({p.workload: yaml_text(p.shown, "compact") for p in pauses if p.shown}),
         )
 
 
-def _why(outcome: Outcome) -> Facts:
-    """The reason why an event is stuck, or the action that ends an endless outage."""
-    if outcome.grade is Grade.UNFINISHED:
-        return (("Why", (action_text(outcome),)),)
-    return (("Ends", (f"when you {action_text(outcome)}",)),) if outcome.grade is Grade.NEVER else ()
-
-
-def _facts(result: DrillResult, names: Mapping[str, str]) -> Iterator[tuple[str, tuple[str, ...]]]:
+def _facts(result: DrillResult) -> Iterator[tuple[str, tuple[str, ...]]]:
     yield "Covered", tuple(result.coverage.first_lines(verbose=True))
     yield "Accepted", tuple(accepted_lines(result.answers))
-    heading, *left = [*remaining_outages(result.drilled, result.events, names, WIDE, verbose=True)] or [""]
-    if left:
-        yield heading.removesuffix(":"), tuple(map(str.strip, left))
-    yield "Notes", (*result.coverage.notes(verbose=True), *(sentences(*group) for group in joined(result.notes)))
+    notes = (f"{sentences(*group)} [{group[0].rule}]" for group in joined(result.notes))
+    yield "Notes", (*result.coverage.notes(verbose=True), *notes)

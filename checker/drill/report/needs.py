@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import TypeVar
 
 from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.inputs.clusters.workloads import bare_name
-
-MAX_LINES = 3
-"""The limit for certain dependencies, and again for guesses."""
 
 NEEDED_FOR = {
     Purpose.REQUESTS: "for requests",
@@ -18,6 +17,7 @@ NEEDED_FOR = {
     Purpose.LIVENESS: "to stay alive",
     Purpose.START: "to start",
 }
+_Rows = TypeVar("_Rows", bound=Collection[str])
 _Callers = dict[str, dict[str, Dependency]]
 """For each needed Service the rows that fail with it, each with its evidence."""
 
@@ -41,27 +41,25 @@ def _callers(rows: Sequence[ServiceResult], dependencies: Sequence[Dependency], 
     return dict(sorted(found.items(), key=lambda each: -len(each[1])))
 
 
-def guesses(rows: Sequence[ServiceResult], dependencies: Sequence[Dependency], names: Mapping[str, str]) -> list[str]:
-    """Describe the guessed dependencies, such as `web may fail with db (DATABASE_URL, web.yaml:24)`."""
-    return [
-        f"{some_names([names[row] for row in callers])} may fail with {names[service]} ({_first(callers).why})"
-        for service, callers in _callers(rows, dependencies, certain=False).items()
-    ]
+def dependency_lines(result: DrillResult, names: Mapping[str, str], about: Collection[str] = ()) -> Iterator[str]:
+    """The proxies and Services that take others down, then those that may. about: only the lines on these rows."""
+    edges, behind = result.dependencies, dict[str, list[str]]()
+    for row in (row for row in result.entry_points if row.broken is None):
+        for proxy in {name for each in row.outcomes.values() for name in each.fails_with}.intersection(row.controllers):
+            behind.setdefault(proxy, []).append(row.name)
 
+    def chosen(found: Mapping[str, _Rows]) -> dict[str, _Rows]:
+        return {name: rows for name, rows in found.items() if not about or not {name, *rows}.isdisjoint(about)}
 
-def dependency_lines(
-    rows: Sequence[ServiceResult], dependencies: Sequence[Dependency], names: Mapping[str, str], *, verbose: bool
-) -> Iterator[str]:
-    """The Services that take others down, then those that may."""
-    certain = [
-        _certain(service, callers, names) for service, callers in _callers(rows, dependencies, certain=True).items()
-    ]
-    guessed = [f"{each}." for each in guesses(rows, dependencies, names)]
-    for lines in (certain, guessed):
-        shown = lines if verbose or len(lines) <= MAX_LINES + 1 else lines[:MAX_LINES]
-        yield from shown
-        if len(shown) < len(lines):
-            yield f"And {len(lines) - len(shown)} more; -v shows all."
+    for proxy, rows in sorted(chosen(behind).items()):
+        fail = "fails" if len(rows) == 1 else "fail"
+        yield f"{some_names([names[row] for row in rows])} {fail} with the proxy {names[proxy]}."
+    for service, callers in chosen(_callers(result.all_rows, edges, certain=True)).items():
+        yield _certain(service, callers, names)
+    guessed = chosen(_callers(result.all_rows, edges, certain=False))
+    for service, callers in guessed.items():
+        why = next(iter(callers.values())).why
+        yield f"{some_names([names[row] for row in callers])} may fail with {names[service]} ({why})."
     if guessed:
         yield "To confirm or strike out what may fail, run clusterproof needs."
 
@@ -75,7 +73,3 @@ def _certain(service: str, callers: Mapping[str, Dependency], names: Mapping[str
     if first.purpose is Purpose.LIVENESS:
         text += f" A restart does not bring {needed} back: let the liveness probe ask only its own container."
     return text
-
-
-def _first(callers: Mapping[str, Dependency]) -> Dependency:
-    return next(iter(callers.values()))

@@ -1,239 +1,261 @@
-"""The output of `clusterproof drill`: the worst finding, the table, the causes with their fixes, the assumptions."""
+"""The report for the terminal. By default it fits one screen; `-v` and `--explain` leave nothing out."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from functools import cached_property
+from textwrap import wrap
 
-from clusterproof.checker.drill.model.events import Event
-from clusterproof.checker.drill.model.notes import Severity
-from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.notes import Note, Severity
+from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.result import DrillResult
-from clusterproof.checker.drill.report.causes import cause_lines
-from clusterproof.checker.drill.report.headline import headline
+from clusterproof.checker.drill.report.finding_text import Wording, acceptance, general_advice
+from clusterproof.checker.drill.report.findings import Finding, Harm, findings_of
+from clusterproof.checker.drill.report.headline import first_sentences
+from clusterproof.checker.drill.report.legend import harmless_events, legend, missing_pods
 from clusterproof.checker.drill.report.needs import dependency_lines
-from clusterproof.checker.drill.report.notes import joined, sentences, warns
-from clusterproof.checker.drill.report.pauses import pause_lines
-from clusterproof.checker.drill.report.remaining_outages import remaining_hints, remaining_outages
-from clusterproof.checker.drill.report.story import action_text, diagnosis_of
-from clusterproof.checker.drill.report.table import harmful, names_of, some_names, table_lines
-from clusterproof.checker.drill.report.words import duration, how_often
+from clusterproof.checker.drill.report.notes import joined, says, sentences
+from clusterproof.checker.drill.report.pauses import pause_facts, pause_title
+from clusterproof.checker.drill.report.story import line_text
+from clusterproof.checker.drill.report.table import Table, names_of, table_of
+from clusterproof.checker.drill.report.words import duration
 from clusterproof.checker.drill.rules.table import RULES
-from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.acceptance import accepted_lines
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.terminal import PLAIN_WIDTH, Terminal
+from clusterproof.checker.reports.words import counted
 from clusterproof.data_classes import frozen
-from clusterproof.system import Diagnosis
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 
-_DOWN = {True: "every request fails", False: "no pod runs"}
-"""The meaning of DOWN for a Service (True), and for a workload without one (False)."""
+MAX_LINES = 40
+SMALL = 4
+"""Up to this number of Services, the default report tells stories and shows YAML."""
+INDENT = 3
 
 
 @frozen(kw_only=True)
-class Screen:
-    """The output of a drill for a terminal."""
+class Detail:
+    """How much a report shows. None stands for no limit."""
 
-    result: DrillResult
-    terminal: Terminal
-    verbose: bool = False
-    """Whether each Service gets its own line, and nothing is left out."""
+    findings: int | None = 3
+    stories: int | None = 0
+    """The number of findings with their story."""
+    fixes: int | None = 0
+    """The number of findings with their YAML and its tried effect."""
+    rows: int | None = 8
+    items: int | None = 4
+    """The limit for each list, such as the mistakes."""
+    warnings: int | None = 3
+    """The number of warnings and questions in full. The others are only named."""
+    lines: int | None = 4
+    """The limit for each paragraph."""
+    has_harmless_events: bool = True
+
+
+EVERYTHING = Detail(findings=None, stories=None, fixes=None, rows=None, items=None, warnings=None, lines=None)
+FOR_SMALL_INPUTS = (Detail(stories=3, fixes=3), Detail(stories=1, fixes=3), Detail(stories=1, fixes=1), Detail(fixes=1))
+SHORTER_AND_SHORTER = tuple(
+    Detail(findings=findings, rows=rows, items=items, warnings=warnings, lines=lines, has_harmless_events=rows == 8)
+    for findings, rows, items, warnings, lines in (
+        (3, 8, 4, 3, 4),
+        (3, 7, 3, 3, 4),
+        (3, 7, 2, 2, 4),
+        (3, 6, 2, 1, 4),
+        (3, 6, 1, 0, 4),
+        (3, 4, 1, 0, 4),
+        (2, 4, 1, 0, 4),
+        (1, 4, 1, 0, 3),
+        (1, 2, 1, 0, 2),
+        (1, 2, 1, 0, 1),
+    )
+)
+"""The default report is the first of these that fits. The limits of the last one add up to less than MAX_LINES."""
+
+
+class Screen:
+    """The output of a drill for a terminal.
+
+    verbose: whether nothing is left out.
+    about: the rows to explain; empty for a report on all.
+    """
+
+    def __init__(
+        self, *, result: DrillResult, terminal: Terminal, verbose: bool = False, about: Collection[str] = ()
+    ) -> None:
+        self._result, self._about, self._is_full = result, about, verbose or bool(about)
+        self._names, self._wording = names_of(result.all_rows), Wording(result)
+        self._rows = [row for row in result.all_rows if row.broken is None and (not about or row.name in about)]
+        self._terminal_width = self._width = terminal.width if self._is_full else min(terminal.width, PLAIN_WIDTH)
+        self._detail = EVERYTHING if self._is_full else SHORTER_AND_SHORTER[0]
 
     def text(self) -> str:
-        """The whole report."""
-        columns = harmful(self._rows, self.result.events)
-        table = list(table_lines(self._rows, columns, everything=self.verbose)) if columns else []
-        names = names_of(self._all_rows)
-        left = remaining_outages(self.result.drilled, columns, names, self.terminal, verbose=self.verbose)
-        coverage = self._coverage()
-        is_short = not self.result.coverage.omitted and len(coverage) == 1
-        groups = [group for group in joined(self.result.notes) if not group[0].accepted]
-        notes = [*map(printable, self.result.coverage.notes(verbose=self.verbose)), *(sentences(*g) for g in groups)]
-        first = [sentences(*g) for g in groups if RULES[g[0].rule].comes_first or g[0].severity is Severity.MISTAKE]
-        sections = [
-            [] if is_short else coverage,
-            list(self._broken(names)),
-            [*self._headline(names), *(coverage if is_short else ())],
-            [line for note in first for line in self.terminal.row("", note, 0)],
-            table,
-            list(self.legend(columns, names)),
-            list(cause_lines(self.result, self.terminal)),
-            [*left, *remaining_hints(self.result.drilled, self.result.outages, self.terminal)],
-            list(pause_lines(self.result.pauses, self.terminal, verbose=self.verbose)),
-            list(self._accepted()),
-            [line for note in notes if note not in first for line in self.terminal.row("", note, 0)],
-        ]
-        return "\n\n".join("\n".join(lines) for lines in sections if lines) + "\n"
+        """The whole report. A narrow terminal gets the same contents in more lines."""
+        if not self._is_full:
+            self._width = PLAIN_WIDTH
+            for self._detail in (*FOR_SMALL_INPUTS * (len(self._result.rows) <= SMALL), *SHORTER_AND_SHORTER):  # noqa: B020
+                if len(self._report().splitlines()) <= MAX_LINES:
+                    break
+            self._width = self._terminal_width
+        return self._report()
 
     def preview(self) -> list[str]:
         """The first sentence and the table, for the time in which fixes are searched."""
-        columns = harmful(self._rows, self.result.events)
-        names = names_of(self._all_rows)
-        table = table_lines(self._rows, columns, everything=False) if columns else ()
-        return [*self._headline(names), "", *table, ""]
+        return [*self._paragraph(first_sentences(self._result)), "", *self._table().lines, ""]
+
+    def _report(self) -> str:
+        findings = [*(self._finding(number, each) for number, each in enumerate(self._shown, 1))]
+        if not self._is_full and not self._detail.fixes:
+            findings = [[line for each in findings for line in each]]
+        table = self._table()
+        sections = [self._opening(), table.lines, self._below(table), *findings, self._pauses(), self._ending()]
+        return "\n\n".join("\n".join(lines) for lines in map(list, sections) if lines) + "\n"
+
+    def _paragraph(self, text: str, first: str = "", indent: int = 0, last: str = "") -> list[str]:
+        """A text in lines, between `first` and `last`. Only the full report keeps long words whole."""
+        return wrap(
+            printable(text) + last,
+            max(self._width, 40),
+            initial_indent=first.ljust(indent),
+            subsequent_indent=" " * indent,
+            break_on_hyphens=False,
+            break_long_words=not self._is_full,
+            max_lines=self._detail.lines,
+            placeholder=f" ...{last}",
+        )
+
+    def _list(self, texts: Iterable[str], extra: int = 0) -> Iterator[str]:
+        """The first of some paragraphs, and the number of the others. extra: how many more than usual are shown."""
+        found = [*filter(None, texts)]
+        shown = found[: None if self._detail.items is None else self._detail.items + extra]
+        for number, text in enumerate(shown, 1):
+            is_cut = number == len(shown) < len(found)
+            yield from self._paragraph(text, last=f" (-v has {len(found) - number} more.)" * is_cut)
+
+    def _notes(self, *severities: Severity, first: bool = False) -> list[list[Note]]:
+        """The groups of notes that the user has not accepted. first: those that stand above the headline."""
+        subjects = {*self._about, *(name for row in self._rows for name in row.workloads)}
+        return joined(
+            note
+            for note in self._result.notes
+            if RULES[note.rule].comes_first == first and (first or note.severity in severities) and not note.accepted
+            if not self._about or not subjects.isdisjoint(map(str, note.objects))
+        )
+
+    def _opening(self) -> Iterator[str]:
+        """What is wrong now, the worst outage, what was drilled, and the mistakes that may explain the table."""
+        result, coverage = self._result, self._result.coverage
+        yield from self._list((self._note(group) for group in self._notes(first=True)), extra=2)
+        if not self._about:
+            yield from self._paragraph(first_sentences(result))
+            is_own = result.request is not None and result.request.manifests
+            drilled, *read = coverage.first_lines(verbose=self._is_full) if is_own else ("",)
+            assumed = (
+                f"Assumed: {says(note)}" for note in result.notes if note.rule == "defaults" and not self._is_full
+            )
+            yield from self._list([" ".join([drilled, *assumed]).strip(), *read], extra=2)
+        yield from self._list(map(self._note, self._notes(Severity.ERROR, Severity.MISTAKE)))
+
+    def _note(self, group: Sequence[Note]) -> str:
+        return sentences(*group) + f" [{group[0].rule}]" * self._is_full
+
+    def _table(self) -> Table:
+        return table_of(self._rows, self._result.events, self._names, self._detail.rows)
+
+    def _below(self, table: Table) -> Iterator[str]:
+        result, hidden = self._result, [" ".join(each.heading) for each in table.hidden]
+        more = f" -v adds: {hidden[0] if len(hidden) == 1 else f'{len(hidden)} columns'}." if hidden else ""
+        yield from self._paragraph(legend(self._rows, table.cells, result.drawn, verbose=self._is_full), last=more)
+        if self._detail.has_harmless_events:
+            yield from self._paragraph(" ".join(harmless_events(self._rows, result.events, self._names)))
+        if self._is_full:
+            yield from self._list(dependency_lines(result, self._names, self._about))
+
+    @cached_property
+    def _findings(self) -> list[Finding]:
+        found = findings_of(self._result, by_advice=self._is_full)
+        return [own for each in found if (own := [harm for harm in each if self._concerns(harm)])]
+
+    def _concerns(self, harm: Harm) -> bool:
+        return not self._about or any(row.name in self._about for row in (harm.row, *harm.down, *harm.guessed))
 
     @property
-    def _all_rows(self) -> list[ServiceResult]:
-        return [*self.result.entry_points, *self.result.rows]
+    def _ranked(self) -> list[Finding]:
+        return [each for each in self._findings if self._is_full or not (each[0].is_general or each[0].expected)]
 
     @property
-    def _rows(self) -> list[ServiceResult]:
-        """The rows that work before any event."""
-        return [row for row in self._all_rows if row.broken is None]
+    def _shown(self) -> list[Finding]:
+        return self._ranked[: self._detail.findings]
 
-    def _headline(self, names: Mapping[str, str]) -> list[str]:
-        if not self._rows:
-            return []
-        text = headline(
-            self._all_rows,
-            self.result.events,
-            names,
-            is_partial=self.result.coverage.is_partial or warns(self.result.notes),
-        )
-        return self.terminal.row("", self._interrupted() + text, 0)
+    def _finding(self, number: int, finding: Finding) -> Iterator[str]:
+        harm, wording, detail = finding[0], self._wording, self._detail
+        yield from self._paragraph(wording.summary(harm), f"{number}. ", INDENT)
+        is_new = all(each[0].event != harm.event for each in self._shown[: number - 1]) or bool(self._about)
+        if is_new and number <= (number if detail.stories is None else detail.stories):
+            for line in harm.outcome.story if harm.row.broken is None else ():
+                yield from self._paragraph(line_text(line), f"{duration(line.seconds):>9}", 11)
+        for heading, text in wording.advice(harm)[: detail.items]:
+            yield from self._paragraph(f"{heading}: {text}", indent=INDENT)
+        if number <= (number if detail.fixes is None else detail.fixes):
+            if harm.fix is not None:
+                yield from self._code(wording.yaml(harm.fix))
+                yield from self._paragraph(f"Tried: {wording.tried(finding)}.", indent=INDENT)
+            elif not harm.expected and harm.outcome.is_outage and harm.row.broken is None:
+                yield from self._paragraph(f"If this is fine, pass {acceptance(harm)}.", indent=INDENT)
+        if others := wording.others(finding, with_places=self._is_full):
+            yield from self._paragraph(f"The same holds for {others}.", indent=INDENT)
 
-    def _coverage(self) -> list[str]:
-        """Say how much of the user's manifests was drilled."""
-        is_own = self.result.request is not None and self.result.request.manifests
-        texts = self.result.coverage.first_lines(verbose=self.verbose) if is_own else ()
-        return [line for text in texts for line in self.terminal.row("", printable(text), 0)]
+    def _code(self, yaml: str) -> list[str]:
+        """YAML cannot be broken into lines, so the default report leaves it out if it is too wide."""
+        lines = [f"{'':{INDENT + 2}}{printable(line)}" for line in yaml.splitlines()]
+        return lines if self._is_full or max(map(len, lines), default=0) <= PLAIN_WIDTH else []
 
-    def _broken(self, names: Mapping[str, str]) -> Iterator[str]:
-        """List the rows that do not work even before an event."""
-        never = [(row, diagnosis_of(row.broken)) for row in self._all_rows if row.broken is not None]
-        yield from self._alike(never, names, ("never answers", "never answer"))
-        lacking = [(row, diagnosis_of(row.lacks)) for row in self._rows if row.lacks is not None]
-        fewer = [(row, why) for row, why in lacking if not row.is_address]
-        known = {row.name for row, _ in fewer}
-        unlucky = [(row, why) for row, why in lacking if row.is_address and known.isdisjoint(row.services)]
-        yield from self._alike(unlucky, names, ("may never answer", "may never answer"))
-        yield from self._alike(fewer, names, ("has too few pods", "have too few pods"))
+    def _pauses(self) -> Iterator[str]:
+        own = {name for row in self._rows for name in row.workloads}
+        if pauses := [each for each in self._result.pauses if self._is_full and each.workload in own]:
+            yield from self._paragraph(pause_title(pauses))
+            for heading, text in pause_facts(pauses):
+                yield from self._paragraph(f"{heading}: {text}", indent=INDENT)
+            yield from self._code(yaml_text(pauses[0].shown, "compact") if pauses[0].shown else "")
 
-    def _alike(
-        self, found: Sequence[tuple[ServiceResult, Diagnosis]], names: Mapping[str, str], what: tuple[str, str]
-    ) -> Iterator[str]:
-        """List Services with their problem, combining those with the same reason. what: the singular and the plural."""
-        alike: dict[str, list[tuple[ServiceResult, Diagnosis]]] = {}
-        own = "|".join(re.escape(bare_name(name)) for row, _ in found for name in (row.name, *row.workloads))
-        for row, why in found:
-            alike.setdefault(re.sub(rf"\b({own})\b", "", "; ".join(why.happened)), []).append((row, why))
-        for same in alike.values():
-            who = some_names([names[row.name] for row, _ in same])
-            reasons = "; ".join(same[0][1].happened) or "its pods do not answer"
-            yield from self.terminal.row("", f"{who} {what[len(same) > 1]}: {printable(reasons)}", 0)
-            for change in same[0][1].change:
-                yield from self.terminal.row("   Change", printable(change), 12)
+    def _ending(self) -> Iterator[str]:
+        """The lesser findings, the general advice, the warnings, and what was not checked."""
+        result, full = self._result, self._is_full
+        if left := self._ranked[len(self._shown) :]:
+            titles = "; ".join(self._wording.title(each[0]) for each in left[:2])
+            yield from self._paragraph(f"{counted(len(left), 'more finding')}: {titles}{'; ...' if left[2:] else '.'}")
+        yield from () if full else self._list(general_advice(result, self._findings), extra=1)
+        yield from self._warnings()
+        if self._about:
+            yield from self._list(map(self._note, self._notes(Severity.ASSUMPTION, Severity.UNCHECKED)))
+            return
+        if self._detail.warnings != 0:
+            yield from self._list([*missing_pods(result, self._names), *result.coverage.notes(verbose=full)])
+        yield from self._list(self._accepted())
+        if full:
+            yield from self._list(map(self._note, self._notes(Severity.ASSUMPTION, Severity.UNCHECKED)))
+            return
+        if unchecked := dict.fromkeys(RULES[group[0].rule].title for group in self._notes(Severity.UNCHECKED)):
+            yield from self._paragraph(f"Not checked: {', '.join(unchecked)}.")
+        yield from self._hint()
 
-    def _interrupted(self) -> str:
-        """Says that answers are missing after an interruption."""
-        if not self.result.is_interrupted:
-            return ""
-        return f"Interrupted: {'answers are' if self.result.not_drilled else 'outages and changes may be'} missing. "
+    def _warnings(self) -> Iterator[str]:
+        told = [note for each in self._shown for note in self._wording.blocked(each[0])]
+        groups = [g for g in self._notes(Severity.WARNING, Severity.QUESTION) if not all(note in told for note in g)]
+        shown = groups[: self._detail.warnings]
+        yield from (line for group in shown for line in self._paragraph(self._note(group)))
+        if titles := [*dict.fromkeys(RULES[group[0].rule].title for group in groups[len(shown) :])]:
+            more = counted(len(groups) - len(shown), "more warning" if shown else "warning")
+            yield from self._paragraph(f"{more} (-v): {'. '.join(titles[:2])}{'. ...' if titles[2:] else '.'}")
 
-    def _accepted(self) -> Iterator[str]:
-        """The outages that the user accepts, or no longer does."""
-        for text in accepted_lines(self.result.answers):
-            yield from self.terminal.row("", printable(text), 0)
+    def _accepted(self) -> list[str]:
+        """The acceptances, those that have expired first."""
+        notes = (f"{note.rule}, {note.accepted}" for note in self._result.notes if note.accepted)
+        answers = sorted(self._result.answers, key=lambda answer: answer.state != "finding")
+        return [*accepted_lines(answers), *dict.fromkeys(notes)]
 
-    def legend(self, columns: Sequence[Event], names: Mapping[str, str]) -> Iterator[str]:
-        """The meaning of the words that occur in the table, and the events without any harm."""
-        shown = [row.outcomes[event.name] for row in self._rows for event in columns]
-        grades = {"blip" if each.is_blip else each.grade for each in shown}
-        served = {row.takes_requests for row in self._rows}
-        means = ", or ".join(_DOWN[with_service] for with_service in sorted(served, reverse=True))
-        words = {
-            Grade.DOWN: f"DOWN: {means}.",
-            Grade.NEVER: "STAYS DOWN: until you act, see below.",
-            Grade.SOME: "some: a part of the requests fails.",
-            "blip": f"blip: a few requests fail, for at most {duration(_longest_blip(shown))}.",
-            Grade.UNFINISHED: "STUCK: requests are answered, but the rollout or upgrade does not end.",
-            Grade.NO_ANSWER: f"?: no answer ({self._why_no_answer(columns)}).",
-        }
-        text = " ".join(words[grade] for grade in words if grade in grades)
-        guessed = ["*: may fail with another Service."] * any(o.may_fail_with and not o.is_outage for o in shown)
-        text = " ".join([text, *guessed, *self._likelihoods(columns)])
-        yield from self.terminal.row("", text, 0) if text else ()
-        for line in self._proxy_lines(names):
-            yield from self.terminal.row("", printable(line), 0)
-        for line in dependency_lines(self._all_rows, self.result.dependencies, names, verbose=self.verbose):
-            yield from self.terminal.row("", printable(line), 0)
-        for action, found in self._short_of_pods(names).items():
-            lacks = "lacks" if len(found) == 1 else "lack"
-            text = f"After a worker is lost, {some_names(found)} {lacks} a pod until you {action}."
-            yield from self.terminal.row("", printable(text), 0)
-        harmless = [event for event in self.result.events if self._is_harmless(event)]
-        if harmless:
-            nothing = "No request fails" if True in served else "Nothing stops"
-            releases = [event.name for event in harmless if event.release != "none"]
-            kept = [
-                names[r.name] for r in self._rows if any(r.outcomes[e].grade is Grade.NOT_POSSIBLE for e in releases)
-            ]
-            but = f" Releases of {some_names(kept)} were not drilled." if kept else ""
-            yield from self.terminal.row("", f"{nothing} when {_listed([e.says for e in harmless])}.{but}", 0)
-        if brief := [event for event in self.result.events if event not in columns and self._has_only_blips(event)]:
-            seconds = duration(_longest_blip(row.outcomes[event.name] for row in self._rows for event in brief))
-            text = f"A few requests fail, for at most {seconds}, when {_listed([event.says for event in brief])}."
-            yield from self.terminal.row("", text, 0)
-
-    def _proxy_lines(self, names: Mapping[str, str]) -> Iterator[str]:
-        """Name the proxies that take addresses down."""
-        behind: dict[str, list[str]] = {}
-        for row in self._rows:
-            failing = {name for each in row.outcomes.values() for name in each.fails_with}
-            for controller in failing.intersection(row.controllers):
-                behind.setdefault(controller, []).append(names[row.name])
-        for controller, found in sorted(behind.items()):
-            yield f"{some_names(found)} {'fails' if len(found) == 1 else 'fail'} with the proxy {names[controller]}."
-
-    def _has_only_blips(self, event: Event) -> bool:
-        found = [row.outcomes[event.name] for row in self._rows]
-        return any(each.is_blip for each in found) and not harmful(self._rows, [event])
-
-    def _why_no_answer(self, columns: Sequence[Event]) -> str:
-        """The first reason; all of them if the report is verbose."""
-        outcomes = (row.outcomes[event.name] for row in self._rows for event in columns)
-        reasons = list(
-            dict.fromkeys(action_text(each).rstrip(".") for each in outcomes if each.grade is Grade.NO_ANSWER)
-        )
-        return printable("; ".join(reasons if self.verbose else reasons[:1]))
-
-    def _likelihoods(self, columns: Sequence[Event]) -> Iterator[str]:
-        """Explain the marks of outages that do not occur in every placement."""
-        found = [each for row in self._rows for event in columns if (each := row.outcomes[event.name].likelihood)]
-        if any(each.now for each in found):
-            yield "now: with the pods where they are now, but not in every placement."
-        found = [each for each in found if not each.now]
-        seen = next((each for each in found if each.count), None)
-        if seen is not None:
-            yield f"{seen.count}/{seen.drawn}: {how_often(seen)} of the pods, drawn at random."
-        if any(not each.count for each in found):
-            drawn = self.result.drawn
-            rare = f"none of {drawn} random ones has it" if drawn else "--placements 20 shows how often"
-            yield f"~: only in an unlucky placement of the pods; {rare}."
-
-    def _short_of_pods(self, names: Mapping[str, str]) -> Mapping[str, list[str]]:
-        """The Services that answer after a worker is lost but do not get all pods back, by the action that helps."""
-        found: dict[str, list[str]] = {}
-        for row in self._rows:
-            outcome = row.outcomes.get("worker-lost")
-            if (
-                outcome is not None
-                and outcome.grade in (Grade.OK, Grade.SOME)
-                and outcome.remedy
-                and not row.is_address
-            ):
-                found.setdefault(action_text(outcome), []).append(names[row.name])
-        return found
-
-    def _is_harmless(self, event: Event) -> bool:
-        grades = {row.outcomes[event.name].grade for row in self._rows}
-        may_fail = any(row.outcomes[event.name].may_fail_with for row in self._rows)
-        return not may_fail and Grade.OK in grades and grades <= {Grade.OK, Grade.NOT_POSSIBLE}
-
-
-def _longest_blip(outcomes: Iterable[Outcome]) -> float:
-    return max((each.partly_seconds for each in outcomes if each.is_blip), default=0)
-
-
-def _listed(texts: Sequence[str]) -> str:
-    return texts[0] if len(texts) == 1 else f"{', '.join(texts[:-1])} or {texts[-1]}"
+    def _hint(self) -> list[str]:
+        first: ServiceResult | None = next((each[0].row for each in self._shown), None)
+        name = self._names[first.name] if first and not self._detail.fixes else ""
+        name = name if len(name) <= 30 else "NAME"
+        explain = f"--explain {name} tells the story and shows the YAML. " if name else ""
+        return self._paragraph(f"{explain}-v shows everything.")

@@ -10,18 +10,14 @@ import attrs
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.result import DrillResult
-from clusterproof.checker.drill.outcomes.entry_points import same_outage
+from clusterproof.checker.drill.report.accepted import Accepted, accepted_outages
 from clusterproof.checker.drill.report.needs import NEEDED_FOR
 from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import cell, how_often
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.render.maps.service_map import Box, Fate, Level, Link, MapEvent, Role, ServiceMap, Status
-from clusterproof.checker.reports.answers import is_expected
 from clusterproof.checker.reports.words import counted
-
-Accepted = Mapping[tuple[str, str], str]
-"""By row and event, the outages that fail no run: `accepted`, `known` from a baseline, or `tolerated` for an excuse."""
 
 _LEVELS: Mapping[Grade, Level] = {
     Grade.SOME: "some",
@@ -57,22 +53,6 @@ def service_map(result: DrillResult) -> ServiceMap:
         events=tuple(MapEvent(name=each.name, label=" ".join(each.heading).strip(), says=each.says) for each in events),
         notes=_marks([outcome for row in rows for outcome in row.outcomes.values()]),
     )
-
-
-def accepted_outages(result: DrillResult) -> Accepted:
-    """The outages that fail no run. An address that only shows the outage of a Service follows it."""
-    found: dict[tuple[str, str], str] = {(a.about, a.name): a.state for a in result.answers if is_expected(a)}
-    rows = {row.name: row for row in (*result.entry_points, *result.rows)}
-    failing = set(result.outages)
-    for row in result.entry_points if found else ():
-        for event, outcome in row.outcomes.items():
-            fails = any((name, event) in failing for name in (row.name, *row.services, *outcome.fails_with))
-            if outcome.is_outage and not fails and (word := found.get((same_outage(row, event, rows), event))):
-                found[row.name, event] = word
-    for name, row in rows.items():  # an excuse may be that the outage counts under another event
-        if row.broken is None and all((name, e) in found for e, each in row.outcomes.items() if each.is_outage):
-            found |= {(name, event): "tolerated" for event, each in row.outcomes.items() if each.excuse}
-    return found
 
 
 def _role(row: ServiceResult) -> Role:

@@ -2,22 +2,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.report.words import cell
 from clusterproof.checker.render.escape import printable
+from clusterproof.data_classes import frozen
 
-MAX_LINES = 14
-"""The number of rows that fit on a screen with the rest of the report. The worst rows are shown."""
-MAX_ADDRESSES = 6
-"""The limit on addresses among these rows."""
 MAX_NAMES = 3
 MAX_NAMES_WIDTH = 34
-MAX_NAME_WIDTH = 40
+MIN_LABEL, MAX_LABEL = 26, 40
+"""The limits of the first column, where long names are cut."""
 GAP = 2
 WIDTH = 100
+
+
+@frozen(kw_only=True)
+class Table:
+    """The table as text."""
+
+    lines: Sequence[str] = ()
+    cells: Sequence[Outcome] = ()
+    """The outcomes that it shows."""
+    hidden: Sequence[Event] = ()
+    """The harmful events for which it has no space."""
 
 
 def harmful(rows: Sequence[ServiceResult], events: Sequence[Event]) -> list[Event]:
@@ -37,31 +48,62 @@ def _is_harm(outcome: Outcome | None) -> bool:
     return outcome is not None and outcome.grade not in (Grade.OK, Grade.NOT_POSSIBLE) and not outcome.is_blip
 
 
-def table_lines(rows: Sequence[ServiceResult], events: Sequence[Event], *, everything: bool) -> Iterator[str]:
-    """The table. everything: a line for each row; otherwise equal rows are combined, and only the worst are shown."""
-    names = names_of(rows)
-    public = [row for row in rows if row.is_address]
-    addresses = _lines(public, events, names, None if everything else MAX_ADDRESSES)
-    room = None if everything else MAX_LINES - len(addresses)
-    services = _lines([row for row in rows if not row.is_address], events, names, room, _needed(public))
-    heads = [("", pods, *(event.heading[number] for event in events)) for number, pods in enumerate(("", "pods"))]
-    lines = [*heads, *addresses, *([("",)] if addresses and services else ()), *services]
-    first, _, *widths = (max(map(len, column)) + GAP for column in zip(*(x for x in lines if len(x) > 1), strict=True))
-    for block in _blocks(events, widths, WIDTH + GAP - first - len("pods  ")):
-        yield from [""] * bool(block.start)
-        for name, *cells in lines:
-            if cells:
-                texts = "".join(f"{cells[1 + number]:<{widths[number]}}" for number in block)
-                yield f"{name:<{first}}{cells[0]:>4}  {texts}".rstrip()
-            else:
-                yield name
+def _fitting(rows: Sequence[ServiceResult], events: Sequence[Event], names: Mapping[str, str]) -> list[Event]:
+    """The most harmful events whose columns fit beside the names."""
+
+    def harm(event: Event) -> tuple[int, int, float]:
+        found = [row.outcomes[event.name].badness for row in rows]
+        return max(found)[0], sum(level > 0 for level, _, _ in found), max(found)[1]
+
+    label = min(len(names[rows[0].name]), MIN_LABEL) if len(rows) == 1 else MIN_LABEL
+    kept = sorted(events, key=harm, reverse=True)
+    while len(kept) > 1 and label + _width(rows, kept) > WIDTH:
+        kept.pop()
+    return [event for event in events if event in kept]
 
 
-def _blocks(events: Sequence[Event], widths: Sequence[int], room: int) -> list[range]:
-    """The positions of the columns. The further events get a table of their own if one would be too wide."""
-    basic = sum(not event.compared_with for event in events)
-    is_split = sum(widths) > room and 0 < basic < len(events)
-    return [range(basic), range(basic, len(events))] if is_split else [range(len(events))]
+def _width(rows: Sequence[ServiceResult], events: Iterable[Event]) -> int:
+    """The width of the table without its first column."""
+    return len("  pods") + sum(GAP + _column_width(rows, event) for event in events)
+
+
+def _column_width(rows: Sequence[ServiceResult], event: Event) -> int:
+    return max(map(len, (*event.heading, *(cell(row.outcomes[event.name]) for row in rows))))
+
+
+def table_of(
+    rows: Sequence[ServiceResult], events: Sequence[Event], names: Mapping[str, str], limit: int | None
+) -> Table:
+    """The table of the events that do harm.
+
+    limit: the most lines, where equal rows share one and the last sums up the rest. None gives each row its own line,
+    and continues in a second table with the columns that do not fit.
+    """
+    wanted = harmful(rows, events)
+    if not wanted:
+        return Table()
+    columns = wanted if limit is None else _fitting(rows, wanted, names)
+    addresses, services = [row for row in rows if row.is_address], [row for row in rows if not row.is_address]
+    groups = _groups(addresses, columns, limit and max(limit // 2, limit - len(services)))
+    groups += _groups(services, columns, limit and limit - len(groups), _needed(addresses))
+    longest = MAX_LABEL if limit is None else min(MAX_LABEL, WIDTH - _width(rows, columns))
+    labels = [_label(each, columns, names, longest, addresses if each[0].is_address else services) for each in groups]
+    first = max(map(len, labels))
+    starts = [
+        f"{label:<{first}}{pods:>6}"
+        for label, pods in (("", ""), ("", "pods"), *zip(labels, map(_pods, groups), strict=True))
+    ]
+    lines, cells, block = list[str](), list[Outcome](), starts
+    for event in columns:
+        worst = [max((row.outcomes[event.name] for row in group), key=_badness) for group in groups]
+        texts = [*event.heading, *map(cell, worst)]
+        width = max(map(len, texts))
+        if block is not starts and len(block[0]) + GAP + width > WIDTH:
+            lines, block = [*lines, *block, ""], starts
+        block = [f"{line}{'':{GAP}}{text:<{width}}" for line, text in zip(block, texts, strict=True)]
+        cells += worst
+    hidden = [event for event in wanted if event not in columns]
+    return Table(lines=[line.rstrip() for line in (*lines, *block)], cells=cells, hidden=hidden)
 
 
 def _needed(addresses: Sequence[ServiceResult]) -> set[str]:
@@ -71,63 +113,79 @@ def _needed(addresses: Sequence[ServiceResult]) -> set[str]:
     return found | {name for each in cells for name in (*each.fails_with, *each.may_fail_with)}
 
 
-def _lines(
-    rows: Sequence[ServiceResult],
-    events: Sequence[Event],
-    names: Mapping[str, str],
-    max_lines: int | None,
-    first: Collection[str] = (),
-) -> list[tuple[str, ...]]:
-    """The cells of each line, the worst first. A remark is a single cell.
-
-    max_lines: None gives each row its own line.
-    first: the rows whose outages users notice, which come before the others.
-    """
-    alike: dict[tuple[str, ...], list[ServiceResult]] = {}
-    for row in sorted(rows, key=lambda row: row.name not in first):
-        cells = (_pods(row), *(cell(row.outcomes[event.name]) for event in events))
-        alike.setdefault((row.name if max_lines is None else "", *cells), []).append(row)
+def _groups(
+    rows: Sequence[ServiceResult], events: Sequence[Event], limit: int | None, first: Collection[str] = ()
+) -> list[list[ServiceResult]]:
+    """The rows of each line, the worst first. first: the rows whose outages users notice, which come before others."""
 
     def weight(row: ServiceResult) -> tuple[object, ...]:
-        return row.name in first and any(each.is_outage for each in row.outcomes.values()), _harm(row, events)
+        badness = sorted((row.outcomes[event.name].badness for event in events), reverse=True)
+        return row.name in first and any(each.is_outage for each in row.outcomes.values()), badness
 
-    groups = sorted(alike.items(), key=lambda group: weight(group[1][0]), reverse=True)
-    lines = [
-        (some_names([names[row.name] for row in found], MAX_NAME_WIDTH), *key[1:]) for key, found in groups[:max_lines]
-    ]
-    left = sum(len(found) for _, found in groups[len(lines) :])
-    return lines + [(f"and {left} more; -v shows all",)] * bool(left)
-
-
-def _pods(row: ServiceResult) -> str:
-    return "node" if row.pods is None else str(row.pods)
+    alike: dict[object, list[ServiceResult]] = {}
+    for row in sorted(rows, key=weight, reverse=True):
+        alike.setdefault(row.name if limit is None else _cells(row, events), []).append(row)
+    groups = [*alike.values()]
+    if limit is None or len(groups) <= limit:
+        return groups
+    return [*groups[: limit - 1], [row for group in groups[limit - 1 :] for row in group]]
 
 
-def _harm(row: ServiceResult, events: Sequence[Event]) -> tuple[tuple[int, float, float], ...]:
-    badness = sorted((row.outcomes[event.name].badness for event in events), reverse=True)
-    return tuple(badness)
+def _cells(row: ServiceResult, events: Sequence[Event]) -> tuple[str, ...]:
+    return _pods([row]), *(cell(row.outcomes[event.name]) for event in events)
 
 
-def _cut(name: str, longest: int) -> str:
+def _badness(outcome: Outcome) -> tuple[object, ...]:
+    return outcome.badness, bool(outcome.may_fail_with), outcome.is_possible
+
+
+def _label(
+    group: Sequence[ServiceResult],
+    events: Sequence[Event],
+    names: Mapping[str, str],
+    longest: int,
+    of: Sequence[ServiceResult],
+) -> str:
+    """As many names as fit, or the number of the rows. of: all rows of the same sort."""
+    many = "addresses" if group[0].is_address else "Services" if all(r.takes_requests for r in group) else "workloads"
+    if len({_cells(row, events) for row in group}) > 1:
+        return f"{len(group)} {many if len(group) == len(of) else 'more'}, at worst"
+    shown = [names[row.name] for row in group]
+    for count in range(min(len(shown), MAX_NAMES), 0, -1):
+        text = ", ".join(shown[:count]) + f" and {len(shown) - count} more" * (count < len(shown))
+        if len(text) <= longest:
+            return text
+    if len(group) == len(of) > 1:
+        return f"both {many}" if len(group) == 2 else f"all {len(group)} {many}"
+    more = f" +{len(shown) - 1}" * (len(shown) > 1)
+    return cut(shown[0], longest - len(more)) + more
+
+
+def _pods(rows: Sequence[ServiceResult]) -> str:
+    found = {"node" if row.pods is None else str(row.pods) for row in rows}
+    return found.pop() if len(found) == 1 else ""
+
+
+def cut(name: str, longest: int) -> str:
     """A long name without its middle. Hosts differ at their beginning, and objects at their end.
 
-    >>> _cut("VirtualService/kubeflow/profiles/accounts", 40)
+    >>> cut("VirtualService/kubeflow/profiles/accounts", 40)
     'VirtualService/.../profiles/accounts'
-    >>> _cut("accounts.production.example.com", 21)
-    'accounts.produ....com'
+    >>> cut("accounts.production.example.com", 21)
+    'accounts.produ...com'
     """
     if len(name) <= longest:
         return name
     first, *parts = name.split("/")
     whole_parts = ("/".join([first, "...", *parts[start:]]) for start in range(1, len(parts)))
     head = longest * 2 // 3 if "." in first else longest // 3
-    return next((each for each in whole_parts if len(each) <= longest), f"{name[:head]}...{name[head + 3 - longest :]}")
+    without_middle = f"{name[:head].rstrip('.')}...{name[head + 3 - longest :].lstrip('.')}"
+    return next((each for each in whole_parts if len(each) <= longest), without_middle)
 
 
-def some_names(names: Sequence[str], longest: int = 253) -> str:
-    """As many names as fit into the first column, each cut to a length, and the number of the others."""
+def some_names(names: Sequence[str]) -> str:
+    """The first few names, and the number of the others."""
     shown = list(names[:MAX_NAMES] if len(names) <= MAX_NAMES + 1 else names[: MAX_NAMES - 1])
-    shown = [_cut(name, longest) for name in shown]
     while len(shown) > 1 and len(", ".join(shown)) > MAX_NAMES_WIDTH:
         shown.pop()
     text = ", ".join(shown)
@@ -135,17 +193,17 @@ def some_names(names: Sequence[str], longest: int = 253) -> str:
 
 
 def names_of(rows: Sequence[ServiceResult]) -> dict[str, str]:
-    """The names to show for rows. An address keeps its name."""
-    addresses = {row.name: printable(row.name) for row in rows if row.is_address}
-    return addresses | short_names(row.name for row in rows if not row.is_address)
+    """The names to show for rows. A host keeps its name."""
+    addresses = {row.name: printable(row.name) for row in rows if Ref.named(row.name).kind == ADDRESS}
+    return addresses | short_names(row.name for row in rows if row.name not in addresses)
 
 
 def short_names(names: Iterable[str]) -> dict[str, str]:
-    """The names to show: a Service without its kind, and nothing with a namespace that all share."""
+    """The names to show: a Service without its kind, and a namespace only where the name alone means several."""
     parts = {name: name.split("/") for name in names}
-    namespaces = {tuple(each[1:-1]) for each in parts.values()}
+    namesakes = Counter((each[0], each[-1]) for each in parts.values())
     found = {}
     for name, (kind, *namespace, last) in parts.items():
-        shown = [*([] if kind == "Service" else [kind]), *(namespace if len(namespaces) > 1 else []), last]
+        shown = [*([] if kind == "Service" else [kind]), *(namespace if namesakes[kind, last] > 1 else []), last]
         found[name] = printable("/".join(shown))
     return found

@@ -16,7 +16,7 @@ NEARLY = 0.8
 def duration(seconds: float) -> str:
     """Format seconds, such as 10s, 2m10 or 1h05."""
     if seconds == inf:
-        return "for good"
+        return "ever"
     whole = int(seconds)
     if whole < 60:
         return f"{whole}s"
@@ -51,7 +51,7 @@ def amount(size: int) -> str:
 
 def length(outcome: Outcome) -> str:
     """The duration of an outage, as part of a sentence."""
-    words = {Grade.DOWN: duration(outcome.seconds), Grade.NEVER: "for good", Grade.UNFINISHED: "does not end"}
+    words = {Grade.DOWN: duration(outcome.seconds), Grade.NEVER: "permanent", Grade.UNFINISHED: "does not end"}
     return words.get(outcome.grade, "no answer" if outcome.grade is Grade.NO_ANSWER else "no outage")
 
 
@@ -78,10 +78,11 @@ def cell(outcome: Outcome) -> str:
     """The cell for a Service and an event."""
     marks = "" if outcome.likelihood is None else mark(outcome.likelihood)
     marks += "*" if outcome.may_fail_with and not outcome.is_outage else ""
+    partly = "always" if outcome.partly_seconds == inf else duration(outcome.partly_seconds)
     words = {
         Grade.NOT_POSSIBLE: "-",
         Grade.OK: "ok",
-        Grade.SOME: "blip" if outcome.is_blip else f"some {duration(outcome.partly_seconds)}",
+        Grade.SOME: "blip" if outcome.is_blip else f"some {partly}",
         Grade.DOWN: f"DOWN {duration(outcome.seconds)}",
         Grade.NEVER: "STAYS DOWN",
         Grade.UNFINISHED: "STUCK",

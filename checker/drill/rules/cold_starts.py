@@ -15,7 +15,7 @@ from clusterproof.checker.inputs.clusters.dependencies.infrastructure import dns
 from clusterproof.checker.inputs.clusters.dependencies.modelled import readiness_needs_quorum
 from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes import api as objects
-from clusterproof.models.kubernetes.api.admission import Webhook
+from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.decisions.webhooks import (
@@ -130,6 +130,27 @@ def vital_webhooks(facts: Facts) -> Iterator[Note]:
                 yield note_on(configuration, Ref(PART, webhook.name), case="writes", guarded=guarded)
             elif locked := _locked_out(webhook, labels):
                 yield note_on(configuration, Ref(PART, webhook.name), case=locked[1], namespace=locked[0])
+
+
+@rule(
+    "blocking-webhook",
+    Severity.WARNING,
+    "The API server refuses writes while a webhook is down",
+    "While the webhook {0} is down, the API server refuses {operations} of {resources}.",
+)
+def blocking_webhooks(facts: Facts) -> Iterator[Note]:
+    """The Services that go down in some event, and that answer a webhook with failurePolicy Fail."""
+    guarded: dict[Ref, list[WebhookRule]] = {}
+    for webhook in (each for one in facts.manifests.webhook_configurations for each in one.webhooks):
+        if webhook.service is not None and webhook.failure_policy == "Fail":
+            guarded.setdefault(Ref("Service", webhook.service[1], webhook.service[0]), []).extend(webhook.rules)
+    for service, found in guarded.items():
+        row = facts.rows.get(str(service))
+        if found and row and any(each.is_outage and each.seconds for each in row.outcomes.values()):
+            kinds = ((group, name.removesuffix("/*")) for e in found for group in e.api_groups for name in e.resources)
+            resources = tuple(f"{name}.{group}" if group.strip("*") else name for group, name in kinds)
+            operations = tuple(each for one in found for each in one.operations)
+            yield Note(objects=(service,), data={"operations": operations, "resources": resources})
 
 
 def _locked_out(webhook: Webhook, labels: Mapping[str, objects.Labels]) -> tuple[str, str] | None:

@@ -29,8 +29,8 @@ def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:
     "moving-tag",
     Severity.WARNING,
     "A bad release also breaks the pods that replace evicted ones",
-    "With the tag latest, or none, a bad image and an upgrade together take down {0}.",
-    "Pin the tag (--event upgrade-during-bad-release).",
+    "With the tag latest, a bad image during an upgrade takes down {0}.",
+    "Pin the tag.",
 )
 def moving_tags(facts: Facts) -> Iterator[Note]:
     """A new pod of the old release pulls the new image."""
@@ -41,8 +41,7 @@ def moving_tags(facts: Facts) -> Iterator[Note]:
     "pull-always",
     Severity.WARNING,
     "Each restart needs the registry",
-    "With imagePullPolicy Always, {0} cannot restart while the registry is away.",
-    "See --event registry-away.",
+    "{0} cannot restart without the registry (imagePullPolicy Always).",
 )
 def pulls_at_each_start(facts: Facts) -> Iterator[Note]:
     """The policy is the default for the tag latest, or none."""

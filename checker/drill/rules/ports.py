@@ -86,9 +86,9 @@ def sidecar_probes(facts: Facts) -> Iterator[Note]:
 
 @rule(
     "undeclared-port",
-    Severity.ASSUMPTION,
-    "Something listens on an undeclared port",
-    "Something listens on port {port} of {0}, which a probe or a Service asks and no container declares.",
+    Severity.QUESTION,
+    "A port is used but not declared",
+    "Does {0} listen on port {port}? A probe or a Service asks it, and no container declares it. The drill assumes so.",
 )
 def assumed_ports(facts: Facts) -> Iterator[Note]:
     """Other ports of the same workload are declared and used."""

@@ -30,7 +30,12 @@ def unknown_gates(facts: Facts) -> Iterator[Note]:
         yield Note(objects=(Ref(ADDRESS, address),), data={"label": label}, origin=Basis.ASSUMED)
 
 
-@rule("proxy", Severity.UNCHECKED, "the pods of proxies", "The way to {0}, because no pods were found for {proxy}.")
+@rule(
+    "proxy",
+    Severity.UNCHECKED,
+    "the ingress controller or gateway",
+    "The way to {0}, because no pods were found for {proxy}.",
+)
 def missing_proxies(facts: Facts) -> Iterator[Note]:
     """The ingress controllers and gateways that are not in the manifests."""
     missing = (

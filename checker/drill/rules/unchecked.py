@@ -32,20 +32,26 @@ def unknown_capacity(facts: Facts) -> Iterator[Note]:
 
 
 @rule(
-    "release",
+    "argo-rollout",
     Severity.UNCHECKED,
-    "some releases",
-    {
-        "argo": "New releases of {0}, because Argo Rollouts is not simulated.",
-        "on delete": "New releases of {0}, because with the strategy OnDelete a pod gets one only when it is deleted, "
-        "by hand or by the next drain.",
-    },
+    "releases of Argo Rollouts",
+    "New releases of {0}, because Argo Rollouts is not simulated.",
 )
-def releases(facts: Facts) -> Iterator[Note]:
+def argo_rollouts(facts: Facts) -> Iterator[Note]:
     """Their pods are drilled in all other events."""
-    for each in workloads_of(facts.manifests):
-        if isinstance(each, objects.Rollout) or waits_for_deletion(each):
-            yield note_on(each, case="argo" if isinstance(each, objects.Rollout) else "on delete")
+    return (note_on(each) for each in facts.manifests.deployments if isinstance(each, objects.Rollout))
+
+
+@rule(
+    "on-delete",
+    Severity.UNCHECKED,
+    "releases with OnDelete",
+    "New releases of {0}, because with the strategy OnDelete a pod gets one only when it is deleted, by hand or by "
+    "the next drain.",
+)
+def on_delete(facts: Facts) -> Iterator[Note]:
+    """Such a release replaces no pod."""
+    return map(note_on, filter(waits_for_deletion, workloads_of(facts.manifests)))
 
 
 @rule(

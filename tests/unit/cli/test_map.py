@@ -116,7 +116,7 @@ def test_accepted_outages_are_not_red(shop: DrillResult) -> None:
 
 def test_each_workload_has_its_own_yaml(shop: DrillResult) -> None:
     """Where a change names the container, the page has the YAML of every workload under its name."""
-    [card] = [card for card in drill_document(shop).cards if "No readiness probe" in card.title]
+    [card] = [card for card in drill_document(shop).cards if "no readiness probe" in card.title]
 
     assert len(card.code_by_workload) == 4
     assert all(f"name: {name.removeprefix('Deployment/')}\n" in code for name, code in card.code_by_workload)

@@ -47,7 +47,7 @@ def test_fixes_that_take_the_room_of_a_neighbour(drill) -> None:
     said, data = drill(text, "--workers", "3", "--zones", "1", "--set", "node_cpu=2", "--event", "worker-lost")
 
     assert "second-pod" not in [change["kind"] for change in data["changes"]]
-    assert "With all changes together, db gets worse (worker lost: 6m -> for good)" in said
+    assert "With all changes together, db gets worse (worker lost: 6m -> permanent)" in said
 
 
 def test_no_outage_ends_while_the_database_is_down(drill) -> None:
@@ -67,8 +67,8 @@ def test_the_cause_behind_an_address_comes_first(drill) -> None:
         others + workload("web") + INGRESS, "--event", "container-crash", "--set", "deployment/a.startup=5m"
     )
 
-    assert "1. One pod: web (" in said
-    assert "2. One pod: a (" in said
+    assert "1. web has one pod." in said
+    assert "The same holds for a, b." in said
 
 
 def test_a_probe_is_not_blamed_for_the_room_of_second_pods(drill) -> None:

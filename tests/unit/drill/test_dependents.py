@@ -93,7 +93,10 @@ def test_a_guess_fails_no_build() -> None:
     )
 
     assert (guessed.exit_code, declared.exit_code) == (0, 1)
-    assert "web may fail with db (DATABASE_URL, all.yaml:1)." in screen(guessed)
+    assert (
+        "web may fail with db (DATABASE_URL, all.yaml:1)."
+        in Screen(result=guessed, terminal=Terminal(), verbose=True).text()
+    )
     assert line_text(cell(declared, "web").story[0]) == "web needs db (declared, all.yaml:1)"
     assert [row["events"]["rollout"]["fails_with"] for row in json_report(declared)["services"]] == [["Service/db"], []]
 

@@ -66,7 +66,7 @@ def test_an_address_is_down_with_its_proxy() -> None:
     assert [cell(result)[key] for key in ("outcome", "fails_with")] == ["down", ["Service/edge"]]
     assert result.outages == [("Service/edge", CRASH)]
     assert screen(result).startswith("When a container crashes, both addresses can stop answering for up to 10s.")
-    assert f"{ADDRESS} fails with the proxy edge." in screen(result)
+    assert "edge has one pod. When a container crashes, it is down for 10s. That takes down www" in screen(result)
 
 
 @pytest.mark.parametrize("accept", ["container-crash<=10s", "web: any<=10s", f"{ADDRESS}: any<=10s"])
@@ -131,7 +131,8 @@ def test_an_address_never_answers_if_its_service_selects_nothing() -> None:
     """A wrong selector is one finding, and the address is named with it."""
     result = drilled(CRASH, deployment(), service().replace("app: web", "app: wbe"), ingress())
 
-    assert f"{ADDRESS}, web never answer: it selects no pod" in screen(result)
+    assert screen(result).startswith(f"{ADDRESS}, web never answer.")
+    assert "1. web never answers: it selects no pod" in screen(result)
     assert ADDRESS not in dict(result.outages)
 
 
@@ -141,11 +142,10 @@ def test_the_stop_race_is_told_once_and_gets_no_column() -> None:
 
     assert [cell(result, name)["partly_seconds"] for name in (ADDRESS, "Service/web")] == [5, 2]
     assert result.exit_code == 0
-    assert screen(result).startswith(
-        f"No outage: {ADDRESS} and 1 Service keep answering. Drilled 1 of 1 workload. A few requests fail, for at most "
-        "5s, when a rollout is restarted. No preStop pause: web ingress-nginx sends requests to a stopped pod"
-    )
-    assert f"The way to {ADDRESS} was not looked at" in screen(result)
+    assert screen(result).startswith(f"No outage: {ADDRESS} and 1 Service keep answering. Drilled 1 of 1 workload.")
+    assert "A few requests fail, for at most 5s, when a rollout is restarted." in screen(result)
+    assert "For web: a preStop pause ends the errors (up to 5s)" in screen(result)
+    assert "the ingress controller or gateway" in screen(result)
 
 
 @pytest.mark.parametrize(

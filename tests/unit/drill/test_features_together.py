@@ -100,8 +100,8 @@ def test_annotations_without_effect() -> None:
 
     notes = "\n".join(drill(documents, "container-crash")["notes"])
 
-    assert "did you mean clusterproof/needs?" in notes
-    assert "quorum has no effect on a Deployment; it belongs on a StatefulSet" in notes
+    assert "Did you mean clusterproof/needs?" in notes
+    assert "quorum has no effect on a Deployment. It belongs on a StatefulSet" in notes
     assert "quorum has no effect on pods" in notes
 
 

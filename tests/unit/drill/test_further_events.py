@@ -20,7 +20,7 @@ from clusterproof.checker.drill.outcomes.excuses import shown_events
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.json_report import json_report
-from clusterproof.checker.drill.report.table import table_lines
+from clusterproof.checker.drill.report.table import names_of, table_of
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.strikes import strikes_of
@@ -185,7 +185,7 @@ def test_further_events_do_not_make_the_table_too_wide() -> None:
     outcomes = {event.name: Outcome(seconds=float("inf")) for event in events}
     row = ServiceResult(name="Service/checkout", workloads=(), pods=2, outcomes=outcomes)
 
-    lines = list(table_lines([row], events, everything=False))
+    lines = table_of([row], events, names_of([row]), None).lines
 
     assert max(map(len, lines)) <= 100
     assert sum(line.count("STAYS DOWN") for line in lines) == len(events)

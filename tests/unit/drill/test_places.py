@@ -30,26 +30,22 @@ spec:
 """
 
 
-def causes(capsys: pytest.CaptureFixture[str], event: str, path: Path) -> list[str]:
-    """Return the headings of the causes that a drill prints."""
-    main(["drill", "-f", str(path), "--event", event])
-    return [line for line in capsys.readouterr().out.splitlines() if line[:2] in ("1.", "2.")]
+def said(capsys: pytest.CaptureFixture[str], event: str, path: Path, *options: str) -> str:
+    """Return what a drill prints, without white space."""
+    main(["drill", "-f", str(path), "--event", event, "--cores=1", *options])
+    return "".join(capsys.readouterr().out.split())
 
 
-def test_a_change_belongs_to_the_line_of_its_field(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
-    """The heading of a cause names the line to change, in a Deployment or a PodDisruptionBudget."""
+def test_a_fix_belongs_to_the_line_of_its_field(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
+    """A finding names the line to change, in a Deployment or a PodDisruptionBudget."""
     (tmp_path / "web.yaml").write_text(WORKLOAD.format("web") + BUDGET)
 
-    assert causes(capsys, "upgrade", tmp_path / "web.yaml")[0].endswith("web (line 16)")
-    assert causes(capsys, "worker-lost", tmp_path / "web.yaml") == ["1. One pod: web (line 5)"]
+    assert "/web.yaml:16):" in said(capsys, "upgrade", tmp_path / "web.yaml")
+    assert "/web.yaml:5):" in said(capsys, "worker-lost", tmp_path / "web.yaml")
 
 
-def test_the_file_is_named_once(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
-    """If a folder was given, the file is named: behind the line, or once for several workloads."""
-    (tmp_path / "k").mkdir()
-    file = tmp_path / "k" / "w.yaml"
-    file.write_text(WORKLOAD.format("web"))
-    assert causes(capsys, "worker-lost", tmp_path)[0].endswith("/k/w.yaml:5)")
+def test_the_full_report_has_every_place(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
+    """With -v, each workload with the same cause has its line."""
+    (tmp_path / "w.yaml").write_text(WORKLOAD.format("web") + WORKLOAD.format("cart"))
 
-    file.write_text(WORKLOAD.format("web") + WORKLOAD.format("cart"))
-    assert "One pod: web (line 5), cart (line 15), in" in causes(capsys, "worker-lost", tmp_path)[0]
+    assert f"Thesameholdsforcart({tmp_path}/w.yaml:15)." in said(capsys, "worker-lost", tmp_path, "-v")

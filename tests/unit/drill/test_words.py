@@ -5,15 +5,11 @@ from __future__ import annotations
 import attrs
 import pytest
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, ServiceResult, Stuck, permanent_outage
 from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.plan.second_pods import Evidence, Twice
 from clusterproof.checker.drill.report.headline import headline
-from clusterproof.checker.drill.report.remaining_outages import remaining_hints, remaining_outages
 from clusterproof.checker.drill.report.table import short_names
-from clusterproof.checker.reports.terminal import Terminal
 
 SIX_MINUTES = Outcome(seconds=360)
 FOR_GOOD = permanent_outage(Reason(Why.RETURN_ANY_WORKER))
@@ -116,72 +112,6 @@ def test_workloads_do_not_answer() -> None:
 def test_shared_namespace_is_left_out(names: list[str], shown: list[str]) -> None:
     """Names are shown with their namespace only if there are several namespaces."""
     assert list(short_names(names).values()) == shown
-
-
-def test_alike_leftovers_are_told_once() -> None:
-    """Services with equal outages share a line, which says why no second pod is proposed."""
-    found = [
-        ApplicationResult(
-            all_rows=(),
-            all_fixed_rows=(
-                ServiceResult(name=f"Service/{name}", workloads=(name,), pods=1, outcomes={"worker-lost": SIX_MINUTES}),
-            ),
-            single_pods={name: Evidence(Twice.HAS_DATA, "it looks like a data store", f"image {name}")},
-        )
-        for name in ("redis", "mysql")
-    ]
-    names = short_names(row.name for one in found for row in one.fixed_rows)
-
-    assert list(remaining_outages(found, [BY_NAME["worker-lost"]], names, Terminal(), verbose=False)) == [
-        "No change was found that helps:",
-        "   redis, mysql: worker lost 6m (no second pod: it looks like a data store)",
-    ]
-
-
-ACCEPT = ["   If this is fine, accept it:", '     --accept "Service/db: any<=6m"']
-
-
-@pytest.mark.parametrize(
-    ("refused", "single", "lines"),
-    [
-        ([], {}, []),
-        ([("Service/db", "worker-lost")], {}, ACCEPT),
-        (
-            [("Service/db", "worker-lost")],
-            {"db": Evidence(Twice.HAS_DATA)},
-            [
-                "   More pods help only where the application copies its data to them.",
-                *ACCEPT,
-            ],
-        ),
-        (
-            [("Service/db", "worker-lost")],
-            {"db": Evidence(Twice.HAS_DATA, "it looks like a data store", "image loki")},
-            [
-                "   More pods help only where the application copies its data to them.",
-                "   If a workload only looks like a data store, say --twice NAME and drill again.",
-                *ACCEPT,
-            ],
-        ),
-        (
-            [("Service/db", "worker-lost")],
-            {"db": Evidence(Twice.STOPS_FIRST)},
-            [
-                "   If old and new pods may run side by side, remove the strategy Recreate and drill again.",
-                *ACCEPT,
-            ],
-        ),
-    ],
-    ids=["all accepted", "a Service", "data", "guessed data", "Recreate"],
-)
-def test_what_to_do_about_leftovers(
-    refused: list[tuple[str, str]], single: dict[str, Evidence], lines: list[str]
-) -> None:
-    """Outages that no change ends can be accepted, unless they are already."""
-    row = ServiceResult(name="Service/db", workloads=("db",), pods=1, outcomes={"worker-lost": SIX_MINUTES})
-    found = [ApplicationResult(all_rows=(), all_fixed_rows=(row,), single_pods=single)]
-
-    assert list(remaining_hints(found, refused, Terminal())) == lines
 
 
 def test_workloads_without_a_service_come_first_only_if_all_services_answer() -> None:

@@ -38,6 +38,7 @@ def test_what_is_not_drilled_is_counted(drill):
     coverage = json.loads(Path("../out.json").read_text())["coverage"]
 
     assert text.startswith(
+        "No outage in what was drilled: 1 Service keeps answering. "
         "Drilled 1 of 3 workloads. Not drilled: 1 HelmRelease from other repositories (--fetch); 1 Keycloak. "
         "Objects of unknown kinds may make pods, too: Widget."
     )
@@ -113,7 +114,7 @@ def test_a_change_of_a_chart_names_key_and_template(drill):
     write(chart("."))
     _, text = drill("-f", ".", event="container-crash")
 
-    assert "One pod: shop-shop (web.replicas in values.yaml:3, for templates/web.yaml:6)" in text
+    assert "(web.replicas in values.yaml:3, for templates/web.yaml:6): may two" in text
     assert "there is no chart here" in drill("-f", "values.yaml", "--values", "values.yaml")[1]
 
 

@@ -1,0 +1,106 @@
+"""The default report of a drill fits one screen, begins with what matters most, and has named rules."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+from support.kubernetes.clusters import webhook
+from support.kubernetes.dependencies import app, env
+
+from clusterproof.checker.cli import main
+
+LONG = "a-very-long-name-that-goes-on-and-on-and-on-until-it-ends"
+
+
+def ingress(service: str, host: str = "shop.example.com") -> str:
+    """Return an Ingress that leads to a Service."""
+    path = f"{{path: /, pathType: Prefix, backend: {{service: {{name: {service}, port: {{number: 80}}}}}}}}"
+    spec = f"{{rules: [{{host: {host}, http: {{paths: [{path}]}}}}]}}"
+    return f"{{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {{name: {service}}}, spec: {spec}}}"
+
+
+@pytest.fixture
+def drill(tmp_path, monkeypatch, capsys):
+    """Return a function that drills some documents, and gives the exit code and the report."""
+    monkeypatch.chdir(tmp_path)
+
+    def run(documents: list[str], *options: str, file: str = "k8s.yaml") -> tuple[int, str]:
+        Path(file).parent.mkdir(parents=True, exist_ok=True)
+        Path(file).write_text("\n---\n".join(documents))
+        code = main(["drill", "-f", file, "--cores=1", "--placements=0", *options])
+        return code, capsys.readouterr().out
+
+    return run
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("folders", [0, 12])
+def test_the_default_report_fits_one_screen(drill, folders: int) -> None:
+    """Long names, long paths, and many findings and warnings of every sort give at most 40 lines of 100 columns."""
+    documents = []
+    for number in range(4):
+        name, slow = f"{LONG}-{number}", {"tcpSocket": {"port": 80}, "initialDelaySeconds": 20 * number}
+        odd = {"readinessProbe": slow, "livenesProbe": slow, "resources": {"limits": {"memory": "512"}}}
+        documents += [
+            app(name, odd, kind="StatefulSet" if number % 2 else "Deployment"),
+            ingress(name, f"{name}.{LONG}.{LONG}.example.com"),
+            app(f"dead-{name}", service={"ports": [{"port": 80, "targetPort": f"none{number}"}]}),
+            ingress(f"lost-{name}", f"lost-{number}.example.com"),
+        ]
+    events = [f"--event={each}" for each in ("bad-release", "container-crash", "upgrade", "worker-lost", "zone-lost")]
+    accepted = [f"--accept={LONG}-{number}: upgrade<=1h because {'of this ' * 40}" for number in range(6)]
+
+    _, text = drill(documents, *events, *accepted, file=f"{LONG}/" * folders + "k8s.yaml")
+
+    assert len(text.splitlines()) <= 40
+    assert max(map(len, text.splitlines())) <= 100
+    assert "\n1. dead-" in text
+
+
+def test_findings_are_ranked_by_what_they_take_down(drill) -> None:
+    """The database behind the address comes before a longer outage that nobody else notices."""
+    documents = [app("batch"), app("web", needs="db", replicas=2), app("db", kind="StatefulSet"), ingress("web")]
+
+    _, text = drill(documents, "--event=container-crash", "--set=deployment/batch.startup=5m")
+
+    said = " ".join(text.split())
+    assert "1. db has one pod. When a container crashes, it is down for 10s. That takes down shop.example.com" in said
+    assert "2. batch has one pod." in said
+
+
+def test_a_webhook_says_what_it_blocks(drill) -> None:
+    """The finding about its Service names the writes that the API server refuses."""
+    _, text = drill([app("web"), webhook(resources="secrets")], "--event=container-crash")
+
+    assert re.search(r"1\. web has one pod\..* the API server refuses \S+ of secrets\.", " ".join(text.split()))
+
+
+def test_explain_tells_the_story_of_one_service(drill) -> None:
+    """A larger input gets its stories only on request, and then those of the Services that it needs, too."""
+    documents = [app("web", env(DB_HOST="db"), replicas=2), app("db", kind="StatefulSet"), *map(app, "abc")]
+
+    (_, short), (code, explained) = (drill(documents, "--event=worker-lost", *more) for more in ([], ["--explain=web"]))
+
+    assert ("stops answering\n" in short, "db stops answering\n" in explained) == (False, True)
+    assert "--explain db tells the story" in short
+    assert "a has one pod" not in explained
+    assert (code, drill(documents, "--explain=wep")[0]) == (1, 2)
+
+
+def test_a_rule_has_one_name_everywhere(drill) -> None:
+    """JSON, SARIF and --accept know a warning by its rule, and accepting it for one object leaves the other."""
+    documents = [app(name, {"resources": {"limits": {"memory": "512"}}}, replicas=2) for name in ("web", "cart")]
+
+    code, text = drill(documents, "--event=container-crash", "--accept=cart: tiny-limit", "--json=j", "--sarif=s")
+
+    found = [each for each in json.loads(Path("j").read_text())["warnings"] if each["rule"] == "tiny-limit"]
+    [result] = json.loads(Path("s").read_text())["runs"][0]["results"]
+    assert [(each["objects"], each["severity"], each["accepted"]) for each in found] == [
+        (["Deployment/web"], "mistake", None),
+        (["Deployment/cart"], "mistake", "accepted"),
+    ]
+    assert (code, result["ruleId"], result["level"]) == (0, "tiny-limit", "warning")
+    assert "The pods of web are killed" in text
