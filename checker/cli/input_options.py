@@ -6,12 +6,15 @@ import argparse
 import os
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from clusterproof.checker.inputs.targets.errors import UsageError, dashed
 from clusterproof.checker.inputs.targets.live import CONTEXT, LIVE, LIVE_NODES, LiveCluster, read_cluster
-from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, piped_texts, refuse_unused_options, render, texts_of
+from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, piped_texts
 from clusterproof.checker.stages import stage
+
+if TYPE_CHECKING:
+    from clusterproof.checker.inputs.repository.workspace import Settings
 
 
 def add_input_options(parser: argparse._ActionsContainer) -> None:
@@ -38,9 +41,14 @@ def add_input_options(parser: argparse._ActionsContainer) -> None:
         "--environment",
         metavar="NAME",
         default="",
-        help="which environment or cluster of a folder; default: production",
+        help="which environment or cluster of a folder; default: the first in clusterproof.yaml, else production",
     )
     what.add_argument("--fetch", action="store_true", help="download remote charts and bases")
+    what.add_argument(
+        "--run-commands",
+        action="store_true",
+        help="run the commands in clusterproof.yaml; never for pull requests of strangers",
+    )
     what.add_argument("--live", action="store_true", help="read your running cluster, with kubectl get only")
     what.add_argument("--context", metavar="NAME", default="", help="the kubeconfig context for --live")
     what.add_argument("-n", "--namespace", metavar="NAME", default="", help="check only this namespace")
@@ -69,10 +77,9 @@ def input_fields(options: argparse.Namespace) -> dict[str, Any]:
     cluster = read_cluster(live[0], options.namespace, with_nodes=with_nodes) if live else LiveCluster()
     if live and with_nodes and LIVE_NODES not in cluster.texts:
         settings["control_plane"] = "managed"
-    rendering = _rendering(options, manifests)
-    texts = {**piped_texts(manifests), **rendering.pop("texts", {}), **cluster.texts}
+    texts = {**piped_texts(manifests), **cluster.texts}
     return {
-        **rendering,
+        "rendering": _rendering(options, manifests),
         "manifests": manifests,
         "texts": texts,
         "omitted": cluster.omitted,
@@ -84,31 +91,27 @@ def input_fields(options: argparse.Namespace) -> dict[str, Any]:
     }
 
 
-def _rendering(options: argparse.Namespace, manifests: Sequence[str]) -> dict[str, Any]:
-    """The fields of a Request for the inputs that programs may render. A folder may also be given as the target."""
+def _rendering(options: argparse.Namespace, manifests: Sequence[str]) -> Settings | None:
+    """The options for rendering; None for a built-in or Python system, which must not wait for the model to load."""
     from clusterproof.checker.inputs.targets import builtins
 
-    target = getattr(options, "target", "")
-    is_folder = target and dashed(target) not in builtins.names() and os.path.isdir(target)  # noqa: PTH112 (never raises)
-    names = [*([target] if is_folder else []), *manifests]
-    if not (names or options.values or options.environment):
-        return {}
+    target = getattr(options, "target", "") or getattr(options, "python", "")
+    is_system = target and (dashed(target) in builtins.names() or not os.path.exists(target))  # noqa: PTH110 (never raises)
+    if is_system and not (manifests or options.values or options.environment):
+        return None
     from clusterproof.checker.inputs.repository.workspace import Settings
     from clusterproof.models.kubernetes.manifests.files import read_text
 
     for file in options.values:
         read_text(Path(file))
-    settings = Settings(
+    return Settings(
         programs=True,
         fetch=options.fetch,
+        commands=options.run_commands,
         environment=options.environment,
         values=tuple(options.values),
-        namespace=options.namespace,
         progress=_announce,
     )
-    rendered = render(names, settings)
-    refuse_unused_options(rendered, settings)
-    return {"rendered": rendered, "rendering": settings, "texts": texts_of(rendered, settings)}
 
 
 def _announce(unit: str) -> None:

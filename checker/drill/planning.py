@@ -35,7 +35,7 @@ from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_
 from clusterproof.checker.inputs.targets.builtins import built_in_request
 from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
 from clusterproof.checker.inputs.targets.object_names import the_object
-from clusterproof.checker.inputs.targets.omissions import sentence, summary
+from clusterproof.checker.inputs.targets.omissions import refusal, sentence, summary
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import is_cluster
 from clusterproof.checker.inputs.targets.startup import DEFAULT as DEFAULT_STARTUP
@@ -67,7 +67,7 @@ def planned_drill(request: Request) -> DrillPlan:
     addresses = [address for each in applications for address in each.addresses]
     coverage = coverage_of(manifests, applications, inputs.folders)
     if not applications:
-        raise _nothing_to_drill(coverage)
+        raise refusal(_nothing_to_drill(coverage), inputs.folders)
     dependencies = drilled_dependencies(manifests, request, applications)
     blocks = blocks_in(manifests, backends, dependencies.edges)
     cluster, setting = _cluster_and_setting(request, inputs, applications)
@@ -198,15 +198,14 @@ def _applications(request: Request, inputs: Inputs, choice: DrillChoice) -> Sequ
     )
 
 
-def _nothing_to_drill(coverage: Coverage) -> UsageError:
-    """The error for manifests without a workload to drill. It says why workloads were left out, if any were."""
+def _nothing_to_drill(coverage: Coverage) -> str:
+    """The message for manifests without a workload to drill. It says why workloads were left out, if any were."""
     if coverage.refused:
-        return UsageError(sentence(coverage.refused[0]))
-    if len(coverage.omitted) == 1:
-        return UsageError(f"there is nothing to drill: {sentence(coverage.omitted[0])}")
-    if coverage.omitted:
-        return UsageError(f"there is nothing to drill but {summary(coverage.omitted)}; {sentence(coverage.omitted[0])}")
-    return UsageError("there is no workload that runs permanently, such as a Deployment, so there is nothing to drill")
+        return sentence(coverage.refused[0])
+    if not coverage.omitted:
+        return "there is no workload that runs permanently, such as a Deployment, so there is nothing to drill"
+    but = f" but {summary(coverage.omitted)};" if len(coverage.omitted) > 1 else ":"
+    return f"there is nothing to drill{but} {sentence((coverage.missing or coverage.omitted)[0])}"
 
 
 def _events_of_place(choice: DrillChoice) -> tuple[str, ...]:

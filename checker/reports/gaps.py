@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, Literal
 
 from clusterproof.checker.inputs.targets.omissions import sentence
@@ -35,9 +35,15 @@ class Gap:
         return self.kind.replace(" ", "-")
 
 
-def omission_gaps(omitted: Iterable[Omission], *, is_strict: bool = False) -> list[Gap]:
-    """A gap for each thing that is missing from the manifests, refused ones first. is_strict: all of them fail."""
-    return sorted((_gap(each, is_strict) for each in omitted), key=lambda gap: gap.kind != "refused")
+def omission_gaps(
+    omitted: Iterable[Omission], *, is_strict: bool = False, failing: Collection[Omission] = ()
+) -> list[Gap]:
+    """A gap for each thing that is missing from the manifests, refused ones first.
+
+    is_strict: all of them fail.
+    failing: those that fail in any case.
+    """
+    return sorted((_gap(each, is_strict or each in failing) for each in omitted), key=lambda gap: gap.kind != "refused")
 
 
 def _gap(omission: Omission, is_strict: bool) -> Gap:

@@ -71,6 +71,7 @@ def _words(asked: Request, command: str) -> Iterator[str]:
         yield from (word for file in asked.rendering.values for word in ("--values", file))
         yield from ("--environment", asked.rendering.environment) if asked.rendering.environment else ()
         yield from ("--fetch",) if asked.rendering.fetch else ()
+        yield from ("--run-commands",) if asked.rendering.commands else ()
     nodes = "" if asked.nodes in asked.texts else asked.nodes
     for option, text in (("-n", asked.namespace), ("--nodes", nodes), ("--cluster", asked.cluster)):
         if text:

@@ -26,14 +26,14 @@ FILE_ERRORS = {
 
 
 def message_and_code(error: BaseException) -> tuple[str, int]:
-    """The message for an exception, in one line, and the exit code."""
+    """The message for an exception, in one line with its notes below, and the exit code."""
     if isinstance(error, UserCodeError) and isinstance(error.__cause__, _file_errors()):
         error = error.__cause__  # a Python target names a wrong file: the user has to correct that file
     if isinstance(error, (SpecError, UserCodeError)):
         kind = "impure" if isinstance(error, ImpureError) else "specification"
         return f"{kind}: {error}", exit_code_of_error(error)
     if isinstance(error, (UsageError, *_file_errors())):
-        return one_line(error), USAGE_ERROR
+        return "\n".join([one_line(error), *getattr(error, "__notes__", ())]), USAGE_ERROR
     if isinstance(error, OSError) and error.filename:
         return f"{error.filename}: {error.strerror}", USAGE_ERROR
     if isinstance(error, MemoryError) or (isinstance(error, (OSError, ImportError)) and address_limit() is not None):

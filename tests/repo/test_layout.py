@@ -37,6 +37,7 @@ MAY_IMPORT_LAZILY = {
 ABOUT_CLUSTERS = (
     "checker/inputs/clusters/",
     "checker/inputs/repository/",
+    "checker/inputs/targets/check_file_sources.py",
     "checker/search/cluster_simulator/",
     "checker/drill/",
 )

@@ -15,7 +15,6 @@ from clusterproof.checker.cli.cores_option import cores_of
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
 from clusterproof.checker.drill.model.result import DrillResult
-from clusterproof.checker.drill.plan.coverage import unit_rows
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.gaps import gaps_of
 from clusterproof.checker.drill.report.json_report import json_report
@@ -27,6 +26,7 @@ from clusterproof.checker.drill.report.written_fixes import deliver_fixes, refus
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.omissions import unit_rows
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is_number, parse_settings
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.escape import printable

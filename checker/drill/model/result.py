@@ -85,7 +85,7 @@ class DrillResult:
         states = {answer.state for answer in self.answers}
         if self.coverage.refused or states == {"not checked"}:
             return WRONG_INPUT
-        if self.outages:
+        if self.outages and not self.coverage.has_only_side_files:
             return OUTAGE
         is_missing = self.is_interrupted or "no answer" in states or (self.is_strict and self.coverage.omitted)
-        return NO_ANSWER if is_missing else 0
+        return NO_ANSWER if is_missing or self.coverage.missing else 0

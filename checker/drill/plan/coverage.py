@@ -11,7 +11,7 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workloads import workloads_of
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.repository.units import listed
-from clusterproof.checker.inputs.targets.omissions import choices, fixtures, sentence, summary
+from clusterproof.checker.inputs.targets.omissions import choices, fixtures, headline, sentence, summary, unit_rows
 from clusterproof.checker.reports.words import counted
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
@@ -62,6 +62,23 @@ class Coverage:
         return [each for each in self.omitted if each.reason is Reason.REFUSED]
 
     @property
+    def missing(self) -> list[Omission]:
+        """The omissions that fail the run without --strict, although Kubernetes may never see them."""
+        is_named = any(not each.is_repository for each in self.folders)
+        invalid = (each for each in self.omitted if is_named and each.reason is Reason.DOUBTFUL)
+        return [*(omission for each in self.folders for omission in each.missing), *invalid]
+
+    @property
+    def has_only_side_files(self) -> bool:
+        """Whether the main part of a guess is missing, so that an outage may be about nothing that is deployed."""
+        return any(each.missing and each.declaration is None for each in self.folders)
+
+    @property
+    def headline(self) -> str:
+        """The sentence that comes before any finding; empty unless an essential unit is missing."""
+        return headline(self.folders)
+
+    @property
     def is_partial(self) -> bool:
         """Whether there may be pods or outages that the answers say nothing about."""
         return bool(self.omitted or self.unknown_kinds or self.jobs or self.idle)
@@ -86,7 +103,7 @@ class Coverage:
 
     def first_lines(self, *, verbose: bool) -> Iterator[str]:
         """The numbers, the refused objects, and the choices that were made in folders."""
-        yield self.text
+        yield from filter(None, (self.headline, self.text))
         yield from _some([f"Refused: {sentence(each)}" for each in self.refused], verbose=verbose)
         yield from filter(None, (" ".join(choices(each)) for each in self.folders))
 
@@ -100,6 +117,7 @@ class Coverage:
         own = [
             each for each in self.omitted if (verbose and each.reason is not Reason.REFUSED) or each.reason not in said
         ]
+        own = [each for each in own if sentence(each) not in self.headline]
         yield from _some([f"Not drilled: {sentence(each)}" for each in own], verbose=verbose)
         for reason, why in () if verbose else plain.items():
             names = [
@@ -115,6 +133,7 @@ class Coverage:
             "drilled": self.drilled,
             "workloads": self.workloads,
             "complete": not self.omitted,
+            "guessed": any(each.guessed_in is not None for each in self.folders),
             "not_drilled": [
                 {
                     "kind": each.kind,
@@ -157,17 +176,6 @@ def coverage_of(manifests: Manifests, applications: Sequence[Application], folde
         idle=len([*workloads_of(manifests)]) - drilled - once,
         folders=folders,
     )
-
-
-def unit_rows(deployed: Deployed) -> list[dict[str, str]]:
-    """The kind, name and status of each unit in a folder."""
-    rows: list[tuple[Any, str]] = []
-    for each in deployed.units:
-        failed = each.omitted and not each.resources
-        partly = f", without {summary(each.omitted)}" if each.omitted else ""
-        rows.append((each.unit, f"not read: {each.omitted[0].advice}" if failed else f"read{partly}"))
-    rows += ((unit, f"not read: {why.value}") for unit, why in deployed.skipped.items())
-    return [{"kind": unit.kind, "name": unit.name, "status": status} for unit, status in rows]
 
 
 def _some(lines: Sequence[str], *, verbose: bool) -> Iterator[str]:

@@ -21,4 +21,4 @@ def gaps_of(result: DrillResult) -> Iterator[Gap]:
     if {answer.state for answer in result.answers} == {"not checked"}:
         yield Gap(kind="no answer", text="None of the events can happen here, so nothing was simulated.")
     omitted = (each for each in coverage.omitted if each.reason is not Reason.INTERRUPTED)
-    yield from omission_gaps(omitted, is_strict=result.is_strict)
+    yield from omission_gaps(omitted, is_strict=result.is_strict, failing=coverage.missing)

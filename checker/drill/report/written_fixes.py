@@ -152,8 +152,9 @@ def _fixed(result: DrillResult, components: Sequence[_Component]) -> Request:
     included = {each.included_by.parent: each.directory.resolve() for each in components if each.included_by}
     written = result.written
     if included:
-        names = [*request.rendered] or request.manifests
-        request = attrs.evolve(request, rendered=render(names, attrs.evolve(settings, components=included)))
+        declared = [each.declaration for each in request.rendered.values() if each.declaration]
+        names = [each for each in request.manifests if Path(each) not in [one.file for one in declared]]
+        request = attrs.evolve(request, rendered=render(names, declared, attrs.evolve(settings, components=included)))
     loose = next((each for each in components if each.included_by is None), None)
     if loose is None:
         return request
@@ -165,7 +166,7 @@ def _fixed(result: DrillResult, components: Sequence[_Component]) -> Request:
         Path(scratch, KUSTOMIZATION).write_text("resources: [objects.yaml]\n")
         name, around = f"{KUSTOMIZE}{scratch}", {Path(scratch).resolve(): loose.directory.resolve()}
         try:
-            rendered: Mapping[str, Any] = render([name], attrs.evolve(settings, components=around))
+            rendered: Mapping[str, Any] = render([name], (), attrs.evolve(settings, components=around))
         except UsageError as error:
             raise UsageError(str(error).removeprefix(f"{name}: ")) from None
     return attrs.evolve(request, target="", manifests=(name,), rendered=rendered)

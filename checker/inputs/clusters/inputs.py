@@ -21,9 +21,10 @@ from clusterproof.checker.inputs.clusters.parameters import (
     with_workers,
     with_zones,
 )
-from clusterproof.checker.inputs.repository.deployed import Deployed, folders_among
+from clusterproof.checker.inputs.repository.deployed import Deployed
+from clusterproof.checker.inputs.repository.guessing import folders_among
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.omissions import choices, sentence
+from clusterproof.checker.inputs.targets.omissions import choices, headline, refusal, sentence
 from clusterproof.checker.inputs.targets.programs import STANDARD_INPUT
 from clusterproof.checker.inputs.targets.python_targets import checked_choice
 from clusterproof.checker.inputs.targets.request import Request
@@ -80,6 +81,9 @@ def read_inputs(
     batches = [request.manifests, *([choice.object_name] for choice in later)]
     unread = (each for paths in batches for each in paths if each not in request.texts and each not in request.rendered)
     folders = {**request.rendered, **folders_among(unread, request.namespace)}
+    used = tuple(folders[name] for paths in batches for name in paths if name in folders)
+    if not keep_going and (missing := headline(used)):
+        raise refusal(missing[0].lower() + missing[1:-1], used)
     contents = {name: each.contents for name, each in folders.items()}
     applied = [
         load_objects(
@@ -101,8 +105,8 @@ def read_inputs(
         others = [
             f"{other.kind}/{other.metadata.name} ({other.api_version}) is not modelled" for other in applied[0].others
         ]
-        raise _nothing_to_check(request, (*map(sentence, applied[0].omitted), *applied[0].warnings, *others))
-    used = tuple(folders[name] for paths in batches for name in paths if name in folders)
+        skipped = (*map(sentence, applied[0].omitted), *applied[0].warnings, *others)
+        raise refusal(_nothing_to_check(request, skipped), used)
     return Inputs(applied=tuple(applied), topology=topology, folders=used)
 
 
@@ -155,11 +159,11 @@ def with_assumed_nodes(inputs: Inputs, request: Request) -> Inputs:
     return attrs.evolve(inputs, topology=topology, assumed=tuple(assumed))
 
 
-def _nothing_to_check(request: Request, skipped: Sequence[str]) -> UsageError:
+def _nothing_to_check(request: Request, skipped: Sequence[str]) -> str:
     files = ", ".join("standard input" if name == STANDARD_INPUT else name for name in request.manifests)
     where = f" in namespace {request.namespace}" if request.namespace else ""
     why = f"; {skipped[0].removesuffix('.')}" if skipped else ""
-    return UsageError(f"{files}: nothing{where} that can be checked, such as a Deployment{why}")
+    return f"{files}: nothing{where} that can be checked, such as a Deployment{why}"
 
 
 def read_topology(request: Request, nodes: Sequence[Resource] = ()) -> Topology:

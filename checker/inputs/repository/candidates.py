@@ -18,7 +18,7 @@ from clusterproof.checker.inputs.repository.kustomizations import (
     Kustomizations,
     kustomization_in,
 )
-from clusterproof.checker.inputs.repository.plain_files import CHECK_FILE, TEMPLATE, WORKLOAD, text_of
+from clusterproof.checker.inputs.repository.plain_files import TEMPLATE, WORKLOAD, is_check_file
 from clusterproof.checker.inputs.repository.units import (
     CHART,
     FILES,
@@ -30,8 +30,6 @@ from clusterproof.checker.inputs.repository.units import (
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
-MIN_ASSEMBLED = 3
-"""An example that includes this many kustomizations from outside the examples counts as the real installation."""
 MIN_STAGED = 4
 """A chart with this many values files named after stages is assumed to have one file for each installation."""
 
@@ -55,7 +53,6 @@ _FIXTURES_AT_THE_TOP = {
 """The names that mark a fixture only at the top level. In deeper folders they may be names of applications."""
 _IN_A_CHART = {"charts", "ci", "crds", "files", "templates", "values"}
 _FLUX, _ARGO = "kustomize.toolkit.fluxcd.io/v", "argoproj.io/v1alpha1"
-_APPLIED = re.compile(r"\b(?:kubectl +apply +-k|kubectl +kustomize|kustomize +build) +[\"']?([\w./:-]+)")
 _APPLICATION = re.compile(r"^kind: *[\"']?Application(Set)?\b", re.MULTILINE)
 
 
@@ -78,8 +75,6 @@ class Candidates:
     found: list[Candidate] = Factory(list)
     skipped: dict[Unit, Skipped] = Factory(dict)
     """The units that are ruled out before anything is rendered."""
-    installers: list[Candidate] = Factory(list)
-    """The examples that count as the real installation: see MIN_ASSEMBLED."""
     _deploys: dict[Path, bool] = Factory(dict)
 
     def search(self, files: Sequence[Path]) -> None:
@@ -112,7 +107,7 @@ class Candidates:
 
     def runs_pods(self, candidate: Candidate) -> bool:
         """Whether a candidate may have workloads. Only then does its name say something about environments."""
-        return candidate.unit.kind != FILES or any(WORKLOAD.search(text_of(each)) for each in candidate.files)
+        return candidate.unit.kind != FILES or any(WORKLOAD.search(self._text(each)) for each in candidate.files)
 
     def clusters(self) -> dict[Path, Alternative]:
         """The clusters that Flux bootstraps, by folder: clusters/prod/eu/flux-system is the cluster prod/eu."""
@@ -134,9 +129,12 @@ class Candidates:
 
     def _has_deployer(self, file: Path) -> bool:
         if file not in self._deploys:
-            text = text_of(file)
+            text = self._text(file)
             self._deploys[file] = _FLUX in text or (_ARGO in text and bool(_APPLICATION.search(text)))
         return self._deploys[file]
+
+    def _text(self, file: Path) -> str:
+        return self.kustomizations.workspace.text_or_nothing(file)
 
     def _parts(self, path: Path) -> list[str]:
         folder = self.kustomizations.workspace.folder
@@ -149,37 +147,16 @@ class Candidates:
         """Add the kustomizations that no other one includes. Inclusion by a test or an example does not count."""
         included = {one for each in written if not self.is_fixture(each.folder) for one in each.below.values()}
         in_fixtures = {one for each in written for one in each.below.values() if self.is_fixture(one.folder)}
-        if variants := self._documented_variants([each for each in written if each not in included]):
-            wanted = Path(self.kustomizations.workspace.settings.environment).resolve()
-            chosen = next((each for each in variants if each.folder == wanted), variants[0])
-            others = [each for each in variants if each is not chosen]
-            self.skipped |= {self._unit(KUSTOMIZATION, each.folder): Skipped.VARIANT for each in others}
-            included = {*included, *others} - {chosen}
         for each in written:
             if each in included or each in in_fixtures or each.is_component:
                 continue
             files = [file for one in each.tree() for file in one.manifests]
             self.found.append(Candidate(self._unit(KUSTOMIZATION, each.folder), each.folder, files, each))
-            assembled = [one for one in each.below.values() if not self.is_fixture(one.folder)]
-            if _EXAMPLES.intersection(self._parts(each.folder)[-1:]) and len(assembled) >= MIN_ASSEMBLED:
-                self.installers.append(self.found[-1])
-
-    def _documented_variants(self, tops: list[Kustomization]) -> list[Kustomization]:
-        """The base that the README applies first and its sibling overlays, if there are several that only patch it."""
-        folder = self.kustomizations.workspace.folder
-        found = _APPLIED.search(text_of(folder / "README.md"))
-        named = Path(found[1] if found else "").parts
-        bases = {one for each in tops for one in each.below.values() if folder in one.folder.parents}
-        for base in (one for one in bases if named[-len(parts := one.folder.relative_to(folder).parts) :] == parts):
-            overlays = [each for each in tops if base in each.below.values() and not self.is_fixture(each.folder)]
-            if len(overlays) > 1 and all(_only_changes(each, base) for each in overlays):
-                return [base, *overlays]
-        return []
 
     def _is_chart(self, folder: Path, templates: list[Path]) -> bool:
         """A chart without any braces and dependencies consists of plain manifests."""
-        has_parts = "dependencies:" in text_of(folder / CHART_FILE) or (folder / "requirements.yaml").exists()
-        return has_parts or any(TEMPLATE.search(text_of(each)) for each in templates)
+        has_parts = "dependencies:" in self._text(folder / CHART_FILE) or (folder / "requirements.yaml").exists()
+        return has_parts or any(TEMPLATE.search(self._text(each)) for each in templates)
 
     def _add_charts(self, charts: dict[Path, list[Path]]) -> None:
         """Add the charts, except library charts and the dependencies of other charts."""
@@ -196,11 +173,11 @@ class Candidates:
     def _add_files(self, files: list[Path], kustomized: set[Path]) -> None:
         """Add a unit for each folder of files. A workload file that is named after a stage is a unit of its own."""
         folders: dict[Path, list[Path]] = {}
-        for file in (each for each in files if each.name not in NAMES and not each.name.endswith(CHECK_FILE)):
+        for file in (each for each in files if each.name not in NAMES and not is_check_file(each)):
             if kustomized.isdisjoint(file.parents):
-                is_apart = stage_of(file.stem) and WORKLOAD.search(text_of(file))
+                is_apart = stage_of(file.stem) and WORKLOAD.search(self._text(file))
                 folders.setdefault(file if is_apart else file.parent, []).append(file)
-            elif not self.is_fixture(file) and _has_whole_workload(text_of(file)):
+            elif not self.is_fixture(file) and _has_whole_workload(self._text(file)):
                 self.skipped[self._unit(FILES, file)] = Skipped.UNUSED
         self.found += (Candidate(self._unit(FILES, path), path, inside) for path, inside in folders.items())
 
@@ -221,11 +198,9 @@ def values_of(chart: Path) -> dict[Alternative, Path]:
     return found if len(staged) >= MIN_STAGED else staged
 
 
-def _only_changes(overlay: Kustomization, base: Kustomization) -> bool:
-    """Whether an overlay is a sibling of its only base, is not an environment, and keeps names and namespace."""
-    is_copy = any(map(overlay.written.text, ("namespace", "namePrefix", "nameSuffix")))
-    is_neighbour = overlay.folder.parent == base.folder.parent and len(overlay.below) == 1
-    return is_neighbour and not (is_copy or stage_of(overlay.folder.name))
+def is_test(path: str) -> bool:
+    """Whether a word of a relative path marks a test or an example."""
+    return not _FIXTURES.isdisjoint(re.split(r"[^a-z0-9]+", path.lower()))
 
 
 def _has_whole_workload(text: str) -> bool:

@@ -1,47 +1,26 @@
-"""Finds the units in a folder, chooses the units of one environment, and renders them."""
+"""The rendered units of a folder or a check file."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
-from contextlib import closing
-from functools import partial
+from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
+from typing import Any
 
 from attrs import Factory
 
-from clusterproof.checker.inputs.repository.application_sets import APPLICATION_SET
-from clusterproof.checker.inputs.repository.candidates import Candidate, Candidates, values_of
-from clusterproof.checker.inputs.repository.charts import CHART_FILE
-from clusterproof.checker.inputs.repository.environments import Environments, rank
-from clusterproof.checker.inputs.repository.gitops import UnitTree, is_deployer, rendered
-from clusterproof.checker.inputs.repository.kustomizations import NAMES, Kustomizations, kustomization_in
-from clusterproof.checker.inputs.repository.kustomize import render_kustomization
-from clusterproof.checker.inputs.repository.other_tools import Tool, tool_of, unit_of
-from clusterproof.checker.inputs.repository.plain_files import PlainFiles
-from clusterproof.checker.inputs.repository.standalone_charts import render_chart
-from clusterproof.checker.inputs.repository.units import (
-    CHART,
-    FILES,
-    KUSTOMIZATION,
-    Rendered,
-    Skipped,
-    Unit,
-    listed,
-)
-from clusterproof.checker.inputs.repository.variants import WORKLOADS
-from clusterproof.checker.inputs.repository.workspace import Settings, Workspace
-from clusterproof.data_classes import define, frozen
-from clusterproof.models.kubernetes.api import Source
-from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.checker.inputs.repository.gitops import UnitTree, is_deployer
+from clusterproof.checker.inputs.repository.sources import Declaration
+from clusterproof.checker.inputs.repository.units import CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.manifests.contents import Contents
-from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line
-from clusterproof.models.kubernetes.manifests.files import files_in, is_directory
+from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
 
 @frozen(kw_only=True, eq=False)
 class Deployed:
-    """The rendered units of a folder."""
+    """The units that are deployed together."""
 
     units: Sequence[Rendered]
     skipped: dict[Unit, Skipped] = Factory(dict)
@@ -51,15 +30,31 @@ class Deployed:
     """The names of all environments."""
     warnings: Sequence[str] = ()
     ran_programs: bool = False
-    """Whether helm, kustomize or git ran, so that reading the folder again needs them."""
+    """Whether a program ran, so that reading the folder again needs it."""
     has_requested_environment: bool = True
     """Whether the environment that the user asked for exists."""
+    declaration: Declaration | None = None
+    """What the user has declared, if that is where the units come from."""
+    guessed_in: Path | None = None
+    """The folder as the user typed it, if the units or their values are a guess."""
+    essential: Sequence[Rendered] = ()
+    """The units whose omissions make the run fail: declared sources, or the main part of a folder."""
+    doubtful: Collection[Rendered] = ()
+    """The units that may not be deployed at all."""
+    is_repository: bool = True
+    """False for a subfolder: the user has named it, so a mistake in a doubtful unit must not pass."""
 
     @property
     def resources(self) -> list[Resource]:
         """The objects of all units, except the Flux and Argo CD objects that only deploy others."""
         found = [each for unit in self.units for each in unit.resources if not is_deployer(each)]
-        return found if self.ran_programs else sorted(found, key=lambda each: Path(each.file))  # as kubectl applies
+        is_ordered = self.ran_programs or self.declaration is not None
+        return found if is_ordered else sorted(found, key=lambda each: Path(each.file))  # as kubectl applies
+
+    @property
+    def missing(self) -> list[Omission]:
+        """The omissions without which no answer is about what is deployed."""
+        return [each for unit in self.essential for each in unit.omitted]
 
     @property
     def contents(self) -> Contents:
@@ -69,231 +64,27 @@ class Deployed:
             omitted=[each for unit in self.units for each in unit.omitted],
             errors=[each for unit in self.units for each in unit.errors],
             warnings=self.warnings,
-            placeholders={unit.placeholders for unit in self.units},
+            doubtful=_files(self.doubtful) - _files(each for each in self.units if each not in self.doubtful),
         )
 
 
-def folders_among(paths: Iterable[str], namespace: str) -> dict[str, Deployed]:
-    """Read the folders among some paths without any program. Raises ManifestError."""
-    found: dict[str, Deployed] = {}
-    for name in paths:
-        path = Path(name)
-        if is_directory(path):
-            found[name] = read_folder(path, Settings(namespace=namespace))
-        elif path.name in NAMES:
-            raise ManifestError(name, 1, "file", f"is a kustomization; write -k {path.parent}")
-    return found
+def deployed_of(tree: UnitTree, warnings: Iterable[str] = (), **fields: Any) -> Deployed:
+    """The units of a tree that is complete. fields: those of `Deployed` that the tree does not know."""
+    units = [each for each in tree.parents if each.resources or each.omitted or each.errors]
+    reached = {path for each in units for path in each.folders}
+    skipped = {
+        unit: why
+        for unit, why in tree.skipped.items()
+        if unit.path not in reached or unit.kind not in (FILES, KUSTOMIZATION, CHART)
+    }
+    return Deployed(
+        units=units,
+        skipped=skipped,
+        warnings=[*map(one_line, (*(line for each in units for line in each.warnings), *warnings))],
+        ran_programs=tree.kustomizations.workspace.ran_programs,
+        **fields,
+    )
 
 
-def read_folder(folder: Path, settings: Settings) -> Deployed:
-    """Find and render the units of a folder. Raises ManifestError if it cannot be searched."""
-    with closing(Workspace(folder, settings)) as workspace:
-        search = _Search.of(workspace)
-        found = files_in(folder, also=tool_of)
-        files = [each.parent.resolve() / each.name for each in found.files]
-        tools = {each: tool for each in files if (tool := tool_of(each))}
-        search.candidates.search([each for each in files if each not in tools])
-        search.run()
-        search.name_tools(tools)
-        search.warnings += [f"{each.file}: not searched, because it cannot be read." for each in found.unreadable]
-        if found.installed and not any(each.resources for each in search.tree.parents):
-            search.warnings.append(f"{', '.join(map(str, found.installed))}: not searched.")
-        return search.result()
-
-
-def read_kustomization(folder: Path, settings: Settings) -> Deployed:
-    """Render one kustomization. Raises NotRenderedError and ManifestError if it cannot be built."""
-    with closing(Workspace(folder, settings)) as workspace:
-        search, file = _Search.of(workspace), kustomization_in(workspace.folder)
-        if file is None:
-            raise ManifestError(str(folder), 1, "file", f"has no kustomization.yaml; write -f {folder}")
-        built = Rendered(Unit(KUSTOMIZATION, str(folder), workspace.folder))
-        render_kustomization(workspace, search.candidates.kustomizations.of(file), built, always=True)
-        return search.alone(built)
-
-
-def read_deployers(file: Path, settings: Settings) -> Deployed:
-    """Read a file, and render everything that its Flux and Argo CD objects deploy. Raises ManifestError."""
-    with closing(Workspace(file.parent, settings)) as workspace:
-        resources = workspace.resources(workspace.folder / file.name)
-        return _Search.of(workspace).alone(Rendered(Unit(FILES, str(file)), resources))
-
-
-@define(eq=False)
-class _Search:
-    """The search for the deployed units of one folder."""
-
-    workspace: Workspace
-    candidates: Candidates
-    plain: PlainFiles
-    tree: UnitTree
-    claimed: set[Path] = Factory(set)
-    """The top-level folders in which Flux, Argo CD or an installation decide what is deployed."""
-    seen: set[Candidate] = Factory(set)
-    warnings: list[str] = Factory(list)
-
-    @classmethod
-    def of(cls, workspace: Workspace) -> _Search:
-        kustomizations = Kustomizations(workspace)
-        tree = UnitTree(kustomizations, Environments(workspace.folder))
-        return cls(workspace, Candidates(kustomizations), PlainFiles(workspace), tree)
-
-    def alone(self, unit: Rendered) -> Deployed:
-        self.tree.add(unit)
-        self.tree.follow()
-        return self.result()
-
-    def run(self) -> None:
-        """Read the units that deploy others first, because the rest may be their parts.
-
-        The first variant that is read wins. Charts come last, unless the user asks for one or gives values.
-        """
-        environments, chosen = self.tree.environments, self._chosen()
-        deploying = [each for each in chosen if each in self.candidates.installers or self.candidates.deploys(each)]
-        first = [each for each in deploying if environments.name_of(each.path) or environments.chosen_in(each.path)]
-        rest = [each for each in chosen if each not in deploying]
-        installers = [each for each in deploying if each in self.candidates.installers]
-        for units in (installers, first, deploying):
-            self._read(units, several=len(chosen) > 1)
-            self._claim()
-        charts = [each for each in rest if each.unit.kind == CHART]
-        asked = [each for each in charts if self._is_wanted(each) or self.workspace.settings.values]
-        for units in (asked, [each for each in rest if each not in charts], charts):
-            self._read(units, several=len(chosen) > 1)
-
-    def name_tools(self, tools: Mapping[Path, Tool]) -> None:
-        """Add an omission for each unit of another tool; for examples and generators only if nothing else exists."""
-        tree, candidates = self.tree, self.candidates
-        has_workloads = any(each.kind in WORKLOADS for unit in tree.parents for each in unit.resources)
-        is_empty = not (has_workloads or any(unit.omitted for unit in tree.parents))
-        files = [each for each in tools if not candidates.is_part_of_chart(each.parent)]
-        files = [each for each in files if not tree.environments.excludes(each.parent)]
-        files = [each for each in files if not candidates.is_fixture(each.parent)] or (files if is_empty else [])
-        generators: list[str] = []
-        for file in {(each.parent, tools[each]): each for each in files}.values():
-            if tools[file].is_generator and not is_empty:
-                generators.append(self.workspace.shown(file))
-            else:
-                tree.add(unit_of(self.workspace, file, tools[file]))
-        if generators:
-            why = "generators are not run, so their manifests count only if they are in this folder"
-            self.warnings.append(f"skipped {listed(generators)}: {why}.")
-
-    def _chosen(self) -> list[Candidate]:
-        """The candidates of one environment, the most likely first. Fixtures count only if nothing else runs pods."""
-        candidates, environments, wanted = self.candidates, self.tree.environments, self._wanted
-        environments.clusters = candidates.clusters()
-        fixtures = {each for each in candidates.found if self._is_fixture(each) and not self._is_wanted(each)}
-        real = [each for each in candidates.found if each not in fixtures]
-        real = real if any(map(candidates.runs_pods, real)) else candidates.found
-        values = (alternative for each in real if each.unit.kind == CHART for alternative in values_of(each.path))
-        environments.choose((each.path for each in real if candidates.runs_pods(each)), values, wanted)
-        chosen = [each for each in real if self._is_wanted(each) or not environments.excludes(each.path)]
-        for each in candidates.found:
-            if each not in chosen and candidates.runs_pods(each):
-                self.tree.skipped[each.unit] = Skipped.ENVIRONMENT if each in real else Skipped.FIXTURE
-        self.tree.skipped |= candidates.skipped
-        return sorted(chosen, key=self._preference)
-
-    @property
-    def _wanted(self) -> str:
-        return self.workspace.settings.environment
-
-    def _is_wanted(self, candidate: Candidate) -> bool:
-        """Whether the user has named the folder of a unit as the environment."""
-        is_folder = self._wanted and not self.tree.environments.has_requested_environment
-        return bool(is_folder) and candidate.path.is_relative_to(Path(self._wanted).resolve())
-
-    def _is_fixture(self, candidate: Candidate) -> bool:
-        """A folder `test` beside `prod` is an environment."""
-        place = self.tree.environments.place_of(candidate.path)
-        return candidate not in self.candidates.installers and self.candidates.is_fixture(place or candidate.path)
-
-    def _preference(self, candidate: Candidate) -> tuple[bool, int, bool, int]:
-        inside = candidate.path.is_relative_to(self.workspace.folder)
-        parts = candidate.path.relative_to(self.workspace.folder).parts if inside else ()
-        return (
-            not (self._is_wanted(candidate) or self._wanted in parts),
-            rank(" ".join(parts)),
-            candidate.unit.kind == FILES,
-            len(parts) * (candidate.unit.kind != FILES),
-        )
-
-    def _read(self, candidates: Iterable[Candidate], *, several: bool) -> None:
-        """Read the candidates that are not part of earlier units, and everything that they deploy."""
-        tree = self.tree
-        charts = {path for each in tree.parents for path in each.folders if (path / CHART_FILE).is_file()}
-        reached = self._deployed_folders() | charts
-        for each in (each for each in candidates if each not in self.seen):
-            self.seen.add(each)
-            if each.path in reached or (each.unit.kind == FILES and each.files[0].parent in reached):
-                continue
-            why = self._why_not(each)
-            if why is None:
-                self.workspace.settings.progress(each.unit.name)
-                tree.add(rendered(each.unit, self._source(each), partial(self._render, each, several=several)))
-            elif why is Skipped.VARIANT or self.candidates.runs_pods(each):
-                tree.skipped[each.unit] = why
-        tree.follow()
-
-    def _why_not(self, candidate: Candidate) -> Skipped | None:
-        """Why the units that were read so far rule a candidate out, if they do."""
-        if self._is_wanted(candidate):
-            return None
-        if not self.claimed.isdisjoint((candidate.path, *candidate.path.parents)):
-            return Skipped.UNUSED
-        return Skipped.VARIANT if self.tree.environments.excludes(candidate.path) else None
-
-    def _deployed_folders(self) -> set[Path]:
-        """The folders that Flux, Argo CD or an installation have read."""
-        installers = {each.unit for each in self.candidates.installers}
-        units = (each for each, above in self.tree.parents.items() if above or each.unit in installers)
-        return {path for each in units for path in each.folders}
-
-    def _claim(self) -> None:
-        """Update the claimed folders. None is claimed if an ApplicationSet failed, because it may deploy any folder."""
-        sets = (each for each in self.tree.parents if each.unit.kind == APPLICATION_SET[1])
-        if any(omission.reason is not Reason.REMOTE for each in sets for omission in each.omitted):
-            self.claimed = set()
-            return
-        top = self.workspace.folder
-        inside = (path for path in self._deployed_folders() if top in path.parents)
-        self.claimed |= {top / path.relative_to(top).parts[0] for path in inside}
-
-    def _source(self, candidate: Candidate) -> Source | None:
-        if candidate.kustomization is not None:
-            return Source(candidate.kustomization.written.file, 1)
-        return Source(self.workspace.shown(candidate.path / CHART_FILE), 1) if candidate.unit.kind == CHART else None
-
-    def _render(self, candidate: Candidate, into: Rendered, *, several: bool) -> None:
-        if candidate.kustomization is not None:
-            render_kustomization(self.workspace, candidate.kustomization, into)
-        elif candidate.unit.kind == CHART:
-            chosen = self.tree.environments.chosen_in(candidate.path)
-            files = [file for alternative, file in values_of(candidate.path).items() if alternative.name == chosen]
-            render_chart(self.workspace, candidate.path, files, into, own_namespace=several)
-        else:
-            self.plain.render(candidate.files, into)
-
-    def result(self) -> Deployed:
-        units = [each for each in self.tree.parents if each.resources or each.omitted or each.errors]
-        environments = self.tree.environments
-        paths = [each.unit.path for each in units if each.unit.path is not None]
-        has_choice = any(environments.name_of(each) or environments.chosen_in(each) for each in paths)
-        reached = {path for each in units for path in each.folders}
-        skipped = {
-            unit: why
-            for unit, why in self.tree.skipped.items()
-            if unit.path not in reached or unit.kind not in (FILES, KUSTOMIZATION, CHART)
-        }
-        lines = (*self.warnings, *(line for each in units for line in each.warnings), *self.plain.warnings())
-        return Deployed(
-            units=units,
-            skipped=skipped,
-            environment=environments.chosen if has_choice else "",
-            environments=environments.names if has_choice or not environments.chosen else (),
-            warnings=[*map(one_line, lines)],
-            ran_programs=self.workspace.ran_programs,
-            has_requested_environment=environments.has_requested_environment
-            or any(map(self._is_wanted, self.candidates.found)),
-        )
+def _files(units: Iterable[Rendered]) -> set[str]:
+    return {each.file for unit in units for each in (*unit.resources, *unit.errors)}

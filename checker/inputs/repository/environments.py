@@ -45,6 +45,15 @@ def rank(name: str) -> int:
     return {PRODUCTION: 0, "": 1}.get(stage_of(name), 2)
 
 
+def named(wanted: str, names: list[str]) -> str:
+    """The best match: the name itself, then a cluster below or a folder above it, then another spelling."""
+    near = (each for each in names if f"{each}/".startswith(f"{wanted}/") or wanted.startswith(f"{each}/"))
+    alike = (each for each in names if stage_of(wanted) and stage_of(each) == stage_of(wanted))
+    is_bare = wanted.lower() in _STAGES
+    spelt = (each for each in alike if is_bare or each.lower() in _STAGES)
+    return wanted if wanted in names else next(near, "") or next(spelt, "")
+
+
 @frozen
 class Alternative:
     """One of several alternatives, such as `prod` in `overlays`."""
@@ -85,15 +94,15 @@ class Environments:
         clusters = {each.name for each in self.clusters.values()}
         possible = [name for name in self.names if name in (clusters or needed)]
         self.names = [name for name in self.names if name in clusters] or self.names
-        named = self._named(wanted, [*possible, *self.names]) or self._named(wanted, [each.name for each in options])
-        self.chosen, self.has_requested_environment = named or next(iter(possible), ""), bool(named)
+        asked = named(wanted, [*possible, *self.names]) or named(wanted, [each.name for each in options])
+        self.chosen, self.has_requested_environment = asked or next(iter(possible), ""), bool(asked)
         rivals = {name for names in places.values() if self.chosen in names for name in names}
         spellings = {each for each in self.names if each in _STAGES and _STAGES[each] == _STAGES.get(self.chosen)}
         self.names = [each for each in self.names if each in rivals or each not in spellings]
         optional = {each.place for each in options if each.optional}
         for place, names in places.items():
             left = [each for each in names if each not in rivals and not (stage_of(each) and stage_of(self.chosen))]
-            if same := self._named(self.chosen, names):
+            if same := named(self.chosen, names):
                 self._chosen_by_place[place] = same
             elif place in real or not left:
                 self._chosen_by_place[place] = "" if place in optional else min(left, key=rank, default="")
@@ -126,15 +135,6 @@ class Environments:
         """Whether a values file is named after another stage."""
         stage = stage_of(" ".join(PurePosixPath(file).parts[-2:]))
         return bool(stage and stage_of(self.chosen)) and stage != stage_of(self.chosen)
-
-    @staticmethod
-    def _named(wanted: str, names: list[str]) -> str:
-        """The best match: the name itself, then a cluster below or a folder above it, then another spelling."""
-        near = (each for each in names if f"{each}/".startswith(f"{wanted}/") or wanted.startswith(f"{each}/"))
-        alike = (each for each in names if stage_of(wanted) and stage_of(each) == stage_of(wanted))
-        is_bare = wanted.lower() in _STAGES
-        spelt = (each for each in alike if is_bare or each.lower() in _STAGES)
-        return wanted if wanted in names else next(near, "") or next(spelt, "")
 
     def _alternative_of(self, path: Path) -> Alternative | None:
         """The first folder on a path that is an alternative to its siblings."""

@@ -51,14 +51,14 @@ def folder_in(workspace: Workspace, root: Path, path: str) -> Path:
     raise NotRenderedError(Reason.VARIABLE if "${" in path else Reason.FAILED, f"there is no folder {path}")
 
 
-def own_names(workspace: Workspace) -> set[str]:
+def _own_names(workspace: Workspace) -> set[str]:
     """The names of the user's repository in lower case, from its remotes or else from its folder."""
     return {*map(_name, _remotes(workspace.root))} or {workspace.root.name.lower()}
 
 
 def _local_root(workspace: Workspace, url: str, path: str) -> Path | None:
     """The local root, if a remote has the URL's name, or if there are no remotes and the path exists."""
-    is_own = _name(url) in own_names(workspace)
+    is_own = _name(url) in _own_names(workspace)
     if url and not is_own and (_remotes(workspace.root) or not path.strip("./")):
         return None
     folder = workspace.folder if workspace.folder.is_dir() else workspace.folder.parent

@@ -84,7 +84,11 @@ class UnitTree:
         other = self._variant_of(new) or (None if parent else repeated_by(new, self.parents))
         if other is not None:
             self._skip_variant(new, other)
-            return
+        else:
+            self.accept(new, parent)
+
+    def accept(self, new: Rendered, parent: Rendered | None) -> None:
+        """Accept a unit, and remember its Flux and Argo CD objects."""
         self.parents[new] = parent
         for resource in new.resources:
             self._objects.setdefault(_key(resource), (resource, new))
@@ -155,7 +159,7 @@ class UnitTree:
 
     def _is_of_another_environment(self, deployer: Resource, unit: Unit, parent: Rendered) -> bool:
         """Whether to skip a deployer. It inherits its top unit's environment; a shared unit may deploy several."""
-        top = self._top(parent).unit.path
+        top = self.top(parent).unit.path
         if top is not None and (self.environments.name_of(top) or self.environments.chosen_in(top)):
             return False
         if unit.path is not None and self.environments.excludes(unit.path):
@@ -177,7 +181,7 @@ class UnitTree:
                     return True
         return False
 
-    def _top(self, unit: Rendered) -> Rendered:
+    def top(self, unit: Rendered) -> Rendered:
         """The unit at the top of those that deploy this one."""
         while (above := self.parents.get(unit)) not in (None, unit):
             assert above is not None

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from clusterproof.checker.inputs.repository.plain_files import text_of
 from clusterproof.checker.inputs.repository.units import NotRenderedError, Rendered, Unit
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import frozen
@@ -34,6 +33,7 @@ _TOOLS = (
     Tool(
         "helmfile", "helmfile project", r"(.*/)?helmfile(\.d/)?[^/]*\.(ya?ml|gotmpl)", r"^(releases|helmfiles|bases):"
     ),
+    Tool("helmfile", "helmfile project", r".*\.(ya?ml|gotmpl)", r"^releases:\s(.*\n){0,20}[ -]+chart: "),
     Tool(
         "Terraform",
         "Terraform module",
@@ -49,17 +49,17 @@ _TOOLS = (
     Tool(
         "a template engine",
         "template folder",
-        r".*\.(ya?ml[.-](j2|jinja2?|erb|tm?pl|tftpl|template|envsubst|in)|j2)",
+        r".*[.-](j2|jinja2?|erb|tm?pl|tftpl|template|envsubst|in)",
         rf"^kind: *{_KINDS}",
     ),
 )
 
 
-def tool_of(file: Path) -> Tool | None:
+def tool_of(workspace: Workspace, file: Path) -> Tool | None:
     """The tool that deploys workloads with a file, if there is one."""
     for tool in _TOOLS:
         is_named = re.fullmatch(tool.files, f"{file.parent.name}/{file.name}") and file.is_file()
-        if is_named and re.search(tool.workload, text_of(file), re.MULTILINE):
+        if is_named and re.search(tool.workload, workspace.text_or_nothing(file.absolute()), re.MULTILINE):
             return tool
     return None
 

@@ -18,8 +18,6 @@ from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.kinds import is_known_group
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
 
-CHECK_FILE = ".clusterproof.yaml"
-"""The suffix of check files for pytest, which get no warning beside manifests."""
 TEMPLATE = re.compile(r"{{[^{]*?}}|{%")
 
 _TOOL_GROUPS = {"backstage.io", "eksctl.io", "k3d.io", "kops.k8s.io", "kpt.dev", "kustomize.config.k8s.io", "skaffold"}
@@ -91,12 +89,9 @@ class PlainFiles:
         return []
 
 
-def text_of(file: Path) -> str:
-    """The text of a file, empty if it cannot be read."""
-    try:
-        return read_text(file)
-    except ManifestError:
-        return ""
+def is_check_file(file: Path) -> bool:
+    """Whether a file is named like a check file. Those get no warning beside manifests."""
+    return f".{file.name}".endswith((".clusterproof.yaml", ".clusterproof.yml"))
 
 
 def _text_with_kind(file: Path) -> str | None:

@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
-FILES, KUSTOMIZATION, CHART = "files", "kustomization", "chart"
+FILES, KUSTOMIZATION, CHART, COMMAND = "files", "kustomization", "chart", "command"
 Applier = Literal["kubectl", "helm", "flux", "flux-helm", "argocd", "unknown"]
 _APPLIERS: Mapping[str, Applier] = {
     FILES: "kubectl",
@@ -41,7 +41,7 @@ class Unit:
     """A folder, chart or GitOps object that is deployed as a whole."""
 
     kind: str
-    """FILES, KUSTOMIZATION, CHART, or the kind of a Flux or Argo CD object."""
+    """FILES, KUSTOMIZATION, CHART, COMMAND, or the kind of a Flux or Argo CD object."""
     name: str
     """The folder as the user would type it, or the name of the object."""
     path: Path | None = None
@@ -60,6 +60,7 @@ class Skipped(Enum):
     ENVIRONMENT = "another environment"
     VARIANT = "another variant of the same workloads"
     UNUSED = "nothing deploys it"
+    EXCLUDED = "the check file excludes it"
 
 
 @define(eq=False)
@@ -77,10 +78,6 @@ class Rendered:
     """The values files that were chosen for a chart."""
     folders: set[Path] = Factory(set)
     """The folders of the kustomizations, charts and manifests that were read."""
-    project: str = ""
-    """The name of a standalone chart, if the repository has the same name."""
-    placeholders: str = ""
-    """The values.yaml of a standalone chart that is one of several units and gets no other values."""
 
     def is_in(self, other: Rendered) -> bool:
         """Whether another unit has read the same files."""

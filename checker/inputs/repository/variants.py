@@ -17,13 +17,9 @@ def repeated_by(new: Rendered, parents: Mapping[Rendered, Rendered | None]) -> R
 
     Only units of another kind count, because two units of one kind may be the copies of two teams. A single shared
     workload, such as `redis`, is enough only for a chart, whose namespace is made up, or if Flux or Argo CD deploys
-    the earlier unit. A chart also repeats a unit that runs most images of the chart's own project, under any names.
+    the earlier unit.
     """
     own = _workloads(new)
-    images = {image for image in _images(new) if new.project and new.project in image.split("/")[1:]}
-    for each in (each for each in parents if images and each.unit.kind != CHART):
-        if len(images & _images(each)) > len(images) / 2:
-            return each
     others = [each for each in parents if own and each.unit.kind != new.unit.kind and own.keys() & _workloads(each)]
     named = {(name, image) for each in others for name, image in _workloads(each).items() if name in own}
     names = {name for name, _ in named}
@@ -34,13 +30,6 @@ def repeated_by(new: Rendered, parents: Mapping[Rendered, Rendered | None]) -> R
     else:
         is_repeated = len(shared) > len(own) / 2 and (len(shared) > 1 or any(parents[each] for each in others))
     return others[0] if is_repeated else None
-
-
-def _images(unit: Rendered) -> set[str]:
-    """The first image of each workload without its tag."""
-    workloads = (each for each in unit.resources if each.kind in WORKLOADS)
-    containers = (one for each in workloads for one in each.items("spec", "template", "spec", "containers")[:1])
-    return {re.sub(r"(:[^/@]*)?(@.*)?$", "", each.text("image")) for each in containers}
 
 
 def _workloads(unit: Rendered) -> dict[str, str]:

@@ -48,6 +48,8 @@ class Settings:
     """Whether helm and kustomize may run."""
     fetch: bool = False
     """Whether remote charts and bases may be downloaded."""
+    commands: bool = False
+    """Whether the commands of a check file may run. Only the command line may set this and `fetch`."""
     environment: str = ""
     values: tuple[str, ...] = ()
     """The values files for charts."""

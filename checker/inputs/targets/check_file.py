@@ -9,19 +9,23 @@
     drill: {accept: ["worker-lost<=60s"]}
 
 Paths are relative to the file. Errors read FILE:LINE: FIELD: message.
+
+A repository's own file may come from a pull request. So its paths stay in the repository, and no key may ever allow
+commands or downloads.
 """
 
 from __future__ import annotations
 
+import os
 from collections.abc import Collection
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from attrs import field
+from attrs import evolve, field
 
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS
-from clusterproof.checker.inputs.targets.check_file_keys import DRILL, FAULT, KEYS, SWITCH, UNDETERMINED
-from clusterproof.checker.inputs.targets.errors import UsageError, dashed
+from clusterproof.checker.inputs.targets.check_file_keys import DRILL, ENVIRONMENT, FAULT, KEYS, SWITCH, UNDETERMINED
+from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
 from clusterproof.checker.inputs.targets.request import (
     ActionChoice,
     DeclaredNeed,
@@ -29,19 +33,34 @@ from clusterproof.checker.inputs.targets.request import (
     FaultChoice,
     Request,
     bound_value,
+    merged,
     parse_budget,
 )
 from clusterproof.data_classes import define
 
+if TYPE_CHECKING:
+    from clusterproof.checker.inputs.repository.isolation.border import Border
 
-def read_check_file(path: Path) -> Request | None:
-    """The request in a check file; None if it contains manifests. Raises ManifestError with file, line, field."""
+OWN_FILES = ("clusterproof.yaml", "clusterproof.yml")
+"""The names of the check file that speaks for its folder."""
+
+
+def read_check_file(path: Path, environment: str = "") -> Request | None:
+    """The request in a check file; None if it contains manifests. Raises ManifestError with file, line, field.
+
+    environment: which of its environments to read; default: the first. Raises UsageError if it has only others.
+    """
+    from clusterproof.checker.inputs.repository.isolation.border import Border, repository_of
     from clusterproof.models.kubernetes.manifests.document import Document
     from clusterproof.models.kubernetes.manifests.errors import ManifestError
     from clusterproof.models.kubernetes.manifests.fields import Fields
     from clusterproof.models.kubernetes.manifests.files import read_text
     from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode, parse_documents
 
+    folder = path.parent.resolve()
+    border = Border(repository_of(folder) or folder)
+    if path.name in OWN_FILES:
+        border.inside(path, str(path))
     documents = parse_documents(read_text(path), str(path), unique_keys=True)
     if any(isinstance(node, MapNode) and {"apiVersion", "kind"} & set(node.entries) for node in documents):
         return None
@@ -49,30 +68,65 @@ def read_check_file(path: Path) -> Request | None:
         message = "a check file is one document; remove the others"
         raise ManifestError(str(path), documents[1].line, "document", message)
     if not documents:
-        raise ManifestError(str(path), 1, "document", "is empty; write for example manifests: k8s/")
-    return _Reader(Fields.of(documents[0], "", Document(str(path), "check")), path.parent).request()
+        raise ManifestError(str(path), 1, "document", "is empty; write for example sources: [k8s/]")
+    top = Fields.of(documents[0], "", Document(str(path), "check"))
+    is_confined = path.name in OWN_FILES or not {"sources", "environments"}.isdisjoint(top.node.entries)
+    return _with_environment(_Reader(top, path.parent, border if is_confined else None), environment)
+
+
+def _with_environment(reader: _Reader, wanted: str) -> Request:
+    """The request of a whole file, merged with that of one environment. Mistakes in the others are errors, too."""
+    from clusterproof.checker.inputs.repository.environments import named
+    from clusterproof.checker.inputs.repository.sources import Declaration
+    from clusterproof.checker.inputs.targets.check_file_sources import one_or_more, read_sources
+
+    top, request = reader.top, reader.request(KEYS, "a check file")
+    environments = top.fields_or_empty("environments")
+    parts = {name: environments.fields_or_empty(name) for name in environments.node.entries}
+    requests = {name: evolve(reader, top=each).request(ENVIRONMENT, "an environment") for name, each in parts.items()}
+    sources = {name: read_sources(each) for name, each in parts.items()}
+    chosen = named(wanted, [*parts]) if wanted else next(iter(parts), "")
+    if parts and wanted and not chosen:
+        raise unknown("environment", wanted, parts, f"--environment: {top.document.file}")
+    levels = [top, *([parts[chosen]] if parts else [])]
+    request = merged(request, requests[chosen]) if parts else request
+    declaration = Declaration(
+        file=Path(top.document.file),
+        sources=[*read_sources(top), *sources.get(chosen, ())],
+        excluded=[text for each in levels for text in one_or_more(each, "exclude")],
+        environment=chosen,
+        environments=[*parts],
+    )
+    is_declared = bool(parts) or "sources" in top.node.entries
+    if is_declared and not (declaration.sources or request.manifests):
+        levels[-1].fail("sources", "is empty; write what is deployed, such as `- k8s/` or `- chart: charts/web`")
+    if declaration.excluded and not is_declared:
+        top.fail("exclude", "belongs to `sources`; write those, too")
+    return evolve(request, declarations=(declaration,) if is_declared else ())
 
 
 @define
 class _Reader:
-    """Reads the keys of one check file."""
+    """Reads the keys of a check file, or of one of its environments."""
 
     top: Any
     directory: Path
+    border: Border | None
+    """The files that it may name; None for all."""
     places: dict[str, str] = field(init=False, factory=dict)
 
-    def request(self) -> Request:
+    def request(self, known: Collection[str], whose: str) -> Request:
         top = self.top
-        _refuse_unknown(top, KEYS, "a check file")
+        _refuse_unknown(top, known, whose)
         self._record_place("target", top, "target")
         self._refuse_empty_paths()
         allowed = top.choice("undetermined", UNDETERMINED, "forbid")
         return Request(
             target=self._target(top.text("target", "") or ""),
             namespace=top.text("namespace", ""),
-            nodes=self._path(top.text("nodes", "")),
-            cluster=self._path(top.text("cluster", "")),
-            manifests=tuple(map(self._path, self._texts("manifests"))),
+            nodes=self._path(top.text("nodes", ""), top, "nodes"),
+            cluster=self._path(top.text("cluster", ""), top, "cluster"),
+            manifests=tuple(self._path(each, top, "manifests") for each in self._texts("manifests")),
             actions=self._actions(),
             faults=self._faults(),
             properties=self._properties(),
@@ -114,7 +168,13 @@ class _Reader:
         for name in DRILL:
             self._record_place(f"drill.{name}", fields, name)
         lists: dict[str, Any] = {name: self._texts(name, fields) for name in DRILL}
+        lists["kinds"] = tuple(self._kinds(each, fields) for each in lists["kinds"])
         return DrillChoice(**lists)
+
+    def _kinds(self, text: str, fields: Any) -> str:
+        """The path of a file of kinds. Earlier releases read it from the working folder, so it is also found there."""
+        path = self._path(text, fields, "kinds")
+        return text if self.border is None and not os.path.exists(path) and os.path.exists(text) else path  # noqa: PTH110 (never raises)
 
     def _needs(self) -> tuple[DeclaredNeed, ...]:
         workloads = self.top.fields_or_empty("needs")
@@ -135,27 +195,29 @@ class _Reader:
         if fields.has(name):
             self.places[key] = f"{fields.document.file}:{fields.line_of(name)}: {fields.place(name)}"
 
-    def _path(self, text: str) -> str:
-        return str(self.directory / text) if text else ""
+    def _path(self, text: str, fields: Any, name: str) -> str:
+        """A path as the user would type it. fields and name: where it is written."""
+        path = self.directory / text
+        if text and self.border is not None and not self.border.holds(path):
+            fields.fail(name, f"{text} is outside of the repository, so it is not read; pass it on the command line")
+        return str(path) if text else ""
 
     def _target(self, text: str) -> str:
         """The target: a path or `FILE.py:system` is relative to the file, other names stay unchanged."""
         file, colon, attribute = text.rpartition(":")
         if colon and file.endswith(".py"):
-            return f"{self._path(file)}:{attribute}"
+            return f"{self.directory / file}:{attribute}"
         beside = self.directory / text
-        return str(beside) if text and not colon and ("/" in text or "." in text) and beside.exists() else text
+        is_path = self.border is not None or (not colon and ("/" in text or "." in text))
+        if text and is_path and (beside.exists() or (self.border is not None and Path(text).exists())):
+            return self._path(text, self.top, "target")
+        return text
 
     def _texts(self, name: str, within: Any = None) -> tuple[str, ...]:
         """A list of strings, or one string. within: the mapping that has the key; default: the whole file."""
-        from clusterproof.models.kubernetes.manifests.yaml_tree import ScalarNode
+        from clusterproof.checker.inputs.targets.check_file_sources import one_or_more
 
-        fields = self.top if within is None else within
-        entry = fields.node.entries.get(name)
-        if entry is not None and isinstance(entry.node, ScalarNode) and entry.node.value is not None:
-            return (fields.text(name, ""),)
-        texts: tuple[str, ...] = fields.texts(name)
-        return texts
+        return one_or_more(self.top if within is None else within, name)
 
     def _properties(self) -> tuple[str, ...]:
         names = self._texts("properties")
@@ -253,7 +315,7 @@ class _Reader:
         given = {each.field: each.read(fields) for each in taken.values() if fields.has(each.name)}
         return ActionChoice(
             action=name,
-            object_name=self._path(what) if name == "apply" else what,
+            object_name=self._path(what, fields, name) if name == "apply" else what,
             budget=fields.integer("budget", 1, minimum=1),
             place=f"{fields.document.file}:{fields.line_of(name)}: {fields.place(name)}",
             **given,

@@ -72,8 +72,48 @@ DRILL: Mapping[str, Key] = {
 }
 
 
+_NAMESPACE = Key("the namespace of objects that name none", lambda: TEXT)
+_ASSIGNMENT: Schema = {"type": "string", "pattern": "="}
+
+SOURCES: Mapping[str, Mapping[str, Key]] = {
+    "path": {"path": Key("a file, a folder, or a pattern with *", lambda: PATH), "namespace": _NAMESPACE},
+    "kustomization": {"kustomization": Key("the folder of a kustomization", lambda: PATH), "namespace": _NAMESPACE},
+    "chart": {
+        "chart": Key("the folder of a chart, or its name in `repository`", lambda: PATH),
+        "values": Key("values files; the last one wins", lambda: _one_or_more(TEXT)),
+        "set": Key(
+            "single values: {image.tag: v1}, or [image.tag=v1] as after --set",
+            lambda: {"anyOf": [{"type": "object"}, *_one_or_more(_ASSIGNMENT)["anyOf"]]},
+        ),
+        "release": Key("the name of the release; default: that of the chart", lambda: TEXT),
+        "namespace": _NAMESPACE,
+        "repository": Key("the URL of a remote chart's repository; needs --fetch", lambda: TEXT),
+        "version": Key("the version of a remote chart", lambda: {"type": ["string", "number"]}),
+    },
+    "command": {
+        "command": Key("a shell command that prints manifests; needs --run-commands", lambda: PATH),
+        "namespace": _NAMESPACE,
+    },
+}
+"""The keys of each kind of source."""
+
+
+def _described(keys: Mapping[str, Key]) -> dict[str, Schema]:
+    return {name: {"description": key.description, **key.schema()} for name, key in keys.items()}
+
+
 def _drill() -> Schema:
-    return _mapping({name: {"description": key.description, **key.schema()} for name, key in DRILL.items()})
+    return _mapping(_described(DRILL))
+
+
+def _sources() -> Schema:
+    mappings = ({**_mapping(_described(keys)), "type": "object", "required": [kind]} for kind, keys in SOURCES.items())
+    return _one_or_more({"anyOf": [PATH, *mappings]})
+
+
+def _environments() -> Schema:
+    keys: dict[str, Schema] = {name: {"$ref": f"#/properties/{name}"} for name in ENVIRONMENT}
+    return {"type": ["object", "null"], "additionalProperties": _mapping(keys)}
 
 
 def _needs() -> Schema:
@@ -125,6 +165,9 @@ def _action(command: Any) -> Schema:
 
 
 KEYS: Mapping[str, Key] = {
+    "sources": Key("what is deployed: paths, kustomizations, charts and commands", _sources),
+    "exclude": Key("files, and objects as KIND/NAME, that are not deployed", lambda: _one_or_more(TEXT)),
+    "environments": Key("further keys for each environment; the first one is the default", _environments),
     "target": Key("a built-in system, or one in Python, such as shop.py:system", lambda: PATH),
     "cluster": Key("the nodes: a kind configuration", lambda: PATH),
     "nodes": Key("the nodes: the output of kubectl get nodes -o yaml", lambda: PATH),
@@ -145,6 +188,9 @@ KEYS: Mapping[str, Key] = {
 }
 """The keys of a check file, all optional."""
 
+ENVIRONMENT = tuple(name for name in KEYS if name not in ("environments", "target"))
+"""The keys of an environment."""
+
 
 def check_file_schema() -> Schema:
     """The JSON Schema of check files."""
@@ -152,6 +198,6 @@ def check_file_schema() -> Schema:
         "$schema": "http://json-schema.org/draft-07/schema#",
         "title": "Check file of clusterproof",
         "type": "object",
-        "properties": {name: {"description": key.description, **key.schema()} for name, key in KEYS.items()},
+        "properties": _described(KEYS),
         "additionalProperties": False,
     }

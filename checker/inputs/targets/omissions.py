@@ -2,17 +2,24 @@
 
 from __future__ import annotations
 
+import shlex
+import textwrap
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
 from typing import TYPE_CHECKING
+
+from clusterproof.checker.inputs.targets.errors import UsageError, shown
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.deployed import Deployed
+    from clusterproof.checker.inputs.repository.units import Unit
     from clusterproof.models.kubernetes.api.omissions import Omission
 
 MAX_KINDS = 5
 MAX_ENVIRONMENTS = 4
 MAX_UNITS = 3
+MAX_LISTED = 8
 
 
 def summary(omitted: Iterable[Omission]) -> str:
@@ -35,20 +42,60 @@ def sentence(omission: Omission) -> str:
     if omission.source is not None and omission.detail.startswith(f"{omission.source}: "):
         return omission.detail
     what = f"{omission.kind} {omission.name}" if omission.name else f"all {_plural(omission.kind)}"
-    what = "file" if omission.kind == "file" else what
+    what = {"file": "file", "command": f"command `{omission.name}`"}.get(omission.kind, what)
     place = f"{omission.source}: " if omission.source is not None and omission.source.file[:1] != "-" else ""
     if omission.reason is Reason.OPERATOR:
         return f"{place}{what}: a controller that is not simulated makes its pods"
     return f"{place}{what}: {omission.advice}"
 
 
+def headline(deployed: Iterable[Deployed]) -> str:
+    """Say that a declared source or the main part of a folder was not rendered; empty if all of them were."""
+    found = next((each for each in deployed if each.missing), None)
+    if found is None:
+        return ""
+    what = "A declared source" if found.declaration else "What seems to be the main part of this folder"
+    more = f" ({len(found.missing) - 1} more: --list-units)" if len(found.missing) > 1 else ""
+    return f"{what} could not be read: {sentence(found.missing[0])}{more}."
+
+
+def unit_rows(deployed: Deployed) -> list[dict[str, str]]:
+    """The kind, name and status of each unit in a folder."""
+    rows: list[tuple[Unit, str]] = []
+    for each in deployed.units:
+        failed = each.omitted and not each.resources
+        partly = f", without {summary(each.omitted)}" if each.omitted else ""
+        rows.append((each.unit, f"not read: {each.omitted[0].advice}" if failed else f"read{partly}"))
+    rows += ((unit, f"not read: {why.value}") for unit, why in deployed.skipped.items())
+    return [{"kind": unit.kind, "name": unit.name, "status": status} for unit, status in rows]
+
+
+def refusal(text: str, deployed: Sequence[Deployed]) -> UsageError:
+    """The error for folders that give nothing to work on. It lists what was found, and the next command."""
+    error = UsageError(text)
+    rows = [row for each in deployed for row in unit_rows(each)]
+    guessed = next((each.guessed_in for each in deployed if each.guessed_in), None)
+    if guessed is not None or len(rows) > 1:
+        lines = [f"  {row['kind']} {row['name']}: {textwrap.shorten(row['status'], 110)}" for row in rows[:MAX_LISTED]]
+        lines += [f"  and {len(rows) - MAX_LISTED} more (--list-units)"] * (len(rows) > MAX_LISTED)
+        for line in ("Found:", *lines) if lines else ("Found no manifests, charts or kustomizations.",):
+            error.add_note(shown(line))
+    if guessed is not None:
+        error.add_note(shown(f"Next: `{_init(guessed)}` writes a file in which you say what is deployed."))
+    return error
+
+
+def _init(folder: Path) -> str:
+    return "clusterproof init" + (f" {shlex.quote(str(folder))}" if folder.parts else "")
+
+
 def choices(deployed: Deployed) -> Iterator[str]:
     """Name the units, environment, variant and values that were read, and the options for the others."""
-    from clusterproof.checker.inputs.repository.units import CHART, FILES, Skipped, listed
+    from clusterproof.checker.inputs.repository.units import CHART, Skipped, listed
 
-    units = [f"{each.unit.kind} {each.unit.name}" for each in deployed.units]
-    if len(units) > 1 and any(each.unit.kind != FILES for each in deployed.units):
-        yield f"Read {', '.join(units) if len(units) <= MAX_UNITS else f'{len(units)} units'} (--list-units)."
+    if deployed.guessed_in is not None:
+        units = listed([f"{each.unit.kind} {each.unit.name}" for each in deployed.units], MAX_UNITS)
+        yield f"Guessed what is deployed: {units} (--list-units); `{_init(deployed.guessed_in)}` lets you say it."
     charts = [each for each in deployed.units if each.unit.kind == CHART and each.resources]
     values = [file for each in charts for file in each.values]
     others = [each for each in deployed.environments if each != deployed.environment]
@@ -58,11 +105,13 @@ def choices(deployed: Deployed) -> Iterator[str]:
     elif others and not values:
         yield f"Not read: the environment{'s' * (len(others) > 1)} {listed(others)} (--environment NAME)."
     defaults = ["the chart's defaults"] if any(not each.values for each in charts) else []
-    if charts:
+    if charts and deployed.declaration is None:
         yield f"Values: {listed([*defaults, *values])} (--values FILE)."
     skipped = {why: [unit.name for unit, each in deployed.skipped.items() if each is why] for why in Skipped}
     if variants := skipped[Skipped.VARIANT]:
         yield f"Not read, as variants of the same workloads: {listed(variants, 1)} (--environment FOLDER)."
+    if excluded := skipped[Skipped.EXCLUDED]:
+        yield f"Excluded: {listed(excluded)}."
     if unused := skipped[Skipped.UNUSED]:
         yield f"Not read, because nothing here deploys them: {listed(unused, 1)} (--list-units)."
 
@@ -82,7 +131,10 @@ def _why(omission: Omission) -> str:
     return {
         Reason.REMOTE: "from other repositories (--fetch)",
         Reason.NO_PROGRAM: f"because {omission.detail}",
-        Reason.NOT_ALLOWED: "because a check file starts no program (-f FOLDER)",
+        Reason.NOT_ALLOWED: "because `manifests` starts no program (`sources`, or -f FOLDER)",
+        Reason.NO_CONSENT: "without consent (--run-commands)",
+        Reason.UNLISTED: "that `sources` does not list",
+        Reason.DOUBTFUL: "that Kubernetes would refuse, in files that may not be deployed",
         Reason.FAILED: "that cannot be rendered",
         Reason.VALUES: "without the values to render (--values FILE)",
         Reason.PLUGIN: "with plugins or post-renderers",

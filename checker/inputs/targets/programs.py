@@ -18,6 +18,7 @@ from clusterproof.checker.inputs.targets.live import CONTEXT, LIVE
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.deployed import Deployed
+    from clusterproof.checker.inputs.repository.sources import Declaration
     from clusterproof.checker.inputs.repository.workspace import Settings
 
 STANDARD_INPUT = "-"
@@ -49,37 +50,41 @@ def piped_texts(manifests: Sequence[str]) -> dict[str, str]:
     return {STANDARD_INPUT: read_text(Path(STANDARD_INPUT))}
 
 
-def render(manifests: Iterable[str], settings: Settings) -> dict[str, Deployed]:
-    """Render the folders, kustomizations and files of Flux or Argo CD among the manifests. The keys are their names.
+def render(manifests: Iterable[str], declarations: Iterable[Declaration], settings: Settings) -> dict[str, Deployed]:
+    """Render declared sources, and the folders, kustomizations and files of Flux or Argo CD among the manifests.
 
-    Call it only for typed options, because a check file must start no program. Raises UsageError and ManifestError.
+    The keys are the names of the check files and of the manifests. Raises UsageError and ManifestError.
     """
-    from clusterproof.checker.inputs.repository import deployed
+    from clusterproof.checker.inputs.repository import guessing
+    from clusterproof.checker.inputs.repository.declared import read_declared
     from clusterproof.checker.inputs.repository.units import NotRenderedError
     from clusterproof.models.kubernetes.manifests.files import is_directory
 
-    found: dict[str, Deployed] = {}
+    found = {str(each.file): read_declared(each, settings) for each in declarations}
     for name in manifests:
         if name.startswith(KUSTOMIZE):
             try:
-                found[name] = deployed.read_kustomization(Path(name.removeprefix(KUSTOMIZE)), settings)
+                found[name] = guessing.read_kustomization(Path(name.removeprefix(KUSTOMIZE)), settings)
             except NotRenderedError as error:
                 raise UsageError(f"{name}: {error.advice}") from None
         elif name == STANDARD_INPUT or name.startswith(LIVE):
             continue
         elif is_directory(Path(name)):
-            found[name] = deployed.read_folder(Path(name), settings)
+            found[name] = guessing.read_folder(Path(name), settings)
         elif _has_deployers(Path(name)):
-            found[name] = deployed.read_deployers(Path(name), settings)
+            found[name] = guessing.read_deployers(Path(name), settings)
     return found
 
 
-def refuse_unused_options(rendered: Mapping[str, Deployed], settings: Settings) -> None:
+def refuse_unused_options(
+    rendered: Mapping[str, Deployed], declared: Sequence[Declaration], settings: Settings
+) -> None:
     """Raise UsageError for an environment that is not there, and for values without a chart."""
     if settings.values and not any(unit.unit.kind == "chart" for each in rendered.values() for unit in each.units):
         why = "there is no chart here, or HelmReleases and Applications give the values of all"
         raise UsageError(f"--values {settings.values[0]}: {why}; write -f with the folder of the chart")
-    if settings.environment and not any(each.has_requested_environment for each in rendered.values()):
+    has_environment = any(each.has_requested_environment for each in rendered.values())
+    if settings.environment and not (has_environment or any(each.environment for each in declared)):
         known = [name for each in rendered.values() for name in each.environments]
         raise unknown("environment", settings.environment, known, "--environment")
 
@@ -89,7 +94,9 @@ def texts_of(rendered: Mapping[str, Deployed], settings: Settings) -> dict[str, 
     return {
         name: "".join(f"---\n{json.dumps(one.value(), ensure_ascii=False)}\n" for one in each.resources)
         for name, each in rendered.items()
-        if each.ran_programs or settings.environment or (len(each.units) > 1 and Path(name).is_file())
+        if each.ran_programs
+        or settings.environment
+        or (Path(name).is_file() and (each.declaration or len(each.units) > 1))
     }
 
 

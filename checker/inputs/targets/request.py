@@ -22,6 +22,7 @@ from clusterproof.system import Bounds
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.deployed import Deployed
+    from clusterproof.checker.inputs.repository.sources import Declaration
     from clusterproof.checker.inputs.repository.workspace import Settings
     from clusterproof.models.kubernetes.api.omissions import Omission
 
@@ -120,7 +121,10 @@ class Request:
     rendered: Mapping[str, Deployed] = field(factory=dict, eq=False, repr=False)
     """The rendered folders among the manifests. Unlike `texts`, they keep files and lines."""
     rendering: Settings | None = field(default=None, eq=False, repr=False)
-    """The options with which they were rendered."""
+    """The options of the command line for rendering. Without them, `manifests` start no program."""
+    declarations: tuple[Declaration, ...] = field(default=(), eq=False, repr=False)
+    """The sources that check files declare. Once they are rendered, each file is among `manifests`."""
+    is_rendered: bool = field(default=False, eq=False, repr=False)
     omitted: tuple[Omission, ...] = ()
     """The objects that are missing from `texts`, because they could not be read or rendered."""
     warnings: tuple[str, ...] = ()
@@ -177,8 +181,8 @@ class Request:
 
     def to_json(self) -> dict[str, Any]:
         """The request as JSON, without the places and the drill. Its check file must have been read before."""
-        data = attrs.asdict(attrs.evolve(self, rendered={}, rendering=None))
-        del data["rendered"], data["rendering"]
+        data = attrs.asdict(attrs.evolve(self, rendered={}, rendering=None, declarations=()))
+        del data["rendered"], data["rendering"], data["declarations"], data["is_rendered"]
         del data["omitted"], data["warnings"], data["places"], data["check_file"], data["accept"], data["drill"]
         if not self.needs:
             del data["needs"]
@@ -256,6 +260,7 @@ def merged(first: Request, over: Request) -> Request:
         texts={**first.texts, **over.texts},
         rendered={**first.rendered, **over.rendered},
         rendering=over.rendering or first.rendering,
+        declarations=(*first.declarations, *over.declarations),
         omitted=(*first.omitted, *over.omitted),
         warnings=(*first.warnings, *over.warnings),
         nodes=over.nodes or ("" if over.cluster else first.nodes),
@@ -273,7 +278,8 @@ def merged(first: Request, over: Request) -> Request:
         accept=(*first.accept, *over.accept),
         needs=(*first.needs, *over.needs),
         drill=_merged_drills(first.drill, over.drill),
-        places={name: place for name, place in first.places.items() if not _is_overridden(name, over)},
+        places={name: place for name, place in first.places.items() if not _is_overridden(name, over)}
+        | {**over.places},
     )
 
 

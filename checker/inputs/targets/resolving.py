@@ -7,13 +7,15 @@ from __future__ import annotations
 
 import os
 import shlex
+from collections.abc import Sequence
 from pathlib import Path
 
 import attrs
 
 from clusterproof.checker.inputs.targets import builtins, startup
-from clusterproof.checker.inputs.targets.check_file import read_check_file
+from clusterproof.checker.inputs.targets.check_file import OWN_FILES, read_check_file
 from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.programs import refuse_unused_options, render, texts_of
 from clusterproof.checker.inputs.targets.python_targets import load_object, python_subject
 from clusterproof.checker.inputs.targets.ranges import refuse_ranges
 from clusterproof.checker.inputs.targets.request import Request, merged
@@ -21,10 +23,76 @@ from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 
 
 def expanded(request: Request) -> Request:
-    """The request, including the check file, folder or manifest that its target names.
+    """The request with its check files read, and its folders and sources rendered. Every command begins with this.
 
     Raises UsageError for an unknown target, and ManifestError for a check file that cannot be read.
     """
+    if request.is_rendered:
+        return request
+    if request.rendering is None:
+        return _rendered(_with_target(request), ())
+    request = _with_folder_as_manifests(request)
+    typed, request = [*request.manifests], _with_target(request)
+    for name in tuple(typed):
+        if found := _own_request(name, request):
+            if found.declarations or found.manifests:  # otherwise the file has only answers
+                typed.remove(name)
+                request = attrs.evolve(request, manifests=tuple(each for each in request.manifests if each != name))
+            request = merged(found, request)
+    return _rendered(request, typed)
+
+
+def _with_folder_as_manifests(request: Request) -> Request:
+    """Turn a target that is a folder into manifests. Without any input, that is the nearest folder with a file."""
+    target = request.target
+    if not (target or request.manifests):
+        from clusterproof.checker.inputs.repository.isolation.border import repository_of
+
+        here = Path.cwd()
+        folders = (each for each in (here, *here.parents) if each.is_relative_to(repository_of(here) or here))
+        names = (os.path.relpath(each) for each in folders)
+        target = next((each for each in names if _own_request(each, request)), "")
+    elif Path(target).name in OWN_FILES and not request.check_file and _own_request(target, request):
+        target = str(Path(target).parent)
+    if request.check_file or dashed(target) in builtins.names() or not os.path.isdir(target):  # noqa: PTH112 (never raises)
+        return request
+    return attrs.evolve(request, target="", manifests=tuple(dict.fromkeys((target, *request.manifests))))
+
+
+def _own_request(name: str, request: Request) -> Request | None:
+    """The request in the clusterproof.yaml that a path names, or that is in this folder; None if it has a target."""
+    files = [Path(name)] if Path(name).name in OWN_FILES else [Path(name, each) for each in OWN_FILES]
+    file = next(filter(os.path.isfile, files), None)
+    found = file and read_check_file(file, _environment(request))
+    return found if found and not found.target else None
+
+
+def _environment(request: Request) -> str:
+    return request.rendering.environment if request.rendering else ""
+
+
+def _rendered(request: Request, typed: Sequence[str]) -> Request:
+    """Render the declared sources, and the manifests that were typed. Those of check files start no program."""
+    if request.rendering is None and not request.declarations:
+        return request
+    from clusterproof.checker.inputs.repository.workspace import Settings
+
+    settings = attrs.evolve(request.rendering or Settings(programs=True), namespace=request.namespace)
+    declared = [each for each in request.declarations if each.sources]
+    rendered = render(typed, declared, settings)
+    refuse_unused_options(rendered, request.declarations, settings)
+    return attrs.evolve(
+        request,
+        manifests=(*(str(each.file) for each in declared), *request.manifests),
+        rendered=rendered,
+        rendering=settings,
+        texts={**request.texts, **texts_of(rendered, settings)},
+        is_rendered=True,
+    )
+
+
+def _with_target(request: Request) -> Request:
+    """The request, including the check file, folder or manifest that its target names."""
     target = request.target
     if request.check_file:
         return _with_check_file(attrs.evolve(request, check_file=""), Path(request.check_file))
@@ -36,7 +104,7 @@ def expanded(request: Request) -> Request:
     if path.suffix == ".py" and path.is_file():
         raise UsageError(f"{target}: which attribute is the system? write {target}:system")
     if path.is_file():
-        found = read_check_file(path)
+        found = read_check_file(path, _environment(request))
         if found is None:
             return attrs.evolve(request, target="", manifests=(target, *request.manifests))
         return _merged(found, attrs.evolve(request, target=""))
@@ -47,7 +115,7 @@ def expanded(request: Request) -> Request:
 
 def _with_check_file(request: Request, path: Path) -> Request:
     """Merge a check file into a request whose target was given with --target."""
-    found = read_check_file(path) if path.is_file() else None
+    found = read_check_file(path, _environment(request)) if path.is_file() else None
     if found is None:
         raise UsageError(f"--target {request.target}: works only with a check file or a trace, and {path} is neither")
     return _merged(found, request)
@@ -61,7 +129,7 @@ def _merged(found: Request, over: Request) -> Request:
             raise UsageError(
                 f"{found.place('target')}: a check file cannot be the target of another one; name a system"
             )
-    return expanded(merged(found, over))
+    return _with_target(merged(found, over))
 
 
 def is_python(target: str) -> bool:

@@ -15,10 +15,14 @@ class Reason(Enum):
     """It is in another repository, and the user did not allow fetching."""
     NO_PROGRAM = "program missing"
     NOT_ALLOWED = "no programs"
-    """It needs a program, and a check file starts none."""
+    """It needs a program, and `manifests` in a check file starts none."""
+    NO_CONSENT = "no consent"
+    """A command prints it, and the user did not allow commands."""
+    UNLISTED = "not listed"
+    """It is a chart or kustomization below a declared folder of plain files."""
     FAILED = "rendering failed"
     VALUES = "values missing"
-    """It is a chart that does not render with its defaults."""
+    """It is a chart that does not render with its defaults, or that gets other values."""
     PLUGIN = "plugin"
     """A plugin or a post-renderer makes or changes it."""
     TOOL = "other tool"
@@ -31,6 +35,8 @@ class Reason(Enum):
     """It has a variable whose value is not in the repository."""
     REFUSED = "refused"
     """Kubernetes would refuse it."""
+    DOUBTFUL = "invalid, maybe not deployed"
+    """Kubernetes would refuse it, but it is only a guess that it is deployed."""
     OPERATOR = "operator"
     """A controller that is not simulated makes its pods."""
     NOT_GIVEN = "not in the files"
@@ -62,10 +68,12 @@ class Omission:
 
 _ADVICE = {
     Reason.REMOTE: "needs {}; add --fetch to download it",
-    Reason.NOT_ALLOWED: "needs {}, and a check file starts no program; name the folder with -f on the command line",
+    Reason.NOT_ALLOWED: "needs {}, and `manifests` starts no program; write `sources`, or name the folder with -f",
+    Reason.NO_CONSENT: "was not run; if you trust this repository, add --run-commands",
+    Reason.UNLISTED: "is below a folder of plain files; add it to `sources`, or to `exclude`",
     Reason.VALUES: "{}; give its values with --values FILE",
     Reason.PLUGIN: "needs {}, which is not run; render it yourself, and pipe the result into -f -",
-    Reason.TOOL: "needs {}, which is not run; pipe what it renders into -f -, or drill the cluster with --live",
     Reason.FIELD: "has {}, which is not applied, so other objects may be deployed; drill the cluster with --live",
+    Reason.TOOL: "needs {}, which is not run; name a command that renders it in clusterproof.yaml, or use --live",
     Reason.GENERATOR: "has {}, which is not evaluated; write the Applications with argocd appset generate",
 }

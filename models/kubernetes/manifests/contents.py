@@ -19,5 +19,5 @@ class Contents:
     errors: Sequence[ManifestError] = ()
     """The errors of the files that cannot be read."""
     warnings: Sequence[str] = ()
-    placeholders: Collection[str] = ()
-    """The files whose values stand in for real ones, so that a mistake in them only asks for those."""
+    doubtful: Collection[str] = ()
+    """The files that may not be deployed at all."""

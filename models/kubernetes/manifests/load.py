@@ -143,7 +143,7 @@ class _Loader:
     warnings: list[str] = Factory(list)
     remarks: list[Remark] = Factory(list)
     omitted: list[Omission] = Factory(list)
-    placeholders: set[str] = Factory(set)
+    doubtful: set[str] = Factory(set)
     node_ports: dict[tuple[int, str], Service] = Factory(dict)
     made: dict[tuple[str, str, str], Maker] = Factory(dict)
 
@@ -155,9 +155,9 @@ class _Loader:
     def add_contents(self, contents: Contents) -> None:
         self.warnings += contents.warnings
         self.omitted += contents.omitted
-        self.placeholders.update(contents.placeholders)
+        self.doubtful.update(contents.doubtful)
         for error in contents.errors:
-            self._refuse(error, "file", error.file)
+            self._refuse(error, "file", error.file, error.file)
         if self.omitted and not (contents.resources or self.keep_going):
             first = self.omitted[0]
             place = first.source or Source(first.name, 1)
@@ -179,7 +179,7 @@ class _Loader:
             except ManifestError as error:
                 set_at = setter_of(resource.setters, tuple(re.sub(r"\[.*?]", "", error.field).split(".")))
                 moved = set_at and ManifestError(set_at.file, set_at.line, error.field, error.message)
-                self._refuse(moved or error, resource.kind or "object", resource.name)
+                self._refuse(moved or error, resource.kind or "object", resource.name, resource.file)
 
     def add_generated(self, kinds: Table) -> None:
         """Add the objects that operators would create for the custom objects read so far."""
@@ -243,12 +243,12 @@ class _Loader:
         )
         return top, read, written
 
-    def _refuse(self, error: ManifestError, kind: str, name: str) -> None:
+    def _refuse(self, error: ManifestError, kind: str, name: str, file: str) -> None:
         """Raise the error, or record an omission. An unfilled placeholder is no refusal: Kubernetes never sees it."""
         if not self.keep_going:
             raise error
-        reason = Reason.VARIABLE if _VARIABLE.search(error.message) else Reason.REFUSED
-        reason = Reason.VALUES if error.file in self.placeholders else reason
+        reason = Reason.DOUBTFUL if file in self.doubtful else Reason.REFUSED
+        reason = Reason.VARIABLE if _VARIABLE.search(error.message) else reason
         source = Source(error.file, error.line)
         self.omitted.append(Omission(kind=kind, name=name, reason=reason, detail=str(error), source=source))
 

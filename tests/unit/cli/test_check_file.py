@@ -79,7 +79,7 @@ def test_every_key_is_read(here: Path) -> None:
 def test_every_key_is_optional(here: Path) -> None:
     """`{}` is a valid check file, but an empty file, or one with only comments, is a mistake."""
     assert read(here, "{}\n") == Request()
-    with pytest.raises(ManifestError, match="document: is empty; write for example manifests: k8s/"):
+    with pytest.raises(ManifestError, match="document: is empty; write for example sources: "):
         read(here, "# manifests: web.yaml\n")
 
 

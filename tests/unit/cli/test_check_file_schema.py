@@ -13,10 +13,11 @@ from jsonschema import Draft7Validator
 
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS
 from clusterproof.checker.inputs.targets.check_file import read_check_file
-from clusterproof.checker.inputs.targets.check_file_keys import DRILL, FAULT, KEYS, check_file_schema
+from clusterproof.checker.inputs.targets.check_file_keys import DRILL, FAULT, KEYS, SOURCES, check_file_schema
 from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
 from clusterproof.models.kubernetes.manifests import ManifestError
 
+DECLARING = ("sources", "exclude", "environments")
 VALUES = (True, 0, 1, -1, 1.5, "x", "1", "1.5", "8GiB", "2..4", "unbounded", [], ["x"], [1], {}, {"a": 1}, [{}])
 """A value of each kind. Null and empty text are left out: the parser ignores them, but an editor should report them."""
 
@@ -33,7 +34,10 @@ def check_files() -> Iterator[dict[str, Any]]:
     """Yield a check file for each field and each kind of value."""
     for value in VALUES:
         yield {"no such key": value}
-        yield from ({name: value} for name in KEYS)
+        declared = {"manifests": "x", "sources": "x"}
+        yield from ({**(declared if name in DECLARING else {}), name: value} for name in KEYS)
+        yield from ({"sources": [{kind: "x", name: value}]} for kind in SOURCES for name in (*SOURCES["chart"], kind))
+        yield from ({**declared, "environments": {"a": {name: value}}} for name in ("sources", "drill", "target"))
         yield from ({"bounds": {name: value}} for name in BOUNDS)
         yield {"scope": {"workers": value}}
         yield {"faults": {"crash-node": value}}

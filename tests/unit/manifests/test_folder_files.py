@@ -102,7 +102,7 @@ def test_a_kustomization_is_known_by_its_name(tmp_path):
     """
     folder = write(tmp_path, web_yaml=WEB, kustomization_yaml="resources: [web.yaml]\nnamePrefix: test-\n")
 
-    assert refused(folder).startswith("kustomization.yaml:1: kustomization: needs kustomize, and a check file starts")
+    assert refused(folder).startswith("kustomization.yaml:1: kustomization: needs kustomize, and `manifests` starts")
     assert f"is a kustomization; write -k {folder}" in refused(folder / "kustomization.yaml")
 
 

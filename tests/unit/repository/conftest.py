@@ -11,6 +11,8 @@ from pathlib import Path
 import pytest
 from attrs import define
 
+from clusterproof.checker.cli import main
+
 
 @pytest.fixture(autouse=True)
 def repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
@@ -45,3 +47,14 @@ def server(tmp_path: Path) -> Iterator[Server]:
         threading.Thread(target=http.serve_forever, args=(0.01,), daemon=True).start()
         yield Server(tmp_path / "served", f"http://127.0.0.1:{http.server_port}", requests)
         http.shutdown()
+
+
+@pytest.fixture
+def drill(capsys):
+    """Return a function that drills one event, and returns the exit code and all that is printed on one line."""
+
+    def run(*words, event="rollout"):
+        code = main(["drill", *words, "--event", event, "--cores", "1"])
+        return code, " ".join(" ".join(capsys.readouterr()).split())
+
+    return run

@@ -145,30 +145,9 @@ def test_the_files_of_a_chart_need_no_other_tool(folder, file):
 
 
 @needs_helm
-@pytest.mark.parametrize(("image", "count"), [("example.org/shop/web", 1), ("example.org/web", 2)])
-def test_a_chart_with_the_images_of_its_project(image, count):
-    """A chart repeats manifests that run the images named like it, also if their workloads have other names."""
-    files = {**chart("charts/shop"), **installed("deploy", "live", "front")}
-
-    assert (
-        len(read({name: text.replace("example.org/main", image) for name, text in files.items()}).deployments) == count
-    )
-
-
-@needs_helm
 def test_a_loose_service_yields_to_a_chart():
     """Another form of one of its Services does not cost a chart all its workloads."""
     service = workload("shop-shop").partition("---\n")[2].replace("metadata:", "metadata:\n  namespace: shop")
     found = read({**chart("charts/shop"), "cloud/lb.yaml": service.replace("8080", "80")})
 
     assert (replicas(found), len(found.services)) == ({"shop/shop-shop": 1}, 1)
-
-
-@needs_helm
-def test_defaults_that_wait_for_values():
-    """A default that Kubernetes would refuse asks for values, unless the chart is all there is or has some."""
-    files = {**chart("shop"), "shop/values.yaml": "web: {replicas: some}", "../mine.yaml": "other: 1"}
-
-    assert [each.reason.value for each in read(files).omitted] == ["refused"]
-    assert [each.reason.value for each in read(chart("db", "db")).omitted] == ["values missing"]
-    assert [each.reason.value for each in read({}, values=("../mine.yaml",)).omitted] == ["refused"]

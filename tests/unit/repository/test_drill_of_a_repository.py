@@ -19,17 +19,6 @@ REMOTE = custom(SOURCE, "HelmRepository", "charts", url="https://charts.invalid"
 BASE = {"base/kustomization.yaml": "resources: [web.yaml]\n", "base/web.yaml": workload("web")}
 
 
-@pytest.fixture
-def drill(capsys):
-    """Return a function that drills one event, and returns the exit code and all that is printed on one line."""
-
-    def run(*words, event="rollout"):
-        code = main(["drill", *words, "--event", event, "--cores", "1"])
-        return code, " ".join(" ".join(capsys.readouterr()).split())
-
-    return run
-
-
 def test_what_is_not_drilled_is_counted(drill):
     """The first lines and the JSON count what is missing, no outage is unqualified, and only --strict fails."""
     operated = custom("k8s.keycloak.org/v2alpha1", "Keycloak", "login") + custom("example.org/v1", "Widget", "a")
@@ -104,7 +93,7 @@ def test_a_missing_program(drill, monkeypatch):
     monkeypatch.setenv("PATH", "")
 
     assert "Drilled 1 of 2 workloads. Not drilled: 1 chart because helm is not installed (see https:" in drill(".")[1]
-    assert "1 chart because a check file starts no program" in drill("all.clusterproof.yaml")[1]
+    assert "1 chart because `manifests` starts no program" in drill("all.clusterproof.yaml")[1]
     assert "there is nothing to drill: chart/Chart.yaml:1: chart chart: helm is not installed" in drill("chart")[1]
 
 

@@ -10,7 +10,6 @@ from unit.repository.repositories import (
     SOURCE,
     chart,
     custom,
-    deployed,
     needs_helm,
     omitted,
     place,
@@ -64,13 +63,11 @@ def test_local_dependencies_need_no_build():
 
 
 def test_a_chart_that_needs_values():
-    """A chart that fails with its defaults says what it needs, or is rendered with one of its examples."""
+    """A chart that fails with its defaults says what it needs."""
     needs = {**chart("."), "templates/check.yaml": '# {{ required "set a password" .Values.password }}'}
     [missing] = read(needs).omitted
-    found = read({"ci/full-values.yaml": "password: a"})
 
     assert "set a password; give its values with --values FILE" in missing.advice
-    assert (replicas(found), deployed().units[0].values) == ({"shop-shop": 1}, ["ci/full-values.yaml"])
 
 
 def test_charts_that_ask_for_kinds():

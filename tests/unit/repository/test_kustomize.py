@@ -123,15 +123,6 @@ def test_a_failed_build_costs_only_its_unit():
     assert "clusterproof-" not in found.omitted[0].detail
 
 
-def test_an_example_that_installs_everything():
-    """An example that includes many parts of the repository is the unit, and other variants of the parts are not."""
-    files = {"example/kustomization.yaml": "resources: [../apps/a, ../apps/b, ../apps/c]\n"}
-    for name in "abcd":
-        files |= {f"apps/{name}/kustomization.yaml": "resources: [w.yaml]\n", f"apps/{name}/w.yaml": workload(name)}
-
-    assert [*replicas(read(files))] == ["a", "b", "c"]
-
-
 @needs_helm
 def test_charts_in_a_kustomization():
     """A local chart of helmCharts is rendered and patched, a remote one is named, and nothing is written."""
@@ -151,14 +142,3 @@ def test_replicas_of_a_workload_in_a_remote_base(server):
 
     assert (replicas(found), omitted(found)) == ({"x-web": 5}, [("base", f"{server.url}/db.yaml", "remote")])
     assert place(found, "x-web", replicas=2) == "prod/kustomization.yaml:3"
-
-
-def test_the_base_that_the_readme_applies():
-    """Overlays that only change a base are its variants if the README installs the base."""
-    overlay = "resources: [../base]\nreplicas: [{name: web, count: %d}]\n"
-    files = {**BASE, "large/kustomization.yaml": overlay % 9, "small/kustomization.yaml": overlay % 1}
-
-    assert replicas(read(files)) == {"web": 9}
-    assert replicas(read({"README.md": "kubectl apply -k git.invalid/team/shop/base?ref=v1"})) == {"web": 2}
-    assert replicas(read({}, environment="small")) == {"web": 1}
-    assert replicas(read({"prod/kustomization.yaml": overlay % 5})) == {"web": 5}

@@ -1,0 +1,313 @@
+"""Guesses what a folder deploys: finds its units, chooses those of one environment, and renders them."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from contextlib import closing
+from functools import partial
+from pathlib import Path
+
+from attrs import Factory
+
+from clusterproof.checker.inputs.repository.application_sets import APPLICATION_SET
+from clusterproof.checker.inputs.repository.candidates import Candidate, Candidates, values_of
+from clusterproof.checker.inputs.repository.chart_values import ChartValues
+from clusterproof.checker.inputs.repository.charts import CHART_FILE
+from clusterproof.checker.inputs.repository.deployed import Deployed, deployed_of
+from clusterproof.checker.inputs.repository.environments import Environments, rank
+from clusterproof.checker.inputs.repository.gitops import UnitTree, rendered
+from clusterproof.checker.inputs.repository.kustomizations import NAMES, Kustomizations, kustomization_in
+from clusterproof.checker.inputs.repository.kustomize import render_kustomization
+from clusterproof.checker.inputs.repository.other_tools import Tool, tool_of, unit_of
+from clusterproof.checker.inputs.repository.plain_files import PlainFiles
+from clusterproof.checker.inputs.repository.sources import DeclaredSource
+from clusterproof.checker.inputs.repository.standalone_charts import release_name, render_chart
+from clusterproof.checker.inputs.repository.units import (
+    CHART,
+    FILES,
+    KUSTOMIZATION,
+    NotRenderedError,
+    Rendered,
+    Skipped,
+    Unit,
+    listed,
+)
+from clusterproof.checker.inputs.repository.variants import WORKLOADS
+from clusterproof.checker.inputs.repository.weights import doubtful_units, essential_units, weights_of
+from clusterproof.checker.inputs.repository.workspace import Settings, Workspace
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.files import files_in, is_directory
+
+_WORKLOAD = re.compile(rf"^kind: *[\"']?({'|'.join(sorted(WORKLOADS))})\b", re.MULTILINE)
+
+
+def folders_among(paths: Iterable[str], namespace: str) -> dict[str, Deployed]:
+    """Read the folders among some paths without any program. Raises ManifestError."""
+    found: dict[str, Deployed] = {}
+    for name in paths:
+        path = Path(name)
+        if is_directory(path):
+            found[name] = read_folder(path, Settings(namespace=namespace))
+        elif path.name in NAMES:
+            raise ManifestError(name, 1, "file", f"is a kustomization; write -k {path.parent}")
+    return found
+
+
+def read_folder(folder: Path, settings: Settings) -> Deployed:
+    """Find and render the units of a folder. Raises ManifestError if it cannot be searched."""
+    with closing(Workspace(folder, settings)) as workspace:
+        return Search.of(workspace).guess()
+
+
+def read_kustomization(folder: Path, settings: Settings) -> Deployed:
+    """Render one kustomization. Raises NotRenderedError and ManifestError if it cannot be built."""
+    with closing(Workspace(folder, settings)) as workspace:
+        tree, file = _tree_of(workspace), kustomization_in(workspace.folder)
+        if file is None:
+            raise ManifestError(str(folder), 1, "file", f"has no kustomization.yaml; write -f {folder}")
+        built = Rendered(Unit(KUSTOMIZATION, str(folder), workspace.folder))
+        render_kustomization(workspace, tree.kustomizations.of(file), built, always=True)
+        return _alone(tree, built)
+
+
+def read_deployers(file: Path, settings: Settings) -> Deployed:
+    """Read a file, and render everything that its Flux and Argo CD objects deploy. Raises ManifestError."""
+    with closing(Workspace(file.parent, settings)) as workspace:
+        resources = workspace.resources(workspace.folder / file.name)
+        return _alone(_tree_of(workspace), Rendered(Unit(FILES, str(file)), resources))
+
+
+def _tree_of(workspace: Workspace) -> UnitTree:
+    return UnitTree(Kustomizations(workspace), Environments(workspace.folder))
+
+
+def _alone(tree: UnitTree, unit: Rendered) -> Deployed:
+    tree.add(unit)
+    tree.follow()
+    return deployed_of(tree, has_requested_environment=False)
+
+
+@define(eq=False)
+class Search:
+    """The search for the deployed units of one folder."""
+
+    workspace: Workspace
+    candidates: Candidates
+    plain: PlainFiles
+    tree: UnitTree
+    values: ChartValues
+    read: dict[Rendered, Candidate] = Factory(dict)
+    """The candidates that were rendered, also those that Flux or Argo CD then replaced."""
+    tools: dict[Path, Tool] = Factory(dict)
+    """The files of other tools that count as deployed."""
+    claimed: set[Path] = Factory(set)
+    """The top-level folders in which Flux or Argo CD decide what is deployed."""
+    seen: set[Candidate] = Factory(set)
+    warnings: list[str] = Factory(list)
+
+    @classmethod
+    def of(cls, workspace: Workspace) -> Search:
+        """A search that has not begun."""
+        tree = _tree_of(workspace)
+        values = ChartValues(workspace, tree.environments)
+        return cls(workspace, Candidates(tree.kustomizations), PlainFiles(workspace), tree, values)
+
+    def guess(self) -> Deployed:
+        """Search and render. Raises ManifestError if the folder cannot be searched."""
+        found = files_in(self.workspace.given_path, also=partial(tool_of, self.workspace))
+        files = [each.parent.resolve() / each.name for each in found.files]
+        tools = {each: tool for each in files if (tool := tool_of(self.workspace, each))}
+        self.values.files = [each for each in files if each not in tools]
+        self.candidates.search(self.values.files)
+        self._read_all()
+        self._name_tools(tools)
+        self.warnings += [f"{each.file}: not searched, because it cannot be read." for each in found.unreadable]
+        if found.installed and not any(each.resources for each in self.tree.parents):
+            self.warnings.append(f"{', '.join(map(str, found.installed))}: not searched.")
+        return self._result()
+
+    def _read_all(self) -> None:
+        """Read the units that deploy others first, because the rest may be their parts.
+
+        The first variant that is read wins. Charts come last, unless the user asks for one or gives values.
+        """
+        environments, chosen = self.tree.environments, self._chosen()
+        deploying = [each for each in chosen if self.candidates.deploys(each)]
+        first = [each for each in deploying if environments.name_of(each.path) or environments.chosen_in(each.path)]
+        rest = [each for each in chosen if each not in deploying]
+        for units in (first, deploying):
+            self._read(units, several=len(chosen) > 1)
+            self._claim()
+        charts = [each for each in rest if each.unit.kind == CHART]
+        asked = [each for each in charts if self._is_wanted(each) or self.workspace.settings.values]
+        for units in (asked, [each for each in rest if each not in charts], charts):
+            self._read(units, several=len(chosen) > 1)
+
+    def _name_tools(self, tools: Mapping[Path, Tool]) -> None:
+        """Add an omission for each unit of another tool; for examples and generators only if nothing else exists."""
+        tree, candidates = self.tree, self.candidates
+        has_workloads = any(each.kind in WORKLOADS for unit in tree.parents for each in unit.resources)
+        is_empty = not (has_workloads or any(unit.omitted for unit in tree.parents))
+        files = [each for each in tools if not candidates.is_part_of_chart(each.parent)]
+        files = [each for each in files if not tree.environments.excludes(each.parent)]
+        files = [each for each in files if not candidates.is_fixture(each.parent)] or (files if is_empty else [])
+        generators: list[str] = []
+        for file in {(each.parent, tools[each]): each for each in files}.values():
+            if tools[file].is_generator and not is_empty:
+                generators.append(self.workspace.shown(file))
+            else:
+                self.tools[file] = tools[file]
+                tree.add(unit_of(self.workspace, file, tools[file]))
+        if generators:
+            why = "generators are not run, so their manifests count only if they are in this folder"
+            self.warnings.append(f"skipped {listed(generators)}: {why}.")
+
+    def _chosen(self) -> list[Candidate]:
+        """The candidates of one environment, the most likely first. Fixtures count only if nothing else runs pods."""
+        candidates, environments, wanted = self.candidates, self.tree.environments, self._wanted
+        environments.clusters = candidates.clusters()
+        fixtures = {each for each in candidates.found if self._is_fixture(each) and not self._is_wanted(each)}
+        real = [each for each in candidates.found if each not in fixtures]
+        real = real if any(map(candidates.runs_pods, real)) else candidates.found
+        values = (alternative for each in real if each.unit.kind == CHART for alternative in values_of(each.path))
+        environments.choose((each.path for each in real if candidates.runs_pods(each)), values, wanted)
+        chosen = [each for each in real if self._is_wanted(each) or not environments.excludes(each.path)]
+        for each in candidates.found:
+            if each not in chosen and candidates.runs_pods(each):
+                self.tree.skipped[each.unit] = Skipped.ENVIRONMENT if each in real else Skipped.FIXTURE
+        self.tree.skipped |= candidates.skipped
+        return sorted(chosen, key=self._preference)
+
+    @property
+    def _wanted(self) -> str:
+        return self.workspace.settings.environment
+
+    def _is_wanted(self, candidate: Candidate) -> bool:
+        """Whether the user has named the folder of a unit as the environment."""
+        is_folder = self._wanted and not self.tree.environments.has_requested_environment
+        return bool(is_folder) and candidate.path.is_relative_to(Path(self._wanted).resolve())
+
+    def _is_fixture(self, candidate: Candidate) -> bool:
+        """A folder `test` beside `prod` is an environment."""
+        place = self.tree.environments.place_of(candidate.path)
+        return self.candidates.is_fixture(place or candidate.path)
+
+    def _preference(self, candidate: Candidate) -> tuple[bool, int, bool, int]:
+        inside = candidate.path.is_relative_to(self.workspace.folder)
+        parts = candidate.path.relative_to(self.workspace.folder).parts if inside else ()
+        return (
+            not (self._is_wanted(candidate) or self._wanted in parts),
+            rank(" ".join(parts)),
+            candidate.unit.kind == FILES,
+            len(parts) * (candidate.unit.kind != FILES),
+        )
+
+    def _read(self, candidates: Iterable[Candidate], *, several: bool) -> None:
+        """Read the candidates that are not part of earlier units, and everything that they deploy."""
+        tree = self.tree
+        charts = {path for each in tree.parents for path in each.folders if (path / CHART_FILE).is_file()}
+        reached = self._deployed_folders() | charts
+        for each in (each for each in candidates if each not in self.seen):
+            self.seen.add(each)
+            if each.path in reached or (each.unit.kind == FILES and each.files[0].parent in reached):
+                continue
+            why = self._why_not(each)
+            if why is None:
+                self.workspace.settings.progress(each.unit.name)
+                new = rendered(each.unit, self._source(each), partial(self._render, each, several=several))
+                self.read[new] = each
+                tree.add(new)
+            elif why is Skipped.VARIANT or self.candidates.runs_pods(each):
+                tree.skipped[each.unit] = why
+        tree.follow()
+
+    def _why_not(self, candidate: Candidate) -> Skipped | None:
+        """Why the units that were read so far rule a candidate out, if they do."""
+        if self._is_wanted(candidate):
+            return None
+        if not self.claimed.isdisjoint((candidate.path, *candidate.path.parents)):
+            return Skipped.UNUSED
+        return Skipped.VARIANT if self.tree.environments.excludes(candidate.path) else None
+
+    def _deployed_folders(self) -> set[Path]:
+        """The folders that Flux or Argo CD have read."""
+        return {path for each, above in self.tree.parents.items() if above for path in each.folders}
+
+    def _claim(self) -> None:
+        """Update the claimed folders. None is claimed if an ApplicationSet failed, because it may deploy any folder."""
+        sets = (each for each in self.tree.parents if each.unit.kind == APPLICATION_SET[1])
+        if any(omission.reason is not Reason.REMOTE for each in sets for omission in each.omitted):
+            self.claimed = set()
+            return
+        top = self.workspace.folder
+        inside = (path for path in self._deployed_folders() if top in path.parents)
+        self.claimed |= {top / path.relative_to(top).parts[0] for path in inside}
+
+    def _source(self, candidate: Candidate) -> Source | None:
+        if candidate.kustomization is not None:
+            return Source(candidate.kustomization.written.file, 1)
+        return Source(self.workspace.shown(candidate.path / CHART_FILE), 1) if candidate.unit.kind == CHART else None
+
+    def _render(self, candidate: Candidate, into: Rendered, *, several: bool) -> None:
+        if candidate.kustomization is not None:
+            render_kustomization(self.workspace, candidate.kustomization, into)
+        elif candidate.unit.kind == CHART:
+            self._render_chart(candidate.path, into, several=several)
+        else:
+            self.plain.render(candidate.files, into)
+
+    def _render_chart(self, chart: Path, into: Rendered, *, several: bool) -> None:
+        """Render a chart with the values of the environment, or with its defaults if nothing else supplies any.
+
+        several: whether there are other units, from which a namespace that is named after the chart keeps it apart.
+        """
+        workspace, own = self.workspace, self.values.own(chart)
+        into.folders.add(chart)
+        if not (own or workspace.settings.values) and (supplier := self.values.supplier(chart)):
+            files = listed([*map(workspace.shown, supplier.files)])
+            where = str(supplier.place) + f" ({files})" * bool(files) if supplier.recipe else files
+            raise NotRenderedError(Reason.VALUES, f"its defaults are not drilled, because {where} gives it values")
+        source = DeclaredSource(
+            kind=CHART,
+            text=str(chart),
+            place=Source(workspace.shown(chart / CHART_FILE), 1),
+            namespace=release_name(workspace, chart) if several and not workspace.settings.namespace else "",
+            values=[os.fspath(each) for each in own],
+        )
+        try:
+            render_chart(workspace, source, into)
+        except NotRenderedError as error:
+            needs_values = error.reason is Reason.FAILED and not workspace.settings.values
+            raise NotRenderedError(Reason.VALUES, error.detail) if needs_values else error from None
+
+    def weights(self) -> Counter[Rendered]:
+        """The number of workloads of each top-level unit."""
+        failed = {unit: each.files for unit, each in self.read.items() if unit.omitted}
+        texts = {unit: map(self.workspace.text_or_nothing, files) for unit, files in failed.items()}
+        return weights_of(self.tree, {unit: len(_WORKLOAD.findall("\n".join(each))) for unit, each in texts.items()})
+
+    def _result(self) -> Deployed:
+        tree, environments, weights = self.tree, self.tree.environments, self.weights()
+        units = [each for each in tree.parents if each.resources or each.omitted or each.errors]
+        paths = [each.unit.path for each in units if each.unit.path is not None]
+        has_choice = any(environments.name_of(each) or environments.chosen_in(each) for each in paths)
+        # A folder that is one kustomization, or has only manifests, leaves nothing to guess.
+        is_plain = all(e.unit.path == self.workspace.folder and e.unit.kind in (FILES, KUSTOMIZATION) for e in units)
+        return deployed_of(
+            tree,
+            (*self.warnings, *self.plain.warnings()),
+            environment=environments.chosen if has_choice else "",
+            environments=environments.names if has_choice or not environments.chosen else (),
+            has_requested_environment=environments.has_requested_environment
+            or any(map(self._is_wanted, self.candidates.found)),
+            guessed_in=None if units and is_plain and not tree.skipped else self.workspace.given_path,
+            essential=essential_units(tree, weights) if self.workspace.settings.programs else (),
+            doubtful=doubtful_units(tree, weights),
+            is_repository=self.workspace.folder == self.workspace.root,
+        )

@@ -1,0 +1,44 @@
+"""The sources of manifests that a check file declares. A guess proposes the same records."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.manifests.resources import Resource
+
+
+@frozen(kw_only=True, eq=False)
+class DeclaredSource:
+    """An entry under `sources`. Its paths are relative to the folder of the check file."""
+
+    kind: str
+    """`path`, `kustomization`, `chart` or `command`."""
+    text: str
+    """The path, the name of a remote chart, or the command."""
+    place: Source
+    namespace: str = ""
+    release: str = ""
+    repository: str = ""
+    version: str = ""
+    values: Sequence[str] = ()
+    """The values files, in rising precedence."""
+    inline_values: Resource | None = None
+    """The values of a mapping under `set`."""
+    assignments: Sequence[str] = ()
+    """The arguments for `--set`."""
+
+
+@frozen(kw_only=True, eq=False)
+class Declaration:
+    """What a check file says is deployed in one environment."""
+
+    file: Path
+    sources: Sequence[DeclaredSource]
+    excluded: Sequence[str] = ()
+    """The patterns for files and objects that are not deployed."""
+    environment: str = ""
+    environments: Sequence[str] = ()
+    """The names of all environments in the file."""
