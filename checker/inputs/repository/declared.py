@@ -145,9 +145,12 @@ class _Reader:
 
     def _files_below(self, top: Path, source: DeclaredSource) -> Iterator[Path]:
         """The manifests in a folder and its subfolders, except those of charts and kustomizations."""
-        found = files_in(Path(self.workspace.shown(top)))
+        found = files_in(Path(self.workspace.shown(top)), follows=self.workspace.border.holds)
         if found.unreadable:
             raise found.unreadable[0]
+        for link in (each.parent.resolve() / each.name for each in found.links):
+            if not self.tree.excludes(link):
+                self.workspace.inside(link)  # raises the error that says where it leads
         for file in (each.parent.resolve() / each.name for each in found.files):
             owners = [each for each in file.parents if top in each.parents and _kind_of(each) != FILES]
             if self.tree.excludes(file) or is_check_file(file):
@@ -187,6 +190,7 @@ class _Reader:
 
     def _matching(self, source: DeclaredSource) -> list[Path]:
         """The files and folders that a path names. `*` stands for any part of one name."""
+        self._require("**" not in source.text, source, "has **; write the folder, which includes its subfolders")
         found = [self.workspace.folder]
         for part in Path(source.text).parts if "*" in source.text else ():
             inside = (self._inside(source, each) for each in found)

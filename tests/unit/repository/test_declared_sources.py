@@ -126,6 +126,7 @@ def test_a_command_that_fails(drill, monkeypatch, command, says):
     [
         "sources: [../outside]",
         "sources: [link]",
+        "sources: [.]",
         "sources: ['../*/a.yaml']",
         "sources: ['l*/a.yaml']",
         "sources: [.git/config]",
