@@ -14,6 +14,7 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError, UserCodeError
+from clusterproof.models.kubernetes.api.rest.values import Body
 from clusterproof.models.operators.api_server import (
     ApiServer,
     CrdError,
@@ -25,7 +26,6 @@ from clusterproof.models.operators.api_server import (
     Response,
 )
 from clusterproof.models.operators.api_server.etcd import SYSTEM_NAMESPACES
-from clusterproof.models.operators.api_server.values import Body
 from clusterproof.models.operators.model import UserCommand
 from clusterproof.models.operators.running.loading import Program
 from clusterproof.models.operators.running.memory import Memory

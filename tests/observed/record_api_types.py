@@ -1,4 +1,4 @@
-"""Writes models/operators/api_server/built_in.json: the resources and types of a real API server.
+"""Writes models/kubernetes/api/rest/built_in.json: the resources and types of a real API server.
 
     PYTHONPATH=tests python tests/observed/record_api_types.py FOLDER
 
@@ -17,7 +17,7 @@ from pathlib import Path
 
 from observed.control_plane import ControlPlane
 
-OUTPUT = Path(__file__).parents[2] / "models/operators/api_server/built_in.json"
+OUTPUT = Path(__file__).parents[2] / "models/kubernetes/api/rest/built_in.json"
 WITHOUT_TYPES = ("admission", "apiextensions", "apiregistration", "auth", "certificates", "flowcontrol", "resource")
 """The groups whose objects are not modelled. Discovery still lists them."""
 

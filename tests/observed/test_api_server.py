@@ -19,6 +19,8 @@ from support.operators.api_requests import (
     sequences,
 )
 
+from clusterproof.models.kubernetes.api.rest.errors import StatusError
+from clusterproof.models.kubernetes.api.rest.selection import selection_of
 from clusterproof.models.operators.api_server import NotModelledError, Request
 
 pytestmark = pytest.mark.slow
@@ -87,3 +89,39 @@ def test_discovery_agrees(real: ControlPlane, path: str) -> None:
         return resources, body.get("versions"), body.get("preferredVersion")
 
     assert (found.code, listed(found.body())) == (expected.code, listed(expected.body()))
+
+
+def test_selectors_agree(real: ControlPlane) -> None:
+    """Selectors select and fail as on a real server, also on fields that are missing or have another name."""
+    namespace = next(NAMESPACES)
+    pod = {"containers": [{"name": "a", "image": "a"}]}
+    template = {"metadata": {"labels": {"app": "web"}}, "spec": pod}
+    about = {"kind": "Pod", "name": "a", "namespace": namespace}
+    objects = {
+        "Node": ({}, ["spec.unschedulable=false", "spec.unschedulable=", "status.phase=a"]),
+        "Job": ({"spec": {"template": {"spec": pod | {"restartPolicy": "Never"}}}}, ["status.successful=0"]),
+        "ReplicaSet": (
+            {"spec": {"selector": {"matchLabels": {"app": "web"}}, "template": template}},
+            ["status.replicas=0"],
+        ),
+        "Event": ({"involvedObject": about, "reportingComponent": "a"}, ["source=a", "source=", "count=1"]),
+        "ConfigMap": ({}, []),
+    }
+    real.send(Request.of("POST", "/api/v1/namespaces", {"metadata": {"name": namespace}}))
+    for name, (body, fields) in objects.items():
+        kind = SERVER.kind(name)
+        stored = real.send(
+            Request.of("POST", kind.path(namespace), {**body, "metadata": template["metadata"] | {"name": namespace}})
+        )
+        for labels, field in [("", each) for each in fields] or [
+            (each, "") for each in ("app=web,", "app>x", "app in (web,)")
+        ]:
+            query = (("fieldSelector", f"metadata.name={namespace},{field}"), ("labelSelector", labels))
+            answer = real.send(Request("GET", kind.path(namespace), query))
+            try:
+                found = selection_of(kind, labels, field)(stored.body())
+            except StatusError as error:
+                found = error.code
+            expected = bool(answer.body()["items"]) if answer.code == 200 else answer.code
+            assert found == expected, (name, labels, field)
+        real.send(Request("DELETE", kind.path(namespace, namespace)))

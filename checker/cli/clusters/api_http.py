@@ -47,7 +47,7 @@ class _Handler(LocalHandler):
 
     def answer(self) -> None:
         """Read objects, watch them, or refuse to change anything."""
-        from clusterproof.models.kubernetes.kubectl.api_server.errors import ApiError, bad_request
+        from clusterproof.models.kubernetes.api.rest.errors import StatusError, bad_request
 
         try:
             body = self.body()  # always read it, because the next request follows it on the connection
@@ -58,12 +58,12 @@ class _Handler(LocalHandler):
                 self._send_json(HTTPStatus.CREATED, self._review(path, body))
         except Refused as error:
             self._send_json(HTTPStatus.BAD_REQUEST, bad_request(str(error)).status)
-        except ApiError as error:
+        except StatusError as error:
             self._send_json(error.code, error.status)
 
     def _cluster(self) -> tuple[int, str]:
-        """The step that the address names, and the path in its cluster. Raises ApiError."""
-        from clusterproof.models.kubernetes.kubectl.api_server.errors import no_such_path, unauthorized
+        """The step that the address names, and the path in its cluster. Raises StatusError."""
+        from clusterproof.models.kubernetes.api.rest.errors import no_such_path, unauthorized
 
         _, token, step, *path = [*urlsplit(self.path).path.split("/"), "", ""]
         if not self.is_ours() or not self.knows(token):
@@ -83,12 +83,12 @@ class _Handler(LocalHandler):
             self._send_json(HTTPStatus.OK, self.server.api.get(step, asked))
 
     def _review(self, path: str, body: bytes) -> Any:
-        """Answer an access review, which is the only POST that is served. Raises ApiError."""
-        from clusterproof.models.kubernetes.kubectl.api_server.errors import read_only
+        """Answer an access review, which is the only POST that is served. Raises StatusError."""
+        from clusterproof.models.kubernetes.api.rest.errors import method_not_allowed
         from clusterproof.models.kubernetes.kubectl.api_server.reviews import REVIEWS, review
 
         if (self.command, path) != ("POST", REVIEWS):
-            raise read_only()
+            raise method_not_allowed()
         return review(body, self.server.api.resources)
 
     def _send_json(self, status: HTTPStatus | int, answer: Any) -> None:

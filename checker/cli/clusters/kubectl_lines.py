@@ -54,7 +54,7 @@ def refusal(c: Any) -> str:
 def _pods_answer(c: Any, namespace: str, listed: Callable[[Any], Iterator[Any]], shown: Sequence[str]) -> Iterator[str]:
     """The pods of a namespace, with the columns that fit into a story."""
     from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-    from clusterproof.models.kubernetes.kubectl.printers.pods import POD
+    from clusterproof.models.kubernetes.kubectl.printers.kinds import POD
     from clusterproof.models.kubernetes.kubectl.printers.table import Options, lay_out
 
     instant = Instant(cluster=c)

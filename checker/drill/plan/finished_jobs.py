@@ -13,7 +13,7 @@ from clusterproof.checker.drill.model.scripts.releases import leaves_its_pods
 from clusterproof.checker.inputs.clusters.workloads import Workload, selector_of
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.jobs import Job
-from clusterproof.models.kubernetes.decisions.selectors import matches
+from clusterproof.models.kubernetes.api.selectors import matches
 
 
 def finished_jobs(manifests: objects.Manifests) -> Iterator[Job]:

@@ -15,10 +15,10 @@ from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.pods import MemoryUse
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import ClusterStatus, PodStatus
 from clusterproof.models.kubernetes.components.initialization import long_running
 from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
-from clusterproof.models.kubernetes.decisions.selectors import matches
 
 STARTING = ("", "ContainerCreating", "PodInitializing")
 """The reasons for which the containers of a sound pod wait."""

@@ -12,7 +12,7 @@ from clusterproof.checker.drill.plan.sidecars import application_containers
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects
-from clusterproof.models.kubernetes.decisions.selectors import matches
+from clusterproof.models.kubernetes.api.selectors import matches
 
 ANNOTATION = "clusterproof/may-run-twice"
 

@@ -16,8 +16,8 @@ from clusterproof.checker.inputs.clusters.dependencies.modelled import readiness
 from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.components.prober import probes_of
-from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.decisions.webhooks import (
     AdmissionRequest,
     namespace_labels,

@@ -14,7 +14,7 @@ from clusterproof.checker.inputs.clusters.dependencies.dependency import service
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import DNS_SERVICES
 from clusterproof.checker.inputs.clusters.workloads import full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api as objects
-from clusterproof.models.kubernetes.manifests.quantity import memory_bytes
+from clusterproof.models.kubernetes.api.quantity import memory_bytes
 from clusterproof.models.kubernetes.manifests.written import at, items_of
 
 DISK = "ephemeral-storage"

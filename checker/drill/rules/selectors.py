@@ -14,8 +14,8 @@ from clusterproof.checker.inputs.clusters.workloads import (
     replicas_of,
     workloads_of,
 )
+from clusterproof.models.kubernetes.api.selectors import matches, selects_a_leader
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import constraint_selector
-from clusterproof.models.kubernetes.decisions.selectors import matches, selects_a_leader
 
 
 @rule(

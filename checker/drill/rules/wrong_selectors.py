@@ -16,7 +16,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     workloads_of,
 )
 from clusterproof.models.kubernetes import api as objects
-from clusterproof.models.kubernetes.decisions.selectors import selects_a_leader
+from clusterproof.models.kubernetes.api.selectors import selects_a_leader
 from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
 from clusterproof.models.kubernetes.setup.constants.documents import name_of

@@ -16,8 +16,8 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import startup_seconds
 from clusterproof.models.kubernetes.api import Manifests, NodeSpec, PodSpec, Topology
 from clusterproof.models.kubernetes.api.pods import MemoryUse
+from clusterproof.models.kubernetes.api.quantity import resource_amount
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
-from clusterproof.models.kubernetes.manifests.quantity import resource_amount
 from clusterproof.models.kubernetes.state.names import qualified
 
 SIZES = {"node_cpu": "cpu", "node_memory": "memory"}

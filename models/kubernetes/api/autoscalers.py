@@ -6,6 +6,7 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/h
 from __future__ import annotations
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import defaults
 from clusterproof.models.kubernetes.api.metadata import ObjectMeta, Source
 
 
@@ -54,7 +55,7 @@ class HorizontalPodAutoscaler:
     target_kind: str
     target_name: str
     target_api_version: str = "apps/v1"
-    min_replicas: int = 1
+    min_replicas: int = defaults.AUTOSCALER["minReplicas"]
     max_replicas: int
     metrics: tuple[CpuMetric, ...] = ()
     """The CPU metrics."""

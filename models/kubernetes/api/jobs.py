@@ -5,6 +5,7 @@ from __future__ import annotations
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import defaults
 from clusterproof.models.kubernetes.api.metadata import LabelSelector, ObjectMeta, Source
 from clusterproof.models.kubernetes.api.pods import PodTemplate
 
@@ -43,7 +44,7 @@ class Job:
     completions: int | None = 1
     """None for a work queue."""
     indexed: bool = False
-    backoff_limit: int = 6
+    backoff_limit: int = defaults.BACKOFF_LIMIT
     backoff_limit_per_index: int | None = None
     max_failed_indexes: int | None = None
     active_deadline_seconds: int | None = None
@@ -71,6 +72,6 @@ class CronJob:
     concurrency_policy: str = "Allow"
     """Allow, Forbid or Replace."""
     starting_deadline_seconds: int | None = None
-    successful_jobs_history_limit: int = 3
-    failed_jobs_history_limit: int = 1
+    successful_jobs_history_limit: int = defaults.CRON_JOB["successfulJobsHistoryLimit"]
+    failed_jobs_history_limit: int = defaults.CRON_JOB["failedJobsHistoryLimit"]
     source: Source

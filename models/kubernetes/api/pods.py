@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from attrs import Factory, field
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import defaults
 from clusterproof.models.kubernetes.api.metadata import Labels, ObjectMeta, Source
 from clusterproof.models.kubernetes.api.needs import Need
 from clusterproof.models.kubernetes.api.other import KeyRef
@@ -31,10 +32,10 @@ class Probe:
     path: str = ""
     """The path of httpGet, or the service of grpc."""
     initial_delay_seconds: int = 0
-    period_seconds: int = 10
-    timeout_seconds: int = 1
-    success_threshold: int = 1
-    failure_threshold: int = 3
+    period_seconds: int = defaults.PROBE["periodSeconds"]
+    timeout_seconds: int = defaults.PROBE["timeoutSeconds"]
+    success_threshold: int = defaults.PROBE["successThreshold"]
+    failure_threshold: int = defaults.PROBE["failureThreshold"]
 
 
 @frozen(kw_only=True)
@@ -112,7 +113,7 @@ class PodSpec:
     containers: tuple[Container, ...] = ()
     init_containers: tuple[Container, ...] = ()
     restart_policy: str = "Always"
-    termination_grace_period_seconds: int = 30
+    termination_grace_period_seconds: int = defaults.POD["terminationGracePeriodSeconds"]
     node_name: str | None = None
     scheduling_gates: tuple[str, ...] = ()
     node_selector: Labels = Factory(dict)

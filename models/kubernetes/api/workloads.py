@@ -5,6 +5,7 @@ from __future__ import annotations
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import defaults
 from clusterproof.models.kubernetes.api.metadata import IntOrPercent, LabelSelector, ObjectMeta, Source
 from clusterproof.models.kubernetes.api.pods import PodTemplate
 from clusterproof.models.kubernetes.api.storage import (
@@ -17,20 +18,20 @@ class Deployment:
     """A Deployment."""
 
     metadata: ObjectMeta
-    replicas: int = 1
+    replicas: int = defaults.DEPLOYMENT["replicas"]
     replicas_given: bool = True
     """Whether the manifest sets `replicas`."""
     selector: LabelSelector = Factory(LabelSelector)
     template: PodTemplate = Factory(PodTemplate)
     strategy: str = "RollingUpdate"
     """RollingUpdate or Recreate."""
-    max_surge: IntOrPercent = "25%"
-    max_unavailable: IntOrPercent = "25%"
+    max_surge: IntOrPercent = defaults.DEPLOYMENT_UPDATE["maxSurge"]
+    max_unavailable: IntOrPercent = defaults.DEPLOYMENT_UPDATE["maxUnavailable"]
     min_ready_seconds: int = 0
-    progress_deadline_seconds: int = 600
+    progress_deadline_seconds: int = defaults.DEPLOYMENT["progressDeadlineSeconds"]
     progress_deadline_given: bool = False
     """Whether the manifest sets `progressDeadlineSeconds`."""
-    revision_history_limit: int = 10
+    revision_history_limit: int = defaults.DEPLOYMENT["revisionHistoryLimit"]
     paused: bool = False
     source: Source
 
@@ -45,7 +46,7 @@ class ReplicaSet:
     """A ReplicaSet with its own manifest, not one of a Deployment."""
 
     metadata: ObjectMeta
-    replicas: int = 1
+    replicas: int = defaults.REPLICA_SET["replicas"]
     replicas_given: bool = True
     """Whether the manifest sets `replicas`."""
     selector: LabelSelector = Factory(LabelSelector)
@@ -59,7 +60,7 @@ class StatefulSet:
     """A StatefulSet."""
 
     metadata: ObjectMeta
-    replicas: int = 1
+    replicas: int = defaults.STATEFUL_SET["replicas"]
     replicas_given: bool = True
     """Whether the manifest sets `replicas`."""
     selector: LabelSelector = Factory(LabelSelector)
@@ -79,7 +80,7 @@ class StatefulSet:
     volume_claims_retained: tuple[str, str] = ("Retain", "Retain")
     """The retention policies whenDeleted and whenScaled: each Retain or Delete."""
     min_ready_seconds: int = 0
-    revision_history_limit: int = 10
+    revision_history_limit: int = defaults.STATEFUL_SET["revisionHistoryLimit"]
     source: Source
 
 
@@ -92,8 +93,8 @@ class DaemonSet:
     template: PodTemplate = Factory(PodTemplate)
     strategy: str = "RollingUpdate"
     """RollingUpdate or OnDelete."""
-    max_surge: IntOrPercent = 0
-    max_unavailable: IntOrPercent = 1
+    max_surge: IntOrPercent = defaults.DAEMON_SET_UPDATE["maxSurge"]
+    max_unavailable: IntOrPercent = defaults.DAEMON_SET_UPDATE["maxUnavailable"]
     min_ready_seconds: int = 0
-    revision_history_limit: int = 10
+    revision_history_limit: int = defaults.DAEMON_SET["revisionHistoryLimit"]
     source: Source

@@ -7,11 +7,11 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.quantity import cpu_millicores
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.limits import MAX_REPLICAS
-from clusterproof.models.kubernetes.manifests.quantity import cpu_millicores
 
 MAX_MILLICORES = 1_000_000
 """The limit for the CPU demand of a workload."""

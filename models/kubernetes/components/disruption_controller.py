@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from clusterproof import Component, Timer, require, require_change, weak
 from clusterproof.equal_names import ignores_names
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.components import apiserver, ownership
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.decisions import disruption as decisions
 from clusterproof.models.kubernetes.decisions.disruption import BudgetStatus, CoveredPod
-from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import (
     BudgetId,

@@ -6,7 +6,7 @@ existence of a ReplicaSet. Source: https://kubernetes.io/docs/concepts/architect
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.decisions.selectors import matches
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId, ReplicaSetId
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from clusterproof import choose, require
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.components.scheduler import (
     node_infos,
@@ -22,7 +23,6 @@ from clusterproof.models.kubernetes.decisions import preemption as decisions
 from clusterproof.models.kubernetes.decisions import scheduler as scheduling
 from clusterproof.models.kubernetes.decisions.preemption import Budget, Candidate
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import BudgetId, PodId, PreemptingPodId
 

@@ -10,7 +10,9 @@ from pathlib import Path
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import CustomResource, Source
-from clusterproof.models.kubernetes.custom.json_schema import EMPTY, Schema, read_object_value, read_schema
+from clusterproof.models.kubernetes.api.rest.custom_validation import unchecked_fields
+from clusterproof.models.kubernetes.api.rest.schemas import Schema
+from clusterproof.models.kubernetes.custom.schema_values import read_schema, read_value
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
@@ -52,7 +54,7 @@ class CustomResourceDefinition:
         if metadata.finalizers:
             advice = "check this operator with clusterproof.operators.operator_system, which models them"
             top.required_fields("metadata", "").fail("finalizers", f"are not modelled for a CustomController; {advice}")
-        spec = read_object_value(top.fields_or_empty("spec"), self.spec)
+        spec = read_value(top, "spec", self.spec)
         top.close(("status",))
         return CustomResource(kind=self.kind, metadata=metadata, spec=spec, source=top.source)
 
@@ -103,8 +105,8 @@ def _read_definition(top: Fields) -> CustomResourceDefinition:
         kind=own_kind,
         plural=plural,
         namespaced=scope == "Namespaced",
-        spec=schema.properties.get("spec", Schema(type="object", keeps_unknown=schema.keeps_unknown)),
-        status=schema.properties.get("status", EMPTY),
+        spec=schema.fields.get("spec") or Schema({"type": "object", "preserve-unknown-fields": schema.keeps_unknown}),
+        status=schema.fields.get("status") or Schema({"type": "object"}),
         source=top.source,
         not_modelled=_summarised(list(top.document.notes())),
     )
@@ -130,6 +132,8 @@ def _read_stored_version(spec: Fields) -> tuple[str, Schema]:
             version.fail("storage", "exactly one version is stored; write storage: false here")
         schema = version.required_fields("schema", "write the schema")
         stored = name, read_schema(schema.required_fields("openAPIV3Schema", "write the schema"))
+        for path in unchecked_fields(stored[1]):
+            schema.note("openAPIV3Schema", f"has a rule or format for {path} that is not modelled")
         schema.close()
         version.ignore("subresources", "additionalPrinterColumns", "deprecated", "deprecationWarning")
         version.close(("selectableFields",))

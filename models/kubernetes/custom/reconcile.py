@@ -14,8 +14,10 @@ from attrs import field
 
 from clusterproof import SpecError, Timer
 from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.api.rest.custom_validation import schema_causes
+from clusterproof.models.kubernetes.api.rest.schemas import Schema
 from clusterproof.models.kubernetes.components import apiserver, kubectl_apply
-from clusterproof.models.kubernetes.custom.json_schema import Schema
+from clusterproof.models.kubernetes.custom.schema_values import scalars_of
 from clusterproof.models.kubernetes.manifests.fields import did_you_mean
 from clusterproof.models.kubernetes.state import Cluster, CustomObject, Pod, Value, WorkItem
 from clusterproof.models.kubernetes.state.names import CustomObjectId, FieldPath, NodeId, PodId
@@ -168,10 +170,10 @@ class Reconcile:
 
         Raises SpecError for an unknown field or an invalid value.
         """
-        leaves = dict(self._schema.leaves())
+        leaves = dict(scalars_of(self._schema))
         given = {self.status.known(_path(name, leaves)): value for name, value in fields.items()}
         for path, value in given.items():
-            if not leaves[path].accepts(value):
+            if any(schema_causes(value, None, leaves[path])):
                 raise SpecError(f"{self._id} .status.{path} = {value!r}: the schema of its kind refuses that value")
         if any(self.status[path] != value for path, value in given.items()):
             self._begin_write("updates the status")

@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.custom import process
 from clusterproof.models.kubernetes.custom.controller import CustomController
 from clusterproof.models.kubernetes.custom.narration import NARRATION
+from clusterproof.models.kubernetes.custom.schema_values import first_value, scalars_of
 from clusterproof.models.kubernetes.manifests import load_manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.limits import pool_size, refuse_many_pods
@@ -188,7 +189,7 @@ def _object_scope(
         watches=tuple(controller.watches),
         folders=folders,
         pods_wanted=wanted,
-        first_status={FieldPath(path): leaf.zero() for path, leaf in controller.crd.status.leaves()},
+        first_status={FieldPath(path): first_value(leaf) for path, leaf in scalars_of(controller.crd.status)},
         first_memory={FieldPath(name): value for name, value in controller.memory.items()},
         converged=controller.is_converged,
     )

@@ -17,7 +17,7 @@ from attrs import Factory
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import ContainerPort, Labels, LabelSelector, Requirement
 from clusterproof.models.kubernetes.api.network_policies import NetworkPolicy, PolicyPeer, PolicyPort, PolicyRule
-from clusterproof.models.kubernetes.decisions.selectors import requirement_matches
+from clusterproof.models.kubernetes.api.selectors import requirement_matches
 from clusterproof.models.kubernetes.decisions.service_ports import Port
 from clusterproof.models.kubernetes.decisions.webhooks import NAME_LABEL
 

@@ -12,6 +12,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 
 from clusterproof.models.kubernetes.api import NodeSpec, PodSpec, Taint
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.decisions.last_call import cache_last_call
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import (
     AFFINITY,
@@ -43,7 +44,6 @@ from clusterproof.models.kubernetes.decisions.scheduling.scheduling_gates import
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import Filter, NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import UNTOLERATED, taint_toleration
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import VOLUME_REASONS, volume_binding
-from clusterproof.models.kubernetes.decisions.selectors import matches
 
 __all__ = [
     "FILTERS",

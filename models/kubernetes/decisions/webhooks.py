@@ -8,7 +8,7 @@ from __future__ import annotations
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Labels
 from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule
-from clusterproof.models.kubernetes.decisions.selectors import matches
+from clusterproof.models.kubernetes.api.selectors import matches
 
 NAME_LABEL = "kubernetes.io/metadata.name"
 """A label that every namespace has. Source: plugin/pkg/admission/namespace, KEP-2161"""

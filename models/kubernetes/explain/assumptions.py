@@ -12,8 +12,8 @@ from clusterproof.models.kubernetes.api import Manifests, ObjectMeta, PodDisrupt
 from clusterproof.models.kubernetes.api.admission import Namespace, ResourceQuota
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.api.jobs import CronJob
+from clusterproof.models.kubernetes.api.selectors import selects_a_leader
 from clusterproof.models.kubernetes.components.initialization import is_sidecar
-from clusterproof.models.kubernetes.decisions.selectors import selects_a_leader
 from clusterproof.models.kubernetes.explain.admission_assumptions import admission_assumptions
 from clusterproof.models.kubernetes.explain.autoscaler_assumptions import autoscaler_assumptions
 from clusterproof.models.kubernetes.explain.probe_assumptions import probe_assumptions

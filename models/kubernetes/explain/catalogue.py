@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from clusterproof.models.kubernetes.api import LabelSelector, Requirement
-from clusterproof.models.kubernetes.decisions.selectors import matches
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
 
 Yaml = Mapping[str, Any]

@@ -19,11 +19,7 @@ from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_objects.nodes import nodes
 from clusterproof.models.kubernetes.kubectl.api_objects.pods import pods
 from clusterproof.models.kubernetes.kubectl.api_objects.stateful_sets import stateful_sets
-from clusterproof.models.kubernetes.kubectl.printers.daemon_sets import DAEMON_SET
-from clusterproof.models.kubernetes.kubectl.printers.deployments import DEPLOYMENT
-from clusterproof.models.kubernetes.kubectl.printers.nodes import NODE
-from clusterproof.models.kubernetes.kubectl.printers.pods import POD
-from clusterproof.models.kubernetes.kubectl.printers.stateful_sets import STATEFUL_SET
+from clusterproof.models.kubernetes.kubectl.printers.kinds import DAEMON_SET, DEPLOYMENT, NODE, POD, STATEFUL_SET
 from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Machine, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, pod_name

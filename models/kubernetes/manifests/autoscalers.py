@@ -6,7 +6,7 @@ pkg/apis/autoscaling/v2/defaults.go and pkg/apis/autoscaling/validation/validati
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.api import ObjectMeta
+from clusterproof.models.kubernetes.api import ObjectMeta, defaults
 from clusterproof.models.kubernetes.api.autoscalers import (
     CpuMetric,
     HorizontalPodAutoscaler,
@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.api.autoscalers import (
     ScalingPolicy,
     ScalingRules,
 )
+from clusterproof.models.kubernetes.api.quantity import cpu_millicores
 from clusterproof.models.kubernetes.decisions.autoscaler_behavior import (
     DEFAULT_SCALE_DOWN,
     DEFAULT_SCALE_UP,
@@ -22,9 +23,7 @@ from clusterproof.models.kubernetes.decisions.autoscaler_behavior import (
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
-from clusterproof.models.kubernetes.manifests.quantity import cpu_millicores
 
-DEFAULT_UTILIZATION = 80
 """The target CPU utilization in percent of an autoscaler without metrics."""
 
 MAX_POLICY_SECONDS = 1800
@@ -51,7 +50,7 @@ def read_autoscaler_v1(top: Fields) -> HorizontalPodAutoscaler:
     """An autoscaler of autoscaling/v1, which supports only the CPU and no behavior."""
     metadata = read_metadata(top)
     spec = top.required_fields("spec", "write the spec with scaleTargetRef and maxReplicas")
-    percentage = spec.integer("targetCPUUtilizationPercentage", DEFAULT_UTILIZATION, minimum=1)
+    percentage = spec.integer("targetCPUUtilizationPercentage", defaults.CPU_UTILIZATION, minimum=1)
     return _autoscaler(top, spec, metadata, (CpuMetric(average_utilization=percentage),), (), None)
 
 
@@ -65,7 +64,7 @@ def _autoscaler(
 ) -> HorizontalPodAutoscaler:
     """Source: validateHorizontalPodAutoscalerSpec"""
     target = spec.required_fields("scaleTargetRef", "write kind and name of what is scaled")
-    min_replicas = spec.integer("minReplicas", 1, minimum=1)
+    min_replicas = spec.integer("minReplicas", defaults.AUTOSCALER["minReplicas"], minimum=1)
     max_replicas = spec.required_integer("maxReplicas", minimum=1)
     if max_replicas < min_replicas:
         spec.fail(
@@ -109,7 +108,7 @@ def _read_metrics(spec: Fields) -> tuple[tuple[CpuMetric, ...], tuple[str, ...]]
             others.append(name if kind == "Resource" else kind)
         metric.close(METRIC_FIELDS.values())
     if not found and not others:
-        found.append(CpuMetric(average_utilization=DEFAULT_UTILIZATION))
+        found.append(CpuMetric(average_utilization=defaults.CPU_UTILIZATION))
     return tuple(found), tuple(others)
 
 

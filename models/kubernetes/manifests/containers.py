@@ -10,12 +10,12 @@ import re
 from collections.abc import Callable
 
 from clusterproof.models.kubernetes.api import ConfigMapKeyRef, Container, ContainerPort
+from clusterproof.models.kubernetes.api.quantity import HUGE_PAGES, is_extended, resource_amount
 from clusterproof.models.kubernetes.manifests.endless_commands import is_server, waits_for_ever
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
 from clusterproof.models.kubernetes.manifests.names import DATA_KEY, DNS_LABEL, DNS_SUBDOMAIN, LABEL_KEY, PORT_NAME
 from clusterproof.models.kubernetes.manifests.probes import has_pre_stop, read_pre_stop_sleep, read_probe
-from clusterproof.models.kubernetes.manifests.quantity import HUGE_PAGES, is_extended, resource_amount
 from clusterproof.models.kubernetes.manifests.rules import one_of, refuse_repeats, unless_disabled
 
 Amount = Callable[[str, str], int]

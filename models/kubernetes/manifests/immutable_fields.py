@@ -12,8 +12,8 @@ from fractions import Fraction
 from attrs import field
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.quantity import parse_quantity
 from clusterproof.models.kubernetes.api.versions import Difference, has
-from clusterproof.models.kubernetes.manifests.quantity import parse_quantity
 from clusterproof.models.kubernetes.manifests.storage import VOLUME_SOURCES
 from clusterproof.models.kubernetes.manifests.written import WrittenObject, is_part_of
 

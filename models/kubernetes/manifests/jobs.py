@@ -7,11 +7,11 @@ and pkg/apis/batch/validation/validation.go (ValidateJobSpec, ValidateCronJobSpe
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.api import LabelSelector, ObjectMeta, PodTemplate, Source
+from clusterproof.models.kubernetes.api import LabelSelector, ObjectMeta, PodTemplate, Source, defaults
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job, PodFailurePolicyRule, SuccessPolicyRule
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.decisions.cron_schedule import parse_schedule
 from clusterproof.models.kubernetes.decisions.job_indexes import parse_indexes_from_string
-from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import INT32_MAX, Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata, read_template_metadata
@@ -52,7 +52,9 @@ def _read_job_spec(spec: Fields, metadata: ObjectMeta, source: Source) -> Job:
         parallelism=parallelism,
         completions=completions,
         indexed=indexed,
-        backoff_limit=spec.integer("backoffLimit", 6 if per_index is None else INT32_MAX, minimum=0),
+        backoff_limit=spec.integer(
+            "backoffLimit", defaults.BACKOFF_LIMIT if per_index is None else INT32_MAX, minimum=0
+        ),
         backoff_limit_per_index=per_index,
         max_failed_indexes=max_failed,
         active_deadline_seconds=spec.seconds("activeDeadlineSeconds", None, minimum=0),
@@ -222,8 +224,12 @@ def read_cron_job(top: Fields) -> CronJob:
         suspend=spec.boolean("suspend", default=False),
         concurrency_policy=spec.choice("concurrencyPolicy", CONCURRENCY_POLICIES, "Allow"),
         starting_deadline_seconds=spec.seconds("startingDeadlineSeconds", None, minimum=0),
-        successful_jobs_history_limit=spec.integer("successfulJobsHistoryLimit", 3, minimum=0),
-        failed_jobs_history_limit=spec.integer("failedJobsHistoryLimit", 1, minimum=0),
+        successful_jobs_history_limit=spec.integer(
+            "successfulJobsHistoryLimit", defaults.CRON_JOB["successfulJobsHistoryLimit"], minimum=0
+        ),
+        failed_jobs_history_limit=spec.integer(
+            "failedJobsHistoryLimit", defaults.CRON_JOB["failedJobsHistoryLimit"], minimum=0
+        ),
         source=top.source,
     )
     if cron_job.time_zone not in ("", "UTC", "Etc/UTC"):

@@ -7,10 +7,10 @@ pkg/apis/core/v1/defaults.go (SetDefaults_LimitRangeItem), pkg/apis/core/validat
 from __future__ import annotations
 
 from clusterproof.models.kubernetes.api.admission import LimitRange, LimitRangeItem
+from clusterproof.models.kubernetes.api.quantity import rounded_amount
 from clusterproof.models.kubernetes.manifests.containers import read_container_amounts, read_resource_amounts
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
-from clusterproof.models.kubernetes.manifests.quantity import rounded_amount
 from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
 
 TYPES = ("Container", "Pod", "PersistentVolumeClaim")

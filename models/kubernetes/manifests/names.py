@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.name_patterns import KEY, LABEL, SUBDOMAIN, VALUE
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 
@@ -42,23 +43,19 @@ class Syntax:
         return name and self.check(fields, field, name)
 
 
-_LABEL = r"[a-z0-9]([-a-z0-9]*[a-z0-9])?"
-_SUBDOMAIN = rf"{_LABEL}(\.{_LABEL})*"
-_QUALIFIED = r"[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?"
-
-DNS_LABEL = Syntax(_LABEL, 63, "a valid name; write at most 63 lower-case letters, digits and dashes")
-DNS_SUBDOMAIN = Syntax(_SUBDOMAIN, 253, "a valid name; write lower-case letters, digits and dashes")
+DNS_LABEL = Syntax(LABEL, 63, "a valid name; write at most 63 lower-case letters, digits and dashes")
+DNS_SUBDOMAIN = Syntax(SUBDOMAIN, 253, "a valid name; write lower-case letters, digits and dashes")
 SERVICE_NAME = Syntax(
-    rf"(?=[a-z]){_LABEL}", 63, "a valid name; write at most 63 lower-case letters, digits and dashes, a letter first"
+    rf"(?=[a-z]){LABEL}", 63, "a valid name; write at most 63 lower-case letters, digits and dashes, a letter first"
 )
 PATH_SEGMENT = Syntax(r"(?!\.\.?$)[^/%]+", 1000, "a valid name; write one without / and %")
-PORT_NAME = Syntax(rf"(?=.*[a-z])(?!.*--){_LABEL}", 15, "a port name; write at most 15 lower-case letters and digits")
+PORT_NAME = Syntax(rf"(?=.*[a-z])(?!.*--){LABEL}", 15, "a port name; write at most 15 lower-case letters and digits")
 LABEL_KEY = Syntax(
-    rf"((?=[^/]{{1,253}}/){_SUBDOMAIN}/)?{_QUALIFIED}",
+    KEY,
     317,
     "a label key; write letters, digits, - _ . (app.kubernetes.io/name)",
 )
-LABEL_VALUE = Syntax(f"({_QUALIFIED})?", 63, "a label value; write at most 63 letters, digits, - _ .")
+LABEL_VALUE = Syntax(VALUE, 63, "a label value; write at most 63 letters, digits, - _ .")
 DATA_KEY = Syntax(r"(?!\.$|\.\.)[-._a-zA-Z0-9]+", 253, "a key; write letters, digits, - _ .")
 
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from attrs import evolve
 
-from clusterproof.models.kubernetes.api import Container, Pod, PodSpec, PodTemplate
+from clusterproof.models.kubernetes.api import Container, Pod, PodSpec, PodTemplate, defaults
 from clusterproof.models.kubernetes.decisions.pod_security import evaluate_annotations, evaluate_pod
 from clusterproof.models.kubernetes.manifests.containers import read_container, read_container_amounts, read_resources
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -144,7 +144,7 @@ def _plain_spec(spec: Fields) -> Mapping[str, Any]:
 
 def _read_grace(spec: Fields) -> int:
     """A negative grace period is one second. Source: pkg/apis/core/v1/conversion.go (Convert_v1_Pod_To_core_Pod)"""
-    seconds = spec.seconds("terminationGracePeriodSeconds", 30)
+    seconds = spec.seconds("terminationGracePeriodSeconds", defaults.POD["terminationGracePeriodSeconds"])
     return 1 if seconds < 0 else seconds
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 
-from clusterproof.models.kubernetes.api import Probe
+from clusterproof.models.kubernetes.api import Probe, defaults
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.names import PORT_NAME
@@ -30,10 +30,10 @@ def read_probe(container: Fields, name: str) -> Probe | None:
         port=port,
         path=path,
         initial_delay_seconds=fields.integer("initialDelaySeconds", 0, minimum=0),
-        period_seconds=fields.integer("periodSeconds", 0, minimum=0) or 10,
-        timeout_seconds=fields.integer("timeoutSeconds", 0, minimum=0) or 1,
-        success_threshold=fields.integer("successThreshold", 0, minimum=0) or 1,
-        failure_threshold=fields.integer("failureThreshold", 0, minimum=0) or 3,
+        period_seconds=fields.integer("periodSeconds", 0, minimum=0) or defaults.PROBE["periodSeconds"],
+        timeout_seconds=fields.integer("timeoutSeconds", 0, minimum=0) or defaults.PROBE["timeoutSeconds"],
+        success_threshold=fields.integer("successThreshold", 0, minimum=0) or defaults.PROBE["successThreshold"],
+        failure_threshold=fields.integer("failureThreshold", 0, minimum=0) or defaults.PROBE["failureThreshold"],
     )
     if name != "readinessProbe" and probe.success_threshold != 1:
         fields.fail("successThreshold", f"must be 1 in a {name}; write 1 or remove it")

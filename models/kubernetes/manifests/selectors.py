@@ -7,7 +7,7 @@ staging/src/k8s.io/apimachinery/pkg/apis/meta/v1/validation/validation.go
 from __future__ import annotations
 
 from clusterproof.models.kubernetes.api import Labels, LabelSelector, Requirement
-from clusterproof.models.kubernetes.decisions.selectors import matches
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
 from clusterproof.models.kubernetes.manifests.names import LABEL_KEY, LABEL_VALUE, Syntax, read_labels
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from clusterproof.models.kubernetes.api import DaemonSet, IntOrPercent, StatefulSet
+from clusterproof.models.kubernetes.api import DaemonSet, IntOrPercent, StatefulSet, defaults
 from clusterproof.models.kubernetes.manifests.fields import INT32_MAX, Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.names import DNS_LABEL
@@ -33,7 +33,7 @@ def read_stateful_set(top: Fields) -> StatefulSet:
     strategy, partition, max_unavailable = _read_stateful_strategy(spec)
     stateful_set = StatefulSet(
         metadata=metadata,
-        replicas=spec.integer("replicas", 1, minimum=0),
+        replicas=spec.integer("replicas", defaults.STATEFUL_SET["replicas"], minimum=0),
         replicas_given=spec.has("replicas"),
         selector=read_workload_selector(spec, template.labels),
         template=template,
@@ -77,7 +77,7 @@ def _read_max_unavailable(rolling: Fields) -> IntOrPercent | None:
 
 def _read_history_limit(spec: Fields) -> int:
     """A negative limit keeps all revisions. Source: stateful_set_control.go (truncateHistory)"""
-    limit = spec.integer("revisionHistoryLimit", 10)
+    limit = spec.integer("revisionHistoryLimit", defaults.STATEFUL_SET["revisionHistoryLimit"])
     return INT32_MAX if limit < 0 else limit
 
 
@@ -103,8 +103,8 @@ def _read_start(spec: Fields) -> int:
 
 class _DaemonStrategy(NamedTuple):
     kind: str = "RollingUpdate"
-    max_surge: IntOrPercent = 0
-    max_unavailable: IntOrPercent = 1
+    max_surge: IntOrPercent = defaults.DAEMON_SET_UPDATE["maxSurge"]
+    max_unavailable: IntOrPercent = defaults.DAEMON_SET_UPDATE["maxUnavailable"]
 
 
 def read_daemon_set(top: Fields) -> DaemonSet:
@@ -121,7 +121,9 @@ def read_daemon_set(top: Fields) -> DaemonSet:
         max_surge=strategy.max_surge,
         max_unavailable=strategy.max_unavailable,
         min_ready_seconds=spec.integer("minReadySeconds", 0, minimum=0),
-        revision_history_limit=spec.integer("revisionHistoryLimit", 10, minimum=0),
+        revision_history_limit=spec.integer(
+            "revisionHistoryLimit", defaults.DAEMON_SET["revisionHistoryLimit"], minimum=0
+        ),
         source=top.source,
     )
     spec.close()
@@ -143,8 +145,8 @@ def _read_daemon_strategy(spec: Fields) -> _DaemonStrategy:
         read_count_or_percent(rolling, "maxSurge"),
         read_count_or_percent(rolling, "maxUnavailable"),
     )
-    surge = 0 if given_surge is None else given_surge
-    unavailable = 1 if given_unavailable is None else given_unavailable
+    surge = _DaemonStrategy().max_surge if given_surge is None else given_surge
+    unavailable = _DaemonStrategy().max_unavailable if given_unavailable is None else given_unavailable
     surges, spares = surge not in (0, "0%"), unavailable not in (0, "0%")
     if surges and spares:
         rolling.fail("maxSurge", f"may not be set while maxUnavailable is {unavailable}; write maxUnavailable: 0")

@@ -7,13 +7,13 @@ pkg/apis/storage/validation/validation.go (ValidateStorageClass)
 from __future__ import annotations
 
 from clusterproof.models.kubernetes.api import NodeSelectorTerm, ObjectMeta, Requirement
+from clusterproof.models.kubernetes.api.quantity import rounded_amount
 from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.names import DNS_SUBDOMAIN, LABEL_KEY
-from clusterproof.models.kubernetes.manifests.quantity import rounded_amount
 from clusterproof.models.kubernetes.manifests.rules import one_of
 from clusterproof.models.kubernetes.manifests.scheduling import read_node_selector_term
 from clusterproof.models.kubernetes.manifests.selectors import read_label_selector

@@ -8,7 +8,15 @@ from __future__ import annotations
 
 from typing import TypeVar
 
-from clusterproof.models.kubernetes.api import Deployment, IntOrPercent, ObjectMeta, ReplicaSet, Rollout, Source
+from clusterproof.models.kubernetes.api import (
+    Deployment,
+    IntOrPercent,
+    ObjectMeta,
+    ReplicaSet,
+    Rollout,
+    Source,
+    defaults,
+)
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.pods import read_pod_template
@@ -17,7 +25,7 @@ from clusterproof.models.kubernetes.manifests.selectors import read_workload_sel
 
 ReplicatedWorkload = TypeVar("ReplicatedWorkload", ReplicaSet, Rollout)
 
-DEFAULT_SHARE = "25%"
+DEFAULT_SHARE: str = defaults.DEPLOYMENT_UPDATE["maxSurge"]
 SPEC_HINT = "write the spec with selector and template (render patches first)"
 
 
@@ -29,7 +37,7 @@ def read_deployment(top: Fields) -> Deployment:
     strategy, max_surge, max_unavailable = _read_strategy(spec)
     deployment = Deployment(
         metadata=metadata,
-        replicas=spec.integer("replicas", 1, minimum=0),
+        replicas=spec.integer("replicas", defaults.DEPLOYMENT["replicas"], minimum=0),
         replicas_given=spec.has("replicas"),
         selector=read_workload_selector(spec, template.labels),
         template=template,
@@ -37,9 +45,13 @@ def read_deployment(top: Fields) -> Deployment:
         max_surge=max_surge,
         max_unavailable=max_unavailable,
         min_ready_seconds=spec.integer("minReadySeconds", 0, minimum=0),
-        progress_deadline_seconds=spec.integer("progressDeadlineSeconds", 600, minimum=0),
+        progress_deadline_seconds=spec.integer(
+            "progressDeadlineSeconds", defaults.DEPLOYMENT["progressDeadlineSeconds"], minimum=0
+        ),
         progress_deadline_given=spec.has("progressDeadlineSeconds"),
-        revision_history_limit=spec.integer("revisionHistoryLimit", 10, minimum=0),
+        revision_history_limit=spec.integer(
+            "revisionHistoryLimit", defaults.DEPLOYMENT["revisionHistoryLimit"], minimum=0
+        ),
         paused=spec.boolean("paused", default=False),
         source=top.source,
     )
@@ -96,7 +108,7 @@ def read_replicated_workload(
     template = read_pod_template(spec)
     return kind(
         metadata=metadata,
-        replicas=spec.integer("replicas", 1, minimum=0),
+        replicas=spec.integer("replicas", defaults.REPLICA_SET["replicas"], minimum=0),
         replicas_given=spec.has("replicas"),
         selector=read_workload_selector(spec, template.labels),
         template=template,

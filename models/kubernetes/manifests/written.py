@@ -11,7 +11,7 @@ from attrs import Factory
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import ObjectMeta, Source
-from clusterproof.models.kubernetes.manifests.quantity import parse_quantity
+from clusterproof.models.kubernetes.api.quantity import parse_quantity
 from clusterproof.models.kubernetes.manifests.setters import FieldPath, Setters, setter_of
 from clusterproof.models.kubernetes.manifests.yaml_tree import ListNode, MapNode, Node, ScalarNode
 

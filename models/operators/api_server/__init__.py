@@ -9,8 +9,8 @@ raises NotModelledError. tests/observed/test_api_server.py compares the answers 
 
 from __future__ import annotations
 
-from clusterproof.models.operators.api_server.errors import NotModelledError
-from clusterproof.models.operators.api_server.kinds import CrdError, Kind
+from clusterproof.models.kubernetes.api.rest.errors import NotModelledError
+from clusterproof.models.kubernetes.api.rest.kinds import CrdError, Kind
 from clusterproof.models.operators.api_server.messages import Fresh, Key, Objects, Request, Response, Stored
 from clusterproof.models.operators.api_server.routes import Target
 from clusterproof.models.operators.api_server.server import ApiServer

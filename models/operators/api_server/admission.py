@@ -5,12 +5,12 @@ Source: plugin/pkg/admission, staging/src/k8s.io/apiserver/pkg/admission/plugin/
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.manifests.quantity import parse_quantity
-from clusterproof.models.operators.api_server.errors import NotModelledError, forbidden, not_found
+from clusterproof.models.kubernetes.api.quantity import parse_quantity
+from clusterproof.models.kubernetes.api.rest.errors import NotModelledError, forbidden, not_found
+from clusterproof.models.kubernetes.api.rest.kinds import Kind
+from clusterproof.models.kubernetes.api.rest.values import Body, set_defaults, value_at
 from clusterproof.models.operators.api_server.etcd import bodies, find, find_all
-from clusterproof.models.operators.api_server.kinds import Kind
 from clusterproof.models.operators.api_server.messages import Objects
-from clusterproof.models.operators.api_server.values import Body, set_defaults, value_at
 
 CLAIM_PROTECTION = "kubernetes.io/pvc-protection"
 VOLUME_PROTECTION = "kubernetes.io/pv-protection"

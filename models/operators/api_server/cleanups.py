@@ -9,6 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.rest.errors import NotModelledError
+from clusterproof.models.kubernetes.api.rest.kinds import Kind
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, value_at
 from clusterproof.models.kubernetes.decisions.deletion import FOREGROUND_FINALIZER, ORPHAN_FINALIZER
 from clusterproof.models.kubernetes.decisions.garbage_collector import (
     Action,
@@ -19,10 +22,7 @@ from clusterproof.models.kubernetes.decisions.garbage_collector import (
     decide_by_references,
 )
 from clusterproof.models.operators.api_server.admission import CLAIM_PROTECTION, VOLUME_PROTECTION
-from clusterproof.models.operators.api_server.errors import NotModelledError
-from clusterproof.models.operators.api_server.kinds import Kind
 from clusterproof.models.operators.api_server.messages import MERGE_PATCH, Key, Objects, Request
-from clusterproof.models.operators.api_server.values import Body, Json, value_at
 
 _AGENT = "kube-controller-manager"
 

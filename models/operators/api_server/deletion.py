@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
+from clusterproof.models.kubernetes.api.rest import errors
+from clusterproof.models.kubernetes.api.rest.values import Body, text_of, value_at
 from clusterproof.models.kubernetes.decisions.deletion import (
     PropagationPolicy,
     deletion_finalizers_for_garbage_collection,
 )
-from clusterproof.models.operators.api_server import errors
 from clusterproof.models.operators.api_server.etcd import with_stored, without
 from clusterproof.models.operators.api_server.exchange import Exchange, Outcome
 from clusterproof.models.operators.api_server.messages import Response
-from clusterproof.models.operators.api_server.values import Body, text_of, value_at
 from clusterproof.models.operators.api_server.writes import is_finalized
 
 _ANSWERED_WITH_THE_OBJECT = frozenset(

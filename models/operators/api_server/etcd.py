@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from bisect import bisect_left
 
+from clusterproof.models.kubernetes.api.rest.values import Body, text_of
 from clusterproof.models.operators.api_server.messages import Key, Objects, Stored
-from clusterproof.models.operators.api_server.values import Body, text_of
 
 
 def _namespace(number: int, name: str) -> Stored:

@@ -7,13 +7,13 @@ import json
 import yaml
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.operators.api_server.decoding import add_custom_defaults, decoded, pruned
-from clusterproof.models.operators.api_server.defaults import add_defaults
-from clusterproof.models.operators.api_server.errors import NotModelledError, bad_request, not_found
+from clusterproof.models.kubernetes.api.rest.decoding import add_custom_defaults, decoded, pruned
+from clusterproof.models.kubernetes.api.rest.defaulting import add_defaults
+from clusterproof.models.kubernetes.api.rest.errors import NotModelledError, bad_request, not_found
+from clusterproof.models.kubernetes.api.rest.kinds import Kind
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of
 from clusterproof.models.operators.api_server.etcd import find
-from clusterproof.models.operators.api_server.kinds import Kind
 from clusterproof.models.operators.api_server.messages import Fresh, Objects, Request, Response, Stored
-from clusterproof.models.operators.api_server.values import Body, Json, text_of
 
 Outcome = tuple[Objects, Response]
 

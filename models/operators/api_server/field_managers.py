@@ -9,7 +9,9 @@ import json
 from functools import lru_cache
 from typing import NamedTuple
 
-from clusterproof.models.operators.api_server.errors import StatusError
+from clusterproof.models.kubernetes.api.rest.errors import StatusError
+from clusterproof.models.kubernetes.api.rest.schemas import Schema
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of
 from clusterproof.models.operators.api_server.field_sets import (
     FieldPath,
     applied_fields,
@@ -18,8 +20,6 @@ from clusterproof.models.operators.api_server.field_sets import (
     shown,
     without_released_fields,
 )
-from clusterproof.models.operators.api_server.schemas import Schema
-from clusterproof.models.operators.api_server.values import Body, Json, text_of
 
 _SERVER_FIELDS = ("creationTimestamp", "generation", "managedFields", "name", "namespace", "resourceVersion", "uid")
 _NEVER_OWNED = {(), ("f:apiVersion",), ("f:kind",), ("f:metadata",)} | {

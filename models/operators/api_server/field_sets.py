@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterproof.models.operators.api_server.decoding import PYTHON_TYPES
-from clusterproof.models.operators.api_server.errors import StatusError
-from clusterproof.models.operators.api_server.schemas import Schema
-from clusterproof.models.operators.api_server.values import Json, text_of
+from clusterproof.models.kubernetes.api.rest.decoding import PYTHON_TYPES
+from clusterproof.models.kubernetes.api.rest.errors import StatusError
+from clusterproof.models.kubernetes.api.rest.schemas import Schema
+from clusterproof.models.kubernetes.api.rest.values import Json, text_of
 
 FieldPath = tuple[str, ...]
 """Steps as in managedFields: `f:name` for a field, `k:{...}` for an item by its keys, `v:...` for an item of a set."""

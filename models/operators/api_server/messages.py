@@ -6,7 +6,7 @@ import json
 from typing import NamedTuple
 from urllib.parse import parse_qsl, unquote, urlsplit
 
-from clusterproof.models.operators.api_server.values import Body, Json, text_of
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of
 
 JSON = "application/json"
 JSON_PATCH = "application/json-patch+json"

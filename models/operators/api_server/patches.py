@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from copy import deepcopy
 
+from clusterproof.models.kubernetes.api.rest.errors import NotModelledError, StatusError, bad_request
+from clusterproof.models.kubernetes.api.rest.schemas import Schema
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of
 from clusterproof.models.kubernetes.decisions.three_way_merge import element_order
-from clusterproof.models.operators.api_server.errors import NotModelledError, StatusError, bad_request
-from clusterproof.models.operators.api_server.schemas import Schema
-from clusterproof.models.operators.api_server.values import Body, Json, text_of
 
 _ORDER = "$setElementOrder/"
 _DELETE = "$deleteFromPrimitiveList/"

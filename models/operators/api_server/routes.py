@@ -9,8 +9,8 @@ import re
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from clusterproof.models.operators.api_server.errors import NotModelledError
-from clusterproof.models.operators.api_server.kinds import Kind
+from clusterproof.models.kubernetes.api.rest.errors import NotModelledError
+from clusterproof.models.kubernetes.api.rest.kinds import Kind
 from clusterproof.models.operators.api_server.messages import APPLY_PATCH, Request
 
 _DISCOVERY = re.compile(r"version|api(/[^/]+)?|apis(/[^/]+){0,2}")

@@ -6,18 +6,19 @@ from collections.abc import Callable, Iterable
 
 from attrs import evolve
 
-from clusterproof.models.operators.api_server import deletion, errors, subresources, writes
+from clusterproof.models.kubernetes.api.rest import errors
+from clusterproof.models.kubernetes.api.rest.custom_validation import unchecked_fields
+from clusterproof.models.kubernetes.api.rest.discovery import discovery_document
+from clusterproof.models.kubernetes.api.rest.errors import NotModelledError, StatusError, method_not_allowed
+from clusterproof.models.kubernetes.api.rest.kinds import Kind, built_in_kinds, custom_kinds
+from clusterproof.models.kubernetes.api.rest.selection import selection_of
+from clusterproof.models.kubernetes.api.rest.values import Body, text_of, value_at
+from clusterproof.models.operators.api_server import deletion, subresources, writes
 from clusterproof.models.operators.api_server.cleanups import cleanups
-from clusterproof.models.operators.api_server.custom_validation import unchecked_fields
-from clusterproof.models.operators.api_server.discovery import discovery_document
-from clusterproof.models.operators.api_server.errors import NotModelledError, StatusError
 from clusterproof.models.operators.api_server.etcd import find_all
 from clusterproof.models.operators.api_server.exchange import Exchange, Outcome
-from clusterproof.models.operators.api_server.kinds import Kind, built_in_kinds, custom_kinds
 from clusterproof.models.operators.api_server.messages import JSON, Fresh, Objects, Request, Response, Stored
 from clusterproof.models.operators.api_server.routes import Target, normal_path, target_of
-from clusterproof.models.operators.api_server.selectors import selection_of
-from clusterproof.models.operators.api_server.values import Body, text_of, value_at
 
 _DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io"
 _WITHOUT_DEFAULTS = ("CSIDriver", "ReplicationController")
@@ -78,7 +79,7 @@ class ApiServer:
                 self._refuse_known_definition(value_at(x.sent(), "metadata.name"))
             after, response = _handler(x, target.verb)(x)
         except StatusError as error:
-            return objects, error.response
+            return objects, Response(error.code, text_of(error.status))
         except NotModelledError as error:
             raise NotModelledError(f"{request.method} {request.path}: {error}") from None
         is_read = request.method == "GET" or (request.parameter("dryRun") and request.method != "DELETE")
@@ -118,7 +119,7 @@ def _served_kind(target: Target) -> Kind:
         or (needs_name and not target.name)
         or (target.verb == "create" and target.name and not target.subresource)
     ):
-        raise StatusError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource")
+        raise method_not_allowed()
     return kind
 
 
@@ -145,7 +146,7 @@ def _get(x: Exchange) -> Outcome:
 
 
 def _selected(x: Exchange) -> list[Body]:
-    selects = selection_of(x.request, x.kind)
+    selects = selection_of(x.kind, x.request.parameter("labelSelector"), x.request.parameter("fieldSelector"))
     found = [body for each in find_all(x.objects, x.kind.resource, x.namespace) if selects(body := x.read(each))]
     limit = x.request.parameter("limit")
     if limit.isdigit() and 0 < int(limit) < len(found):

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from itertools import count
 
-from clusterproof.models.operators.api_server.errors import NotModelledError, invalid, invalid_value
-from clusterproof.models.operators.api_server.values import Body, set_defaults
+from clusterproof.models.kubernetes.api.rest.errors import NotModelledError, invalid, invalid_value
+from clusterproof.models.kubernetes.api.rest.values import Body, set_defaults
 
 _ADDRESS_FIELDS = ("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy", "internalTrafficPolicy")
 _LOAD_BALANCER_FIELDS = ("allocateLoadBalancerNodePorts", "loadBalancerClass", "healthCheckNodePort")

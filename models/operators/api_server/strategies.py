@@ -5,12 +5,12 @@ Source: PrepareForCreate and PrepareForUpdate in the files strategy.go of pkg/re
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.manifests.quantity import parse_quantity
-from clusterproof.models.operators.api_server.decoding import decoded
-from clusterproof.models.operators.api_server.defaults import TEMPLATE_GENERATION, add_defaults
-from clusterproof.models.operators.api_server.kinds import Kind
+from clusterproof.models.kubernetes.api.quantity import parse_quantity
+from clusterproof.models.kubernetes.api.rest.decoding import decoded
+from clusterproof.models.kubernetes.api.rest.defaulting import TEMPLATE_GENERATION, add_defaults
+from clusterproof.models.kubernetes.api.rest.kinds import Kind
+from clusterproof.models.kubernetes.api.rest.values import Body, copy_field, set_defaults
 from clusterproof.models.operators.api_server.services import keep_allocated
-from clusterproof.models.operators.api_server.values import Body, copy_field, set_defaults
 
 _WITH_GENERATION = frozenset(
     {

@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from clusterproof.models.operators.api_server import errors
-from clusterproof.models.operators.api_server.decoding import DecodingError, decoded
+from clusterproof.models.kubernetes.api.rest import errors
+from clusterproof.models.kubernetes.api.rest.decoding import DecodingError, decoded
+from clusterproof.models.kubernetes.api.rest.schemas import built_in_schema
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at
 from clusterproof.models.operators.api_server.deletion import delete
 from clusterproof.models.operators.api_server.etcd import find_all
 from clusterproof.models.operators.api_server.exchange import Exchange, Outcome
 from clusterproof.models.operators.api_server.messages import Response
 from clusterproof.models.operators.api_server.patches import merge_patched
-from clusterproof.models.operators.api_server.schemas import built_in_schema
-from clusterproof.models.operators.api_server.values import Body, Json, text_of, value_at
 from clusterproof.models.operators.api_server.writes import check_patch_type, patched, replace
 
 _METADATA = ("name", "namespace", "uid", "resourceVersion", "creationTimestamp")

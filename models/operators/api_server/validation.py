@@ -9,6 +9,11 @@ from collections.abc import Iterator
 from functools import lru_cache
 
 from clusterproof.models.kubernetes.api import ObjectMeta
+from clusterproof.models.kubernetes.api.rest.custom_validation import schema_causes
+from clusterproof.models.kubernetes.api.rest.errors import Cause, forbidden_value, invalid_value, required_value
+from clusterproof.models.kubernetes.api.rest.kinds import Kind
+from clusterproof.models.kubernetes.api.rest.schemas import Schema
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
@@ -24,11 +29,6 @@ from clusterproof.models.kubernetes.manifests.names import (
 )
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
-from clusterproof.models.operators.api_server.custom_validation import schema_causes
-from clusterproof.models.operators.api_server.errors import Cause, forbidden_value, invalid_value, required_value
-from clusterproof.models.operators.api_server.kinds import Kind
-from clusterproof.models.operators.api_server.schemas import Schema
-from clusterproof.models.operators.api_server.values import Body, Json, text_of, value_at
 
 _VERSION = "1.34"
 _NAMES = {"Namespace": DNS_LABEL, "Service": SERVICE_NAME, "StatefulSet": DNS_LABEL} | dict.fromkeys(

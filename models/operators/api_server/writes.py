@@ -7,10 +7,13 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from clusterproof.models.operators.api_server import admission, errors, patches
-from clusterproof.models.operators.api_server.custom_validation import schema_causes
-from clusterproof.models.operators.api_server.decoding import DecodingError, add_custom_defaults, decoded
-from clusterproof.models.operators.api_server.errors import NotModelledError, StatusError
+from clusterproof.models.kubernetes.api.rest import errors
+from clusterproof.models.kubernetes.api.rest.custom_validation import schema_causes
+from clusterproof.models.kubernetes.api.rest.decoding import DecodingError, add_custom_defaults, decoded
+from clusterproof.models.kubernetes.api.rest.errors import NotModelledError, StatusError
+from clusterproof.models.kubernetes.api.rest.schemas import Schema
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, copy_field, text_of, value_at
+from clusterproof.models.operators.api_server import admission, patches
 from clusterproof.models.operators.api_server.etcd import bodies, with_stored, without
 from clusterproof.models.operators.api_server.exchange import Exchange, Outcome
 from clusterproof.models.operators.api_server.field_managers import Manager, Owners, Write, owners_text, read_owners
@@ -22,11 +25,9 @@ from clusterproof.models.operators.api_server.messages import (
     Response,
     Stored,
 )
-from clusterproof.models.operators.api_server.schemas import Schema
 from clusterproof.models.operators.api_server.services import allocate
 from clusterproof.models.operators.api_server.strategies import ignored_fields, prepare_new, prepared_update
 from clusterproof.models.operators.api_server.validation import causes_of
-from clusterproof.models.operators.api_server.values import Body, Json, copy_field, text_of, value_at
 
 _CREATED_BY_UPDATE = frozenset(
     {"ClusterRole", "ClusterRoleBinding", "Endpoints", "Event", "Lease", "LimitRange", "Role", "RoleBinding", "Service"}

@@ -13,9 +13,9 @@ from collections.abc import Callable, Iterator
 from attrs import Factory
 
 from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at
 from clusterproof.models.operators.api_server import ApiServer, Objects, Request, Response, Stored
 from clusterproof.models.operators.api_server.messages import MERGE_PATCH
-from clusterproof.models.operators.api_server.values import Body, Json, text_of, value_at
 from clusterproof.models.operators.confirming.real_server import RealServerError
 
 _ANY_VALUE = frozenset(

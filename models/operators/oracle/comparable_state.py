@@ -8,8 +8,8 @@ import re
 from fnmatch import fnmatchcase
 from typing import Any
 
+from clusterproof.models.kubernetes.api.rest.values import Body
 from clusterproof.models.operators.api_server import Stored
-from clusterproof.models.operators.api_server.values import Body
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.world import VERSION, World
 

@@ -6,9 +6,9 @@ from collections.abc import Callable, Mapping
 from urllib.parse import urlencode
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.rest.values import Body, controller_reference
 from clusterproof.models.operators.api_server import ApiServer, Kind, Request, Response
 from clusterproof.models.operators.api_server.messages import APPLY_PATCH, JSON, MERGE_PATCH
-from clusterproof.models.operators.api_server.values import Body, controller_reference
 
 Bodies = list[Body]
 

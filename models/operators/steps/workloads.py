@@ -10,9 +10,9 @@ from collections.abc import Iterator, Mapping
 from functools import lru_cache
 from typing import Any
 
+from clusterproof.models.kubernetes.api.rest.values import Body, controller_reference, value_at
 from clusterproof.models.operators.api_server import Key, Objects, Request, Stored
 from clusterproof.models.operators.api_server.messages import MERGE_PATCH
-from clusterproof.models.operators.api_server.values import Body, controller_reference, value_at
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.steps.move import Exchange, Move
 from clusterproof.models.operators.steps.requests import send_request

@@ -13,18 +13,20 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from clusterproof.models.kubernetes.kubectl.client import messages
-from clusterproof.models.kubernetes.kubectl.printers.daemon_sets import DAEMON_SET
-from clusterproof.models.kubernetes.kubectl.printers.deployments import DEPLOYMENT
-from clusterproof.models.kubernetes.kubectl.printers.disruption_budgets import POD_DISRUPTION_BUDGET
 from clusterproof.models.kubernetes.kubectl.printers.durations import human_duration
-from clusterproof.models.kubernetes.kubectl.printers.endpoint_slices import ENDPOINT_SLICE
-from clusterproof.models.kubernetes.kubectl.printers.horizontal_pod_autoscalers import HORIZONTAL_POD_AUTOSCALER
-from clusterproof.models.kubernetes.kubectl.printers.jobs import JOB
-from clusterproof.models.kubernetes.kubectl.printers.nodes import NODE
-from clusterproof.models.kubernetes.kubectl.printers.pods import POD
-from clusterproof.models.kubernetes.kubectl.printers.replica_sets import REPLICA_SET
-from clusterproof.models.kubernetes.kubectl.printers.services import SERVICE
-from clusterproof.models.kubernetes.kubectl.printers.stateful_sets import STATEFUL_SET
+from clusterproof.models.kubernetes.kubectl.printers.kinds import (
+    DAEMON_SET,
+    DEPLOYMENT,
+    ENDPOINT_SLICE,
+    HORIZONTAL_POD_AUTOSCALER,
+    JOB,
+    NODE,
+    POD,
+    POD_DISRUPTION_BUDGET,
+    REPLICA_SET,
+    SERVICE,
+    STATEFUL_SET,
+)
 from clusterproof.models.kubernetes.kubectl.printers.table import Options, Printer
 
 from .conversion import Adapter, Expect, Given, not_modelled, seconds

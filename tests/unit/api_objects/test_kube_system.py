@@ -14,7 +14,7 @@ from clusterproof.models.kubernetes.components import control_plane, faults
 from clusterproof.models.kubernetes.kubectl.api_objects.add_ons import add_on_pods
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_objects.static_pods import static_pods
-from clusterproof.models.kubernetes.kubectl.printers.pods import POD
+from clusterproof.models.kubernetes.kubectl.printers.kinds import POD
 from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import ProcessId

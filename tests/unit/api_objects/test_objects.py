@@ -37,6 +37,7 @@ from support.kubernetes.runs import Run
 
 from clusterproof import Table, Timer, evolve
 from clusterproof.checker.search.shared.memo import Memo
+from clusterproof.models.kubernetes.api.quantity import resource_amount
 from clusterproof.models.kubernetes.components import (
     control_plane,
     daemonset_controller,
@@ -68,7 +69,6 @@ from clusterproof.models.kubernetes.kubectl.client.get import get
 from clusterproof.models.kubernetes.kubectl.client.output import as_json, as_yaml
 from clusterproof.models.kubernetes.kubectl.client.request import request
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
-from clusterproof.models.kubernetes.manifests.quantity import resource_amount
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import BudgetId, NodeId, Ordinal, PodId, ReplicaSetId
 from clusterproof.models.kubernetes.state.static_pods import SCHEDULER, static_pod

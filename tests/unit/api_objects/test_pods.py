@@ -26,7 +26,7 @@ from clusterproof.models.kubernetes.kubectl.api_objects.events import events
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_objects.pods import pods
 from clusterproof.models.kubernetes.kubectl.api_objects.static_pods import static_pods
-from clusterproof.models.kubernetes.kubectl.printers.pods import POD
+from clusterproof.models.kubernetes.kubectl.printers.kinds import POD
 from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, PodPhase
 from clusterproof.models.kubernetes.state.names import ConfigMapId, PodId, StaticPodId

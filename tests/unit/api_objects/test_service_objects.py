@@ -8,7 +8,7 @@ from clusterproof.models.kubernetes.components import endpointslice_controller
 from clusterproof.models.kubernetes.kubectl.api_objects.endpoint_slices import endpoint_slices
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_objects.services import services
-from clusterproof.models.kubernetes.kubectl.printers.services import SERVICE
+from clusterproof.models.kubernetes.kubectl.printers.kinds import SERVICE
 from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state.names import PodId, ServiceId
 

@@ -158,7 +158,7 @@ def test_objects_are_selected(client: Client, query: str, names: list[str]) -> N
 @pytest.mark.parametrize(
     ("query", "message"),
     [
-        ("labelSelector=a%3Db%3Dc", "unable to parse requirement: 'a=b=c'"),
+        ("labelSelector=a%3Db%3Dc", "unable to parse requirement: a=b=c"),
         ("fieldSelector=spec.nope%3D1", "field label not supported: spec.nope"),
         ("fieldSelector=nope", "invalid selector: 'nope'; can't understand 'nope'"),
         ("watch=1&resourceVersion=x", "invalid resource version: 'x'"),

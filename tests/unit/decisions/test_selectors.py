@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from clusterproof.models.kubernetes.api import LabelSelector, Requirement
-from clusterproof.models.kubernetes.decisions.selectors import matches, matches_labels, requirement_matches
+from clusterproof.models.kubernetes.api.selectors import matches, matches_labels, requirement_matches
 
 
 def test_null_selects_nothing_and_empty_selects_everything() -> None:

@@ -7,6 +7,7 @@ from support.kubernetes.custom_controllers import definition
 
 from clusterproof.models.kubernetes.api import CustomResource
 from clusterproof.models.kubernetes.custom.crd import read_crd
+from clusterproof.models.kubernetes.custom.schema_values import scalars_of
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
@@ -24,7 +25,7 @@ def test_a_definition_says_what_the_kind_is() -> None:
     crd = definition()
 
     assert (crd.api_version, crd.kind, crd.plural, crd.namespaced) == ("example.com/v1", "Otofu", "otofus", True)
-    assert [path for path, _ in crd.status.leaves()] == ["ready", "beat"]
+    assert [path for path, _ in scalars_of(crd.status)] == ["ready", "beat"]
 
 
 def test_objects_get_the_defaults_of_the_schema() -> None:
@@ -45,16 +46,19 @@ def test_values_of_every_type_are_read() -> None:
 @pytest.mark.parametrize(
     ("spec", "says"),
     [
-        ("{}", "tofu.yaml:4: spec.size: is missing; the schema of the CustomResourceDefinition requires it"),
-        ("{size: 9}", "tofu.yaml:4: spec.size: is 9; write a number between 0 and 5"),
-        ("{size: many}", "tofu.yaml:4: spec.size: must be a whole number"),
+        ("{}", "tofu.yaml:4: spec.size: Required value; write what the schema"),
+        ("{size: 9}", "tofu.yaml:4: spec.size: Invalid value: 9: should be less than or equal to 5"),
+        ("{size: many}", 'tofu.yaml:4: spec.size: Invalid value: "many": must be of type integer'),
         (
             "{size: 1, flavor: plain}",
             "tofu.yaml:4: spec.flavor: Kubernetes has no such field here; did you mean",
         ),
-        ("{size: 1, flavour: smokd}", 'tofu.yaml:4: spec.flavour: "smokd" is unknown; did you mean smoked?'),
-        ("{size: 1, toppings: {a: b}}", "tofu.yaml:4: spec.toppings: must be a list"),
-        ("{size: 1, spicy: 1}", "tofu.yaml:4: spec.spicy: must be true or false"),
+        (
+            "{size: 1, flavour: smokd}",
+            'tofu.yaml:4: spec.flavour: Unsupported value: "smokd": supported values: "plain", "smoked"',
+        ),
+        ("{size: 1, toppings: {a: b}}", "tofu.yaml:4: spec.toppings: Invalid value: {}: must be of type array"),
+        ("{size: 1, spicy: 1}", "tofu.yaml:4: spec.spicy: Invalid value: 1: must be of type boolean"),
     ],
 )
 def test_objects_that_the_schema_refuses_are_refused(spec: str, says: str) -> None:
@@ -71,10 +75,9 @@ def test_objects_that_the_schema_refuses_are_refused(spec: str, says: str) -> No
         ("name: otofus.example.com", "name: otofu.example.com", "must be otofus.example.com"),
         ("scope: Namespaced", "scope: Global", "write Namespaced or Cluster"),
         ("storage: true", "storage: false", "no version is stored"),
-        ("required: [size]", "required: [sice]", '"sice" is not among the properties'),
         ("{type: integer, minimum: 0, maximum: 5}", "{type: float}", '"float" is unknown'),
-        ("{type: integer, minimum: 0, maximum: 5}", "{minimum: 0}", "is missing; write one of object, array"),
-        ("default: plain", "default: salty", '"salty" is unknown'),
+        ("{type: integer, minimum: 0, maximum: 5}", "{minimum: 0}", "is missing; write one of array, boolean"),
+        ("default: plain", "default: salty", 'Unsupported value: "salty"'),
         ("v1\nkind: CustomResourceDefinition", "v1beta1\nkind: CustomResourceDefinition", "write apiVersion: apiext"),
     ],
 )
@@ -116,11 +119,17 @@ def test_an_object_with_finalizers_is_refused() -> None:
 
 
 def test_what_is_not_understood_of_a_schema_is_named() -> None:
-    """Parts of a schema that are not checked, such as a pattern, are listed as assumptions."""
-    crd = definition("{type: string, enum: [plain, smoked], default: plain}", "{type: string, pattern: a.*}")
+    """Parts of a schema that are not checked, such as a format, are listed as assumptions."""
+    crd = definition("{type: string, enum: [plain, smoked], default: plain}", "{type: string, format: email}")
 
     (note,) = crd.not_modelled
-    assert note.endswith("spec.properties.flavour.pattern is not modelled.")
+    assert note.endswith("for .spec.flavour that is not modelled.")
+
+
+def test_a_pattern_is_checked() -> None:
+    """Objects are checked by the same rules as those of operators."""
+    with pytest.raises(ManifestError, match=r"tofu.yaml:4: spec.toppings\[1\]: .* should match"):
+        read("{size: 1, toppings: [a, b]}", old="items: {type: string}", new="items: {type: string, pattern: a}")
 
 
 def test_a_file_holds_one_definition() -> None:

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterproof.models.kubernetes.manifests.quantity import (
+from clusterproof.models.kubernetes.api.quantity import (
     MAX_AMOUNT,
     cpu_millicores,
     memory_bytes,

@@ -7,8 +7,8 @@ import copy
 import pytest
 from support.operators.api_requests import DATA, SERVER, Model
 
+from clusterproof.models.kubernetes.api.rest.decoding import canonical_quantity
 from clusterproof.models.operators.api_server import ApiServer, CrdError, Fresh, NotModelledError, Request
-from clusterproof.models.operators.api_server.decoding import canonical_quantity
 from clusterproof.models.operators.api_server.messages import APPLY_PATCH, MERGE_PATCH, STRATEGIC_MERGE_PATCH
 
 MAPS = "/api/v1/namespaces/default/configmaps"

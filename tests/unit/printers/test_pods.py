@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from clusterproof.models.kubernetes.kubectl.printers.pods import POD
+from clusterproof.models.kubernetes.kubectl.printers.kinds import POD
 from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state.clock import START
 

@@ -9,19 +9,21 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from clusterproof.models.kubernetes.kubectl.api_server.resources import RESOURCES
-from clusterproof.models.kubernetes.kubectl.printers.config_maps import CONFIG_MAP
-from clusterproof.models.kubernetes.kubectl.printers.daemon_sets import DAEMON_SET
-from clusterproof.models.kubernetes.kubectl.printers.deployments import DEPLOYMENT
-from clusterproof.models.kubernetes.kubectl.printers.disruption_budgets import POD_DISRUPTION_BUDGET
-from clusterproof.models.kubernetes.kubectl.printers.endpoint_slices import ENDPOINT_SLICE
-from clusterproof.models.kubernetes.kubectl.printers.events import EVENT
-from clusterproof.models.kubernetes.kubectl.printers.horizontal_pod_autoscalers import HORIZONTAL_POD_AUTOSCALER
-from clusterproof.models.kubernetes.kubectl.printers.jobs import JOB
+from clusterproof.models.kubernetes.kubectl.printers.kinds import (
+    CONFIG_MAP,
+    DAEMON_SET,
+    DEPLOYMENT,
+    ENDPOINT_SLICE,
+    EVENT,
+    HORIZONTAL_POD_AUTOSCALER,
+    JOB,
+    NODE,
+    POD_DISRUPTION_BUDGET,
+    REPLICA_SET,
+    SERVICE,
+    STATEFUL_SET,
+)
 from clusterproof.models.kubernetes.kubectl.printers.labels import format_label_selector
-from clusterproof.models.kubernetes.kubectl.printers.nodes import NODE
-from clusterproof.models.kubernetes.kubectl.printers.replica_sets import REPLICA_SET
-from clusterproof.models.kubernetes.kubectl.printers.services import SERVICE
-from clusterproof.models.kubernetes.kubectl.printers.stateful_sets import STATEFUL_SET
 from clusterproof.models.kubernetes.kubectl.printers.table import Options, Printer, lay_out
 
 CREATED = {"name": "web", "creationTimestamp": "2026-01-01T00:00:00Z"}

@@ -11,8 +11,8 @@ from collections.abc import Sequence
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import Labels, LabelSelector, PodAffinityTerm, Requirement
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.decisions.selectors import matches
 
 AFFINITY = "node(s) didn't match pod affinity rules"
 ANTI_AFFINITY = "node(s) didn't match pod anti-affinity rules"

@@ -10,9 +10,9 @@ import re
 from collections.abc import Sequence
 
 from clusterproof.models.kubernetes.api import NodeSelectorTerm, NodeSpec, PodSpec, Requirement
+from clusterproof.models.kubernetes.api.selectors import matches_labels, parse_int64, requirement_matches
 from clusterproof.models.kubernetes.decisions.scheduling.normalize_score import default_normalize_score
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.decisions.selectors import matches_labels, parse_int64, requirement_matches
 
 NOT_SELECTED = "node(s) didn't match Pod's node affinity/selector"
 

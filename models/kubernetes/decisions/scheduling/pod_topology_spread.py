@@ -19,9 +19,9 @@ from clusterproof.models.kubernetes.api import (
     Requirement,
     TopologySpreadConstraint,
 )
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 
 TOO_SKEWED = "node(s) didn't match pod topology spread constraints"

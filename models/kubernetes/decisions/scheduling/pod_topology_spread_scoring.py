@@ -16,6 +16,7 @@ from math import floor, log
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import Labels, LabelSelector, Requirement, Service, TopologySpreadConstraint
+from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import (
     constraint_selector,
@@ -23,7 +24,6 @@ from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread imp
     match_node_inclusion_policies,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import MAX_NODE_SCORE, NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.decisions.selectors import matches_labels
 
 SYSTEM_DEFAULT_CONSTRAINTS = (
     TopologySpreadConstraint(max_skew=3, topology_key=HOSTNAME, when_unsatisfiable="ScheduleAnyway"),

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from clusterproof.models.kubernetes.api import LabelSelector, PodSpec
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.components import node_objects, scheduler
 from clusterproof.models.kubernetes.decisions.scheduler import (
     explain,
@@ -19,7 +20,6 @@ from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread imp
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import UNTOLERATED
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import IN_USE, NO_VOLUME
-from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import STOP_FIRST, could_stop_first

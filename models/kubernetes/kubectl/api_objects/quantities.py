@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from clusterproof.models.kubernetes.manifests.quantity import BYTE_RESOURCES, HUGE_PAGES
+from clusterproof.models.kubernetes.api.quantity import BYTE_RESOURCES, HUGE_PAGES
 
 _BINARY = ("Ei", "Pi", "Ti", "Gi", "Mi", "Ki")
 

@@ -10,6 +10,7 @@ from itertools import chain
 from typing import Any
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.rest.kinds import Kind, built_in_kinds
 from clusterproof.models.kubernetes.kubectl.api_objects.add_ons import add_on_pods
 from clusterproof.models.kubernetes.kubectl.api_objects.config_maps import config_maps
 from clusterproof.models.kubernetes.kubectl.api_objects.cron_jobs import cron_jobs
@@ -32,42 +33,22 @@ from clusterproof.models.kubernetes.kubectl.api_objects.replica_sets import repl
 from clusterproof.models.kubernetes.kubectl.api_objects.services import services
 from clusterproof.models.kubernetes.kubectl.api_objects.stateful_sets import stateful_sets
 from clusterproof.models.kubernetes.kubectl.api_objects.static_pods import static_pods
-from clusterproof.models.kubernetes.kubectl.printers.config_maps import CONFIG_MAP
-from clusterproof.models.kubernetes.kubectl.printers.cron_jobs import CRON_JOB
-from clusterproof.models.kubernetes.kubectl.printers.custom_objects import CUSTOM_OBJECT
-from clusterproof.models.kubernetes.kubectl.printers.daemon_sets import DAEMON_SET
-from clusterproof.models.kubernetes.kubectl.printers.deployments import DEPLOYMENT
-from clusterproof.models.kubernetes.kubectl.printers.disruption_budgets import POD_DISRUPTION_BUDGET
-from clusterproof.models.kubernetes.kubectl.printers.endpoint_slices import ENDPOINT_SLICE
-from clusterproof.models.kubernetes.kubectl.printers.events import EVENT, EVENT_V1
-from clusterproof.models.kubernetes.kubectl.printers.horizontal_pod_autoscalers import HORIZONTAL_POD_AUTOSCALER
-from clusterproof.models.kubernetes.kubectl.printers.jobs import JOB
-from clusterproof.models.kubernetes.kubectl.printers.leases import LEASE
-from clusterproof.models.kubernetes.kubectl.printers.namespaces import NAMESPACE
-from clusterproof.models.kubernetes.kubectl.printers.nodes import NODE
-from clusterproof.models.kubernetes.kubectl.printers.pods import POD
-from clusterproof.models.kubernetes.kubectl.printers.replica_sets import REPLICA_SET
-from clusterproof.models.kubernetes.kubectl.printers.services import SERVICE
-from clusterproof.models.kubernetes.kubectl.printers.stateful_sets import STATEFUL_SET
+from clusterproof.models.kubernetes.kubectl.printers import kinds as printers
 from clusterproof.models.kubernetes.kubectl.printers.table import Printer
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.workload_scopes import CustomObjectScope
 
+VERBS = ("get", "list", "watch")
 
-@frozen(kw_only=True)
-class Resource:
-    """A kind of object that the API server serves."""
+Objects = Callable[[Instant], Iterator[dict[str, Any]]]
 
-    kind: str
-    plural: str
-    short_names: tuple[str, ...] = ()
-    group: str = ""
-    version: str = "v1"
-    namespaced: bool = True
-    in_all: bool = False
-    """Whether `kubectl get all` shows it."""
+
+@frozen(kw_only=True, eq=False, slots=False)
+class Resource(Kind):
+    """A kind of object that the API server serves, for reading only."""
+
     printer: Printer
-    objects: Callable[[Instant], Iterator[dict[str, Any]]]
+    objects: Objects
     """Gives the objects at an instant."""
 
     @property
@@ -76,14 +57,14 @@ class Resource:
         return self.kind.lower()
 
     @property
-    def api_version(self) -> str:
-        """The group and version, as in manifests."""
-        return f"{self.group}/{self.version}" if self.group else self.version
+    def short_names(self) -> tuple[str, ...]:
+        """The abbreviations in commands."""
+        return tuple(self.discovery[0].get("shortNames", ()))
 
     @property
-    def qualified_plural(self) -> str:
-        """The plural with the group: `deployments.apps`."""
-        return f"{self.plural}.{self.group}" if self.group else self.plural
+    def in_all(self) -> bool:
+        """Whether `kubectl get all` shows it."""
+        return "all" in self.discovery[0].get("categories", ())
 
     @property
     def qualified_singular(self) -> str:
@@ -94,11 +75,6 @@ class Resource:
     def root(self) -> str:
         """The path of its group and version."""
         return f"/apis/{self.api_version}" if self.group else f"/api/{self.version}"
-
-    def path(self, namespace: str | None) -> str:
-        """The path of all objects; namespace: only those in it."""
-        inside = f"/namespaces/{namespace}" if self.namespaced and namespace is not None else ""
-        return f"{self.root}{inside}/{self.plural}"
 
     def listed(self, instant: Instant) -> list[dict[str, Any]]:
         """The objects of an instant by namespace and name, as in the store; events stay in the order of time."""
@@ -120,96 +96,48 @@ def _all_pods(instant: Instant) -> Iterator[dict[str, Any]]:
     return chain(pods(instant), static_pods(instant), add_on_pods(instant))
 
 
+def _served(api_version: str, entry: dict[str, Any], printer: Printer, objects: Objects) -> Resource:
+    """A resource without subresources. entry: its entry in discovery."""
+    group, _, version = api_version.rpartition("/")
+    return Resource(
+        group=group,
+        version=version,
+        kind=entry["kind"],
+        plural=entry["name"],
+        namespaced=entry["namespaced"],
+        subresources=frozenset(),
+        discovery=({**entry, "verbs": VERBS},),
+        printer=printer,
+        objects=objects,
+    )
+
+
+def _built_in(resource: str, printer: Printer, objects: Objects) -> Resource:
+    kind = next(each for each in built_in_kinds() if each.resource == resource)
+    return _served(kind.api_version, kind.discovery[0], printer, objects)
+
+
 RESOURCES = (
-    Resource(kind="Pod", plural="pods", short_names=("po",), in_all=True, printer=POD, objects=_all_pods),
-    Resource(kind="Service", plural="services", short_names=("svc",), in_all=True, printer=SERVICE, objects=services),
-    Resource(
-        kind="DaemonSet",
-        plural="daemonsets",
-        short_names=("ds",),
-        group="apps",
-        in_all=True,
-        printer=DAEMON_SET,
-        objects=daemon_sets,
-    ),
-    Resource(
-        kind="Deployment",
-        plural="deployments",
-        short_names=("deploy",),
-        group="apps",
-        in_all=True,
-        printer=DEPLOYMENT,
-        objects=deployments,
-    ),
-    Resource(
-        kind="ReplicaSet",
-        plural="replicasets",
-        short_names=("rs",),
-        group="apps",
-        in_all=True,
-        printer=REPLICA_SET,
-        objects=replica_sets,
-    ),
-    Resource(
-        kind="StatefulSet",
-        plural="statefulsets",
-        short_names=("sts",),
-        group="apps",
-        in_all=True,
-        printer=STATEFUL_SET,
-        objects=stateful_sets,
-    ),
-    Resource(
-        kind="HorizontalPodAutoscaler",
-        plural="horizontalpodautoscalers",
-        short_names=("hpa",),
-        group="autoscaling",
-        version="v2",
-        in_all=True,
-        printer=HORIZONTAL_POD_AUTOSCALER,
-        objects=horizontal_pod_autoscalers,
-    ),
-    Resource(
-        kind="CronJob",
-        plural="cronjobs",
-        short_names=("cj",),
-        group="batch",
-        in_all=True,
-        printer=CRON_JOB,
-        objects=cron_jobs,
-    ),
-    Resource(kind="Job", plural="jobs", group="batch", in_all=True, printer=JOB, objects=jobs),
-    Resource(kind="ConfigMap", plural="configmaps", short_names=("cm",), printer=CONFIG_MAP, objects=config_maps),
-    Resource(
-        kind="EndpointSlice",
-        plural="endpointslices",
-        group="discovery.k8s.io",
-        printer=ENDPOINT_SLICE,
-        objects=endpoint_slices,
-    ),
-    Resource(kind="Event", plural="events", short_names=("ev",), printer=EVENT, objects=events),
-    Resource(kind="Lease", plural="leases", group="coordination.k8s.io", printer=LEASE, objects=leases),
-    Resource(
-        kind="Namespace",
-        plural="namespaces",
-        short_names=("ns",),
-        namespaced=False,
-        printer=NAMESPACE,
-        objects=namespaces,
-    ),
-    Resource(kind="Node", plural="nodes", short_names=("no",), namespaced=False, printer=NODE, objects=nodes),
-    Resource(
-        kind="PodDisruptionBudget",
-        plural="poddisruptionbudgets",
-        short_names=("pdb",),
-        group="policy",
-        printer=POD_DISRUPTION_BUDGET,
-        objects=disruption_budgets,
-    ),
+    _built_in("pods", printers.POD, _all_pods),
+    _built_in("services", printers.SERVICE, services),
+    _built_in("daemonsets.apps", printers.DAEMON_SET, daemon_sets),
+    _built_in("deployments.apps", printers.DEPLOYMENT, deployments),
+    _built_in("replicasets.apps", printers.REPLICA_SET, replica_sets),
+    _built_in("statefulsets.apps", printers.STATEFUL_SET, stateful_sets),
+    _built_in("horizontalpodautoscalers.autoscaling", printers.HORIZONTAL_POD_AUTOSCALER, horizontal_pod_autoscalers),
+    _built_in("cronjobs.batch", printers.CRON_JOB, cron_jobs),
+    _built_in("jobs.batch", printers.JOB, jobs),
+    _built_in("configmaps", printers.CONFIG_MAP, config_maps),
+    _built_in("endpointslices.discovery.k8s.io", printers.ENDPOINT_SLICE, endpoint_slices),
+    _built_in("events", printers.EVENT, events),
+    _built_in("leases.coordination.k8s.io", printers.LEASE, leases),
+    _built_in("namespaces", printers.NAMESPACE, namespaces),
+    _built_in("nodes", printers.NODE, nodes),
+    _built_in("poddisruptionbudgets.policy", printers.POD_DISRUPTION_BUDGET, disruption_budgets),
 )
 """The built-in resources, in the order in which `kubectl get all` shows them."""
 
-EVENTS_V1 = Resource(kind="Event", plural="events", group="events.k8s.io", printer=EVENT_V1, objects=events_v1)
+EVENTS_V1 = _built_in("events.events.k8s.io", printers.EVENT_V1, events_v1)
 """The same events in a newer form, for clients such as k9s; kubectl reads the old one."""
 
 BY_NAME = {name: resource for resource in RESOURCES for name in resource.names()}
@@ -229,13 +157,12 @@ def served_by(c: Cluster) -> dict[str, Resource]:
 
 def _custom_resource(fixed: CustomObjectScope) -> Resource:
     """The resource of a custom kind. Source: staging/src/k8s.io/apiextensions-apiserver/pkg/registry"""
-    group, _, version = fixed.api_version.rpartition("/")
-    return Resource(
-        kind=fixed.kind,
-        plural=fixed.plural,
-        group=group,
-        version=version,
-        namespaced=fixed.namespaced,
-        printer=CUSTOM_OBJECT,
-        objects=lambda instant: custom_objects(instant, fixed.kind),
+    entry = {
+        "name": fixed.plural,
+        "singularName": fixed.kind.lower(),
+        "namespaced": fixed.namespaced,
+        "kind": fixed.kind,
+    }
+    return _served(
+        fixed.api_version, entry, printers.CUSTOM_OBJECT, lambda instant: custom_objects(instant, fixed.kind)
     )

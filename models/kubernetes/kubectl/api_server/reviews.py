@@ -10,9 +10,8 @@ import json
 from collections.abc import Collection
 from typing import Any
 
-from clusterproof.models.kubernetes.kubectl.api_server.discovery import VERBS
-from clusterproof.models.kubernetes.kubectl.api_server.errors import bad_request
-from clusterproof.models.kubernetes.kubectl.api_server.resources import Resource
+from clusterproof.models.kubernetes.api.rest.errors import bad_request
+from clusterproof.models.kubernetes.kubectl.api_server.resources import VERBS, Resource
 
 REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
 PROTOBUF = b"k8s\x00"
@@ -23,7 +22,7 @@ ATTRIBUTES = {"verb": 2, "group": 3, "resource": 5}
 
 
 def review(body: bytes, resources: Collection[Resource]) -> dict[str, Any]:
-    """The answer to a SelfSubjectAccessReview. Raises ApiError."""
+    """The answer to a SelfSubjectAccessReview. Raises StatusError."""
     try:
         verb, group, plural = _attributes(body)
     except (ValueError, LookupError, TypeError, RecursionError):

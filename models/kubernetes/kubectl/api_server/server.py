@@ -12,9 +12,10 @@ from typing import Any
 from urllib.parse import unquote
 
 from clusterproof.data_classes import define, frozen
-from clusterproof.models.kubernetes.kubectl.api_server import errors
+from clusterproof.models.kubernetes.api.rest import errors
+from clusterproof.models.kubernetes.api.rest.discovery import discovery_document
+from clusterproof.models.kubernetes.api.rest.selection import Selects, selection_of
 from clusterproof.models.kubernetes.kubectl.api_server.dates import as_of_now
-from clusterproof.models.kubernetes.kubectl.api_server.discovery import discover
 from clusterproof.models.kubernetes.kubectl.api_server.outages import ETCD_UNAVAILABLE, Outage, outage
 from clusterproof.models.kubernetes.kubectl.api_server.resources import (
     EVENTS_V1,
@@ -22,12 +23,12 @@ from clusterproof.models.kubernetes.kubectl.api_server.resources import (
     Resource,
     custom_resources,
 )
-from clusterproof.models.kubernetes.kubectl.api_server.selection import Selects, field_selector, label_selector
 from clusterproof.models.kubernetes.kubectl.api_server.store import RunStore, revised, revision_of
 from clusterproof.models.kubernetes.kubectl.api_server.tables import table
 from clusterproof.models.kubernetes.kubectl.api_server.watching import EventBatch, Watch
 from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject
 
+_DISCOVERY = re.compile(r"/api(/[^/]+)?|/apis(/[^/]+){0,2}")
 _PATH = re.compile(
     r"(?P<root>/api/[^/]+|/apis/[^/]+/[^/]+)(/namespaces/(?P<namespace>[^/]+))?/(?P<plural>[^/]+)(/(?P<name>[^/]+))?"
 )
@@ -64,7 +65,7 @@ class _PathTarget:
 
 @define(eq=False)
 class ApiServer:
-    """Serves the steps of a run. Every method takes the number of a step, and raises ApiError."""
+    """Serves the steps of a run. Every method takes the number of a step, and raises StatusError."""
 
     store: RunStore
 
@@ -83,14 +84,16 @@ class ApiServer:
     def get(self, step: int, request: Request) -> Any:
         """The answer to a GET that is not a watch."""
         instant = self.store.instant(step)
-        found = discover(request.path, self.resources, instant.cluster.scope.kubernetes_version)
-        if found is not None:
-            return found
+        if request.path == "/version":
+            major, minor = instant.cluster.scope.kubernetes_version.split(".")[:2]
+            return {"major": major, "minor": minor, "gitVersion": f"v{major}.{minor}.0", "platform": "linux/amd64"}
+        if _DISCOVERY.fullmatch(request.path):
+            return discovery_document(request.path.removeprefix("/"), self.resources)
         target = self._target(step, request.path)
         resource, selects = target.resource, _selection(target, request.options)
         objects = [revised(one, step) for one in self.store.objects(resource, step).values() if selects(one)]
         if target.name and not objects:
-            raise errors.not_found(resource.plural, resource.group, target.name)
+            raise errors.not_found(resource.resource, target.name)
         if request.as_table:
             included = request.options.get("includeObject", "Metadata")
             return as_of_now(table(resource, objects, instant, revision_of(step), included), instant)
@@ -117,14 +120,14 @@ class ApiServer:
         return watching.batches(step)
 
     def _target(self, step: int, path: str) -> _PathTarget:
-        """The objects that a path names. Raises ApiError if there is no such kind, or etcd is down."""
+        """The objects that a path names. Raises StatusError if there is no such kind, or etcd is down."""
         found = _PATH.fullmatch(path)
         names = {} if found is None else {key: unquote(part or "") for key, part in found.groupdict().items()}
         resource = next((each for each in self.resources if (each.root, each.plural) == _kind_at(names)), None)
         if resource is None or (resource.namespaced and names["name"] and not names["namespace"]):
             raise errors.no_such_path()
         if self._outage(step) is Outage.NO_STORE:
-            raise errors.ApiError(500, "", ETCD_UNAVAILABLE)
+            raise errors.StatusError(500, "", ETCD_UNAVAILABLE)
         return _PathTarget(resource=resource, namespace=names["namespace"] or None, name=names["name"])
 
 
@@ -134,6 +137,8 @@ def _kind_at(names: Mapping[str, str]) -> tuple[str | None, str | None]:
 
 def _selection(target: _PathTarget, options: Mapping[str, str]) -> Selects:
     """A predicate for the objects at a path that match both selectors of a request."""
-    by_label = label_selector(options.get("labelSelector", ""))
-    by_field = field_selector(options.get("fieldSelector", ""), target.resource.kind)
-    return lambda one: target.has(one) and by_label(one) and by_field(one)
+    try:
+        selects = selection_of(target.resource, options.get("labelSelector", ""), options.get("fieldSelector", ""))
+    except errors.NotModelledError as error:
+        raise errors.bad_request(str(error)) from None
+    return lambda one: target.has(one) and selects(one)

@@ -40,7 +40,7 @@ class RunStore:
 
     def objects(self, resource: Resource, step: int) -> Objects:
         """The objects of a kind after a step."""
-        asked = resource.path(None), step
+        asked = resource.path(), step
         with self._lock:
             if asked not in self._objects:
                 if len(self._objects) == MAX_KEPT:

@@ -9,11 +9,11 @@ from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.rest.errors import bad_request
+from clusterproof.models.kubernetes.api.rest.selection import Selects
 from clusterproof.models.kubernetes.kubectl.api_server.dates import as_of_now
-from clusterproof.models.kubernetes.kubectl.api_server.errors import bad_request
 from clusterproof.models.kubernetes.kubectl.api_server.outages import outage
 from clusterproof.models.kubernetes.kubectl.api_server.resources import Resource
-from clusterproof.models.kubernetes.kubectl.api_server.selection import Selects
 from clusterproof.models.kubernetes.kubectl.api_server.store import (
     Objects,
     RunStore,
@@ -48,7 +48,7 @@ class Watch:
     as_table: bool
 
     def batches(self, step: int) -> Iterator[EventBatch]:
-        """The events, without end. Raises ApiError for a wrong resourceVersion.
+        """The events, without end. Raises StatusError for a wrong resourceVersion.
 
         Clients that keep a copy of a whole list, such as k9s, stay at the step. All others see how the run goes on.
         """

@@ -59,15 +59,15 @@ class Client:
 
     def list_all(self, resource: Resource) -> Sequence[ApiObject]:
         """GET all objects of a kind, in the order of the store's keys."""
-        self._log(f"{resource.path(self.namespace)}?limit={PAGE}", "200 OK")
+        self._log(f"{resource.path(self.namespace or '')}?limit={PAGE}", "200 OK")
         return self._objects(resource)
 
     def get(self, resource: Resource, name: str) -> ApiObject | None:
         """GET one object by its name; report it if it does not exist."""
         found = next((one for one in self._objects(resource) if one["metadata"]["name"] == name), None)
-        self._log(f"{resource.path(self.namespace)}/{name}", "404 Not Found" if found is None else "200 OK")
+        self._log(f"{resource.path(self.namespace or '')}/{name}", "404 Not Found" if found is None else "200 OK")
         if found is None:
-            self.stderr.append(messages.not_found(resource.qualified_plural, name))
+            self.stderr.append(messages.not_found(resource.resource, name))
             self.failed = True
         return found
 

@@ -1,1 +1,1 @@
-"""Upstream's printers, which create the rows of tables from API objects, one file for each kind."""
+"""Upstream's printers, which make rows of tables from API objects. `kinds.py` has the columns of every kind."""

@@ -11,25 +11,16 @@ from datetime import datetime
 from typing import Any
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION
+from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, Difference, has
 from clusterproof.models.kubernetes.state.clock import START
 
 ApiObject = Mapping[str, Any]
 """An object of the API as YAML and JSON show it: `metadata`, `spec`, `status`."""
 
-Cells = list[str | int]
 
 PADDING = 3
 MIN_WIDTH = 6
 """The minimum width of a column, including its padding."""
-
-
-@frozen
-class Column:
-    """A column of a table; `wide` ones are shown with `-o wide` only."""
-
-    name: str
-    wide: bool = False
 
 
 @frozen(kw_only=True)
@@ -43,21 +34,40 @@ class Options:
     """The Kubernetes version, on which some columns depend."""
 
 
-@frozen(kw_only=True)
-class Printer:
-    """How the API server prints a kind: the columns, and the cells of a row, optionally with the wide ones."""
+Cell = Callable[[ApiObject, Options], str | int]
 
-    columns: Callable[[Options], Sequence[Column]]
-    cells: Callable[[ApiObject, Options], Cells]
+
+@frozen
+class Column:
+    """A column of a table; `wide` ones are shown with `-o wide` only."""
+
+    name: str
+    cell: Cell
+    wide: bool = False
+    since: Difference | None = None
+    """The difference that brings the column; None if all versions have it."""
+
+
+class Printer:
+    """How the API server prints a kind."""
+
+    def __init__(self, *columns: Column) -> None:
+        self._columns = columns
+
+    def columns(self, options: Options) -> list[Column]:
+        """The columns in the version of the options, including the wide ones."""
+        return [each for each in self._columns if each.since is None or has(options.version, each.since)]
 
     def headings(self, options: Options) -> list[str]:
         """The headings as kubectl shows them."""
-        return [column.name.upper() for column in self.columns(options) if options.wide or not column.wide]
+        return [each.name.upper() for each in self._shown(options)]
 
+    def cells(self, printed: ApiObject, options: Options) -> list[str | int]:
+        """The row of an object."""
+        return [each.cell(printed, options) for each in self._shown(options)]
 
-def always(*columns: Column) -> Callable[[Options], Sequence[Column]]:
-    """The same columns in every release."""
-    return lambda _: columns
+    def _shown(self, options: Options) -> list[Column]:
+        return [each for each in self.columns(options) if options.wide or not each.wide]
 
 
 def lay_out(rows: Sequence[Sequence[str | int]]) -> list[str]:

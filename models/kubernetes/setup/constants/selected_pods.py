@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from itertools import product
 
 from clusterproof.models.kubernetes import api as objects
-from clusterproof.models.kubernetes.decisions.selectors import matches
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
 from clusterproof.models.kubernetes.manifests.limits import refuse_many_rules
 from clusterproof.models.kubernetes.state.names import ConfigMapId, PodId, ServiceId

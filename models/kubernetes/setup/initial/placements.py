@@ -10,10 +10,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.api import LabelSelector
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.components.scoring import selector_of_controller
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread_scoring import default_selector, selects
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
-from clusterproof.models.kubernetes.decisions.selectors import matches
 from clusterproof.models.kubernetes.setup.constants.neighbours import has_a_choice
 from clusterproof.models.kubernetes.state.names import OwnerId, PodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope

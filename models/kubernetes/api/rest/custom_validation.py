@@ -9,10 +9,10 @@ import operator
 import re
 from collections.abc import Iterator
 
-from clusterproof.models.operators.api_server.decoding import PYTHON_TYPES
-from clusterproof.models.operators.api_server.errors import Cause, NotModelledError, invalid_value, required_value
-from clusterproof.models.operators.api_server.schemas import Schema
-from clusterproof.models.operators.api_server.values import Body, Json, text_of
+from clusterproof.models.kubernetes.api.rest.decoding import PYTHON_TYPES
+from clusterproof.models.kubernetes.api.rest.errors import Cause, NotModelledError, invalid_value, required_value
+from clusterproof.models.kubernetes.api.rest.schemas import Schema
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of
 
 _IMMUTABILITY_RULES = ("self==oldSelf", "oldSelf==self")
 """The only rules in CEL that are evaluated."""

@@ -1,4 +1,4 @@
-"""Pods in a table. The API server calculates READY, STATUS and RESTARTS.
+"""The cells of a pod that the API server calculates.
 
 Source: pkg/printers/internalversion/printers.go (printPod)
 """
@@ -10,29 +10,12 @@ from datetime import datetime
 from typing import Any
 
 from clusterproof.data_classes import define
-from clusterproof.models.kubernetes.kubectl.printers.durations import translate_timestamp_since
+from clusterproof.models.kubernetes.api.rest.values import value_at
+from clusterproof.models.kubernetes.kubectl.printers.durations import (
+    translate_timestamp_since,
+)
 from clusterproof.models.kubernetes.kubectl.printers.labels import NONE
-from clusterproof.models.kubernetes.kubectl.printers.pod_templates import age
-from clusterproof.models.kubernetes.kubectl.printers.table import (
-    ApiObject,
-    Cells,
-    Column,
-    Options,
-    Printer,
-    always,
-)
-
-COLUMNS = always(
-    Column("Name"),
-    Column("Ready"),
-    Column("Status"),
-    Column("Restarts"),
-    Column("Age"),
-    Column("IP", wide=True),
-    Column("Node", wide=True),
-    Column("Nominated Node", wide=True),
-    Column("Readiness Gates", wide=True),
-)
+from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject, Options
 
 NODE_UNREACHABLE_POD_REASON = "NodeLost"
 SCHEDULING_GATED = "SchedulingGated"
@@ -71,46 +54,46 @@ class _Summary:
     restarts: _Restarts
 
 
-def print_pod(pod: ApiObject, options: Options) -> Cells:
-    """NAME READY STATUS RESTARTS AGE, and with wide IP NODE NOMINATED NODE READINESS GATES."""
-    spec, status = pod["spec"], pod.get("status") or {}
-    init_containers = spec.get("initContainers") or ()
-    total = len(spec.get("containers") or ()) + sum(map(_is_restartable, init_containers))
-    summary = summarise(pod)
-    ready = f"{summary.ready}/{total}"
-    cells: Cells = [
-        pod["metadata"]["name"],
-        ready,
-        summary.reason,
-        summary.restarts.text(options.now),
-        age(pod, options),
-    ]
-    if options.wide:
-        addresses = status.get("podIPs") or ()
-        cells += [
-            (addresses[0].get("ip") if addresses else "") or NONE,
-            spec.get("nodeName") or NONE,
-            status.get("nominatedNodeName") or NONE,
-            _readiness_gates(spec.get("readinessGates") or (), status.get("conditions") or ()),
-        ]
-    return cells
+def ready(pod: ApiObject, _: Options) -> str:
+    """The ready containers of all, including sidecars."""
+    sidecars = sum(map(_is_restartable, pod["spec"].get("initContainers") or ()))
+    return f"{_summarise(pod).ready}/{len(pod['spec'].get('containers') or ()) + sidecars}"
 
 
-POD = Printer(columns=COLUMNS, cells=print_pod)
+def reason(pod: ApiObject, _: Options) -> str:
+    """The column STATUS."""
+    return _summarise(pod).reason
 
 
-def summarise(pod: ApiObject) -> _Summary:
+def restarts(pod: ApiObject, options: Options) -> str:
+    """How often the containers were restarted, and when last."""
+    return _summarise(pod).restarts.text(options.now)
+
+
+def address(pod: ApiObject, _: Options) -> str:
+    """The first address."""
+    addresses = value_at(pod, "status.podIPs") or [{}]
+    return addresses[0].get("ip") or NONE
+
+
+def readiness_gates(pod: ApiObject, _: Options) -> str:
+    """The open readiness gates of all."""
+    gates, conditions = pod["spec"].get("readinessGates") or (), value_at(pod, "status.conditions") or ()
+    return f"{sum(_has_condition(conditions, each['conditionType']) for each in gates)}/{len(gates)}" if gates else NONE
+
+
+def _summarise(pod: ApiObject) -> _Summary:
     """READY, STATUS and RESTARTS of a pod.
 
     STATUS is the phase, its reason or SchedulingGated; while init containers run, the state of the first unfinished
     one; otherwise that of the first container that does not simply run; and with the highest priority Terminating.
     """
     status = pod.get("status") or {}
-    reason = status.get("reason") or status.get("phase") or ""
+    text = status.get("reason") or status.get("phase") or ""
     conditions = status.get("conditions") or ()
     if any(c.get("type") == "PodScheduled" and c.get("reason") == SCHEDULING_GATED for c in conditions):
-        reason = SCHEDULING_GATED
-    summary = _Summary(reason, 0, _Restarts())
+        text = SCHEDULING_GATED
+    summary = _Summary(text, 0, _Restarts())
     of_sidecars = _Restarts()
     initializing = _look_at_init_containers(pod, summary, of_sidecars)
     if not initializing or _has_condition(conditions, "Initialized"):
@@ -184,9 +167,3 @@ def _is_restartable(container: Status) -> bool:
 
 def _has_condition(conditions: Iterable[Status], name: str) -> bool:
     return any(c.get("type") == name and c.get("status") == "True" for c in conditions)
-
-
-def _readiness_gates(gates: Sequence[Status], conditions: Sequence[Status]) -> str:
-    if not gates:
-        return NONE
-    return f"{sum(_has_condition(conditions, gate['conditionType']) for gate in gates)}/{len(gates)}"

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from functools import cache, cached_property
 from pathlib import Path
 
-from clusterproof.models.operators.api_server.values import Body, Json
+from clusterproof.models.kubernetes.api.rest.values import Body, Json
 
 
 @cache

@@ -8,8 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from clusterproof.models.operators.api_server.messages import Response
-from clusterproof.models.operators.api_server.values import Body, text_of
+from clusterproof.models.kubernetes.api.rest.values import Body, text_of
 
 
 class NotModelledError(Exception):
@@ -21,9 +20,10 @@ class StatusError(Exception):
 
     def __init__(self, code: int, reason: str, message: str, details: Body | None = None) -> None:
         super().__init__(message)
-        given = {"code": code, "reason": reason, "message": message, "details": details}
-        status = {"apiVersion": "v1", "kind": "Status", "metadata": {}, "status": "Failure"}
-        self.response = Response(code, text_of(status | {name: value for name, value in given.items() if value}))
+        given = {"message": message, "reason": reason, "details": details, "code": code}
+        self.code = code
+        self.status: Body = {"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Failure"}
+        self.status |= {name: value for name, value in given.items() if value}
 
 
 class Cause(NamedTuple):
@@ -46,6 +46,11 @@ def bad_request(message: str) -> StatusError:
     return StatusError(400, "BadRequest", message)
 
 
+def unauthorized() -> StatusError:
+    """401."""
+    return StatusError(401, "Unauthorized", "Unauthorized")
+
+
 def forbidden(resource: str, name: str, why: str) -> StatusError:
     """403."""
     return StatusError(403, "Forbidden", f'{resource} "{name}" is forbidden: {why}', details_of(resource, name))
@@ -59,6 +64,11 @@ def not_found(resource: str, name: str) -> StatusError:
 def no_such_path() -> StatusError:
     """404 for a resource."""
     return StatusError(404, "NotFound", "the server could not find the requested resource")
+
+
+def method_not_allowed() -> StatusError:
+    """405."""
+    return StatusError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource")
 
 
 def already_exists(resource: str, name: str, *, is_deleted: bool) -> StatusError:

@@ -10,78 +10,14 @@ import re
 from collections.abc import Callable
 from copy import deepcopy
 
-from clusterproof.models.operators.api_server.schemas import Schema
-from clusterproof.models.operators.api_server.values import Body, Json, set_defaults, value_at
+from clusterproof.models.kubernetes.api.defaults import BACKOFF_LIMIT, DEFAULTS
+from clusterproof.models.kubernetes.api.rest.schemas import Schema
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, set_defaults, value_at
 
 TEMPLATE_GENERATION = "deprecated.daemonset.template.generation"
 
-_FILE_MODE = {"defaultMode": 0o644}
-_CONTAINER = {"terminationMessagePath": "/dev/termination-log", "terminationMessagePolicy": "File"}
 _IMAGE = re.compile(r"([-.a-zA-Z0-9]+(:\d+)?/)?[a-z0-9][-_./a-z0-9]*(:[-.\w]+)?")
 _RBAC = "rbac.authorization.k8s.io"
-
-_CONSTANTS: dict[str, Body] = {
-    "apps.v1.DaemonSetSpec": {"revisionHistoryLimit": 10},
-    "apps.v1.DeploymentSpec": {"replicas": 1, "revisionHistoryLimit": 10, "progressDeadlineSeconds": 600},
-    "apps.v1.ReplicaSetSpec": {"replicas": 1},
-    "apps.v1.RollingUpdateDaemonSet": {"maxSurge": 0, "maxUnavailable": 1},
-    "apps.v1.RollingUpdateDeployment": {"maxSurge": "25%", "maxUnavailable": "25%"},
-    "apps.v1.RollingUpdateStatefulSetStrategy": {"partition": 0},
-    "apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicy": {"whenDeleted": "Retain", "whenScaled": "Retain"},
-    "apps.v1.StatefulSetSpec": {
-        "persistentVolumeClaimRetentionPolicy": {},
-        "podManagementPolicy": "OrderedReady",
-        "replicas": 1,
-        "revisionHistoryLimit": 10,
-    },
-    "autoscaling.v1.HorizontalPodAutoscalerSpec": {"minReplicas": 1},
-    "autoscaling.v2.HorizontalPodAutoscalerSpec": {
-        "minReplicas": 1,
-        "metrics": [
-            {
-                "type": "Resource",
-                "resource": {"name": "cpu", "target": {"type": "Utilization", "averageUtilization": 80}},
-            }
-        ],
-    },
-    "batch.v1.CronJobSpec": {
-        "concurrencyPolicy": "Allow",
-        "failedJobsHistoryLimit": 1,
-        "successfulJobsHistoryLimit": 3,
-        "suspend": False,
-    },
-    "core.v1.ConfigMapVolumeSource": _FILE_MODE,
-    "core.v1.Container": _CONTAINER,
-    "core.v1.DownwardAPIVolumeSource": _FILE_MODE,
-    "core.v1.EndpointPort": {"protocol": "TCP"},
-    "core.v1.HTTPGetAction": {"path": "/", "scheme": "HTTP"},
-    "core.v1.HostPathVolumeSource": {"type": ""},
-    "core.v1.GRPCAction": {"service": ""},
-    "core.v1.NamespaceStatus": {"phase": "Active"},
-    "core.v1.ObjectFieldSelector": {"apiVersion": "v1"},
-    "core.v1.PersistentVolumeClaimSpec": {"volumeMode": "Filesystem"},
-    "core.v1.PersistentVolumeClaimStatus": {"phase": "Pending"},
-    "core.v1.PersistentVolumeSpec": {"persistentVolumeReclaimPolicy": "Retain", "volumeMode": "Filesystem"},
-    "core.v1.PersistentVolumeStatus": {"phase": "Pending"},
-    "core.v1.PodSpec": {
-        "dnsPolicy": "ClusterFirst",
-        "restartPolicy": "Always",
-        "schedulerName": "default-scheduler",
-        "securityContext": {},
-        "terminationGracePeriodSeconds": 30,
-    },
-    "core.v1.Probe": {"failureThreshold": 3, "periodSeconds": 10, "successThreshold": 1, "timeoutSeconds": 1},
-    "core.v1.ProjectedVolumeSource": _FILE_MODE,
-    "core.v1.Secret": {"type": "Opaque"},
-    "core.v1.SecretVolumeSource": _FILE_MODE,
-    "core.v1.ServiceAccountTokenProjection": {"expirationSeconds": 3600},
-    "discovery.v1.EndpointPort": {"name": "", "protocol": "TCP"},
-    "networking.v1.IngressClassParametersReference": {"scope": "Cluster"},
-    "networking.v1.NetworkPolicyPort": {"protocol": "TCP"},
-    "scheduling.v1.PriorityClass": {"preemptionPolicy": "PreemptLowerPriority"},
-    "storage.v1.StorageClass": {"reclaimPolicy": "Delete", "volumeBindingMode": "Immediate"},
-}
-"""The constant defaults of missing fields, by type."""
 
 
 def add_defaults(value: Json, schema: Schema) -> None:
@@ -90,8 +26,8 @@ def add_defaults(value: Json, schema: Schema) -> None:
         for each in value:
             add_defaults(each, schema.items)
     elif isinstance(value, dict) and schema.fields:
-        if schema.name in _CONSTANTS:
-            set_defaults(value, **deepcopy(_CONSTANTS[schema.name]))
+        if schema.name in DEFAULTS:
+            set_defaults(value, **deepcopy(DEFAULTS[schema.name]))
         if schema.name in _COMPUTED:
             _COMPUTED[schema.name](value)
         for name, field in schema.fields.items():
@@ -152,7 +88,7 @@ def _job(job: Body) -> None:
         set_defaults(spec, completions=1, parallelism=1)
     set_defaults(
         spec,
-        backoffLimit=2**31 - 1 if "backoffLimitPerIndex" in spec else 6,
+        backoffLimit=2**31 - 1 if "backoffLimitPerIndex" in spec else BACKOFF_LIMIT,
         completionMode="NonIndexed",
         manualSelector=False,
         podReplacementPolicy="Failed" if "podFailurePolicy" in spec else "TerminatingOrFailed",

@@ -8,9 +8,9 @@ from functools import cache, cached_property
 from attrs import Factory, field
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.operators.api_server.errors import NotModelledError
-from clusterproof.models.operators.api_server.schemas import Schema, built_in, built_in_schema
-from clusterproof.models.operators.api_server.values import Body, Json, value_at
+from clusterproof.models.kubernetes.api.rest.errors import NotModelledError
+from clusterproof.models.kubernetes.api.rest.schemas import Schema, built_in, built_in_schema
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, value_at
 
 _VERBS = ("delete", "deletecollection", "get", "list", "patch", "create", "update", "watch")
 _TYPE_AND_METADATA = {

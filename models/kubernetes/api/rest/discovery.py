@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from clusterproof.models.operators.api_server.errors import no_such_path
-from clusterproof.models.operators.api_server.kinds import Kind
-from clusterproof.models.operators.api_server.schemas import built_in
-from clusterproof.models.operators.api_server.values import Body
+from clusterproof.models.kubernetes.api.rest.errors import no_such_path
+from clusterproof.models.kubernetes.api.rest.kinds import Kind
+from clusterproof.models.kubernetes.api.rest.schemas import built_in
+from clusterproof.models.kubernetes.api.rest.values import Body
 
 
 def discovery_document(path: str, kinds: Sequence[Kind]) -> Body:

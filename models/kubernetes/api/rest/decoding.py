@@ -15,9 +15,9 @@ from copy import deepcopy
 from datetime import UTC, datetime
 from fractions import Fraction
 
-from clusterproof.models.kubernetes.manifests.quantity import parse_quantity
-from clusterproof.models.operators.api_server.schemas import Schema, built_in_schema
-from clusterproof.models.operators.api_server.values import Body, Json
+from clusterproof.models.kubernetes.api.quantity import parse_quantity
+from clusterproof.models.kubernetes.api.rest.schemas import Schema, built_in_schema
+from clusterproof.models.kubernetes.api.rest.values import Body, Json
 
 PYTHON_TYPES: dict[str, tuple[type, ...]] = {
     "array": (list,),
