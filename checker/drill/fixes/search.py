@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from functools import cache
 
 import attrs
+from attrs import Factory
 
 from clusterproof.checker.drill.fixes.fix import Fix
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule, applied
@@ -14,7 +14,7 @@ from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, Se
 from clusterproof.checker.drill.model.proposals import Effect
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workloads import full_name
-from clusterproof.data_classes import frozen
+from clusterproof.data_classes import define, frozen
 
 Drill = Callable[[Application, Iterable[Event]], tuple[ServiceResult, ...]]
 """Drills an application with some events."""
@@ -44,31 +44,58 @@ def find_fixes(
     rows: the rows without fixes.
     drill: a function that drills a fixed application.
     """
-    found: list[FoundFix] = []
-
-    @cache  # until a fix is applied: a fix that does not end an outage may still shorten it
-    def tried(rule: FixRule, workload: str) -> _Trial | None:
-        return _try_fix(application, rows, workload, rule, drill)
-
+    search = _Search(application, rows, drill)
     for only_ends in (True, False):
         for rule in FIX_RULES:
             for workload in map(full_name, application.workloads):
-                if any((f.rule, f.workload) == (rule, workload) for f in found):
-                    continue
-                trial = tried(rule, workload)
-                is_repeated = any(f.rule is rule for f in found)
-                result = (
-                    None
-                    if trial is None
-                    else _evaluate(rows, trial, drill, only_ends=only_ends, is_repeated=is_repeated)
-                )
-                if trial is not None and result is not None and not _repeats_question(trial.fix, result[0], found):
-                    effects = result[0]
-                    found.append(FoundFix(rule=rule, workload=workload, fix=trial.fix, effects=effects))
-                    if not trial.fix.question:
-                        application, rows = trial.application, result[1]
-                        tried.cache_clear()
-    return found, rows
+                search.consider(rule, workload, only_ends=only_ends)
+    return search.found, search.rows
+
+
+@define
+class _Search:
+    """An application with the fixes that were found so far, and its rows."""
+
+    application: Application
+    rows: tuple[ServiceResult, ...]
+    drill: Drill
+    found: list[FoundFix] = Factory(list)
+    _trials: dict[tuple[FixRule, str], _Trial | None] = Factory(dict)
+    """The trials since the last fix was applied. One that ends no outage may still shorten it."""
+    _rejected: set[object] = Factory(set)
+    """The fixes that were of no use, each with the situation of its workload then."""
+
+    def consider(self, rule: FixRule, workload: str, *, only_ends: bool) -> None:
+        """Try a fix, unless it has failed in the same situation, and keep it if it helps."""
+        is_repeated = any(each.rule is rule for each in self.found)
+        key = rule, workload, is_repeated, self._situation(workload)
+        if key in self._rejected or any((each.rule, each.workload) == (rule, workload) for each in self.found):
+            return
+        if (rule, workload) not in self._trials:
+            self._trials[rule, workload] = _try_fix(self.application, self.rows, workload, rule, self.drill)
+        if (trial := self._trials[rule, workload]) is None:
+            return
+        helping = [each for each in effects_between(self.rows, trial.rows) if helps(each)]
+        if only_ends and helping and not any(helps(each, only_ends=True) for each in helping):
+            return  # it is for the second pass
+        result = _evaluate(self.rows, trial, self.drill, is_repeated=is_repeated)
+        if result is None or _repeats_question(trial.fix, result[0], self.found):
+            self._rejected.add(key)
+            return
+        self.found.append(FoundFix(rule=rule, workload=workload, fix=trial.fix, effects=result[0]))
+        if not trial.fix.question:
+            self.application, self.rows, self._trials = trial.application, result[1], {}
+
+    def _situation(self, workload: str) -> object:
+        """The fixes of a workload and the harm to its Services. Fixes of other workloads count if they change that."""
+        cells = ((row.name, *cell) for row in self.rows if workload in row.workloads for cell in row.outcomes.items())
+        harm = tuple((name, event, each.badness) for name, event, each in cells if is_harm(each))
+        return harm, sum(each.workload == workload and not each.fix.question for each in self.found)
+
+
+def is_harm(outcome: Outcome) -> bool:
+    """Whether a fix is wanted for an outcome."""
+    return outcome.is_outage or outcome.lacks_pods or outcome.partly_seconds == FOREVER
 
 
 def _repeats_question(fix: Fix, effects: Sequence[Effect], found: Sequence[FoundFix]) -> bool:
@@ -98,8 +125,8 @@ class _Trial:
 def _try_fix(
     application: Application, rows: Sequence[ServiceResult], workload: str, rule: FixRule, drill: Drill
 ) -> _Trial | None:
-    """Drill a fix with the events that it may help with. Return None if there is nothing to change."""
-    outcomes = [(name, outcome) for row in rows for name, outcome in row.outcomes.items()]
+    """Drill a fix with the events that harm its workload and that it may help with; None if there are none."""
+    outcomes = [(name, outcome) for row in rows if workload in row.workloads for name, outcome in row.outcomes.items()]
     wrong = {name for name, outcome in outcomes if outcome.is_outage or _stays_degraded(outcome)}
     if rule.finds_places:
         wrong |= {name for name, outcome in outcomes if outcome.lacks_pods}
@@ -110,7 +137,7 @@ def _try_fix(
 
 
 def _evaluate(
-    rows: Sequence[ServiceResult], trial: _Trial, drill: Drill, *, only_ends: bool, is_repeated: bool
+    rows: Sequence[ServiceResult], trial: _Trial, drill: Drill, *, is_repeated: bool
 ) -> tuple[tuple[Effect, ...], tuple[ServiceResult, ...]] | None:
     """Return the effects of a fix and the rows with it, or None if it helps nothing or makes something worse.
 
@@ -118,10 +145,7 @@ def _evaluate(
     good, the rule is applied to the other workloads behind the Service too, because only the last of them ends that.
     """
     first_effects = effects_between(rows, trial.rows)
-    if not any(
-        helps(effect, only_ends=only_ends) or (is_repeated and _stays_degraded(effect.after))
-        for effect in first_effects
-    ):
+    if not any(helps(effect) or (is_repeated and _stays_degraded(effect.after)) for effect in first_effects):
         return None
     if any(map(loses_answer, first_effects)):
         return None

@@ -12,7 +12,7 @@ import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, application_result
 from clusterproof.checker.drill.fixes.renaming import Renaming, is_copied_whole
-from clusterproof.checker.drill.fixes.search import applicable_fixes_key, find_fixes
+from clusterproof.checker.drill.fixes.search import applicable_fixes_key, find_fixes, is_harm
 from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
@@ -69,9 +69,9 @@ def with_fixes(
     for number, (application, own) in enumerate(zip(applications, rows, strict=True)):
         for part in _parts(number, application, tuple(row.own for row in own)):
             cells = [each for row in part.rows for each in row.outcomes.values()]
-            if any(map(_is_harm, cells)):
+            if any(map(is_harm, cells)):
                 grades = (
-                    tuple((each.grade, bool(each.stuck), _is_harm(each)) for each in cells),
+                    tuple((each.grade, bool(each.stuck), is_harm(each)) for each in cells),
                     tuple(not r.broken for r in part.rows),
                 )
                 key = shape_of(part.application, left_out), applicable_fixes_key(part.application), grades
@@ -118,10 +118,6 @@ def _joined(application: Application, rows: Rows, found: Sequence[_PartFixes]) -
     fixes = [fix for each in found for fix in each.fixes]
     result = application_result(application, rows, tuple(changed.get(row.name, row) for row in rows), fixes)
     return result if result.fixes else attrs.evolve(result, all_fixed_rows=rows)
-
-
-def _is_harm(outcome: Outcome) -> bool:
-    return outcome.is_outage or outcome.lacks_pods or outcome.partly_seconds == FOREVER
 
 
 def _size(application: Application) -> int:
