@@ -6,12 +6,10 @@ from collections.abc import Sequence
 
 import attrs
 
-from clusterproof.checker.drill.fixes.application_drill import (
-    Setting,
-)
 from clusterproof.checker.drill.model.events import EVENTS, Event, with_zone_count
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling
 from clusterproof.checker.drill.outcomes.unsimulated import too_large, with_dead_ends
+from clusterproof.checker.drill.outcomes.wrong_selectors import never_answering
 from clusterproof.checker.drill.plan.annotations import check_annotations
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
 from clusterproof.checker.drill.plan.blocks import Doubt, blocks_in
@@ -21,8 +19,7 @@ from clusterproof.checker.drill.plan.grouping import Application, applications, 
 from clusterproof.checker.drill.plan.leaders import with_leaders
 from clusterproof.checker.drill.plan.present import present_of
 from clusterproof.checker.drill.plan.second_pods import ALL
-from clusterproof.checker.drill.rules.rule import Facts
-from clusterproof.checker.drill.rules.wrong_selectors import never_answering
+from clusterproof.checker.drill.rules.rule import Facts, Setting
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -95,7 +92,6 @@ def planned_drill(request: Request) -> DrillPlan:
         coverage=coverage,
         events=with_zone_count(inputs.topology.nodes, events),
         accepted=accepted,
-        setting=setting,
         facts=Facts(
             request=request,
             manifests=manifests,

@@ -9,7 +9,6 @@ from attrs import Factory
 
 from clusterproof.checker.drill.fixes.application_drill import (
     ApplicationResult,
-    Setting,
     application_result,
 )
 from clusterproof.checker.drill.fixes.confirmation import confirmed
@@ -20,7 +19,6 @@ from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.model.references import ADDRESS, Ref
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Sampling, drill_cluster, with_scenes
 from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
 from clusterproof.checker.drill.outcomes.merging import INTERRUPTED
@@ -29,6 +27,7 @@ from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.report.notes import note_answer
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.rule import Facts
 from clusterproof.checker.drill.rules.table import notes_of
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -39,7 +38,8 @@ from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_
 from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.reports.acceptance import Accepted, with_accepted
+from clusterproof.checker.reports.acceptance import with_accepted
+from clusterproof.checker.reports.accepted import Accepted
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
@@ -55,7 +55,6 @@ class DrillPlan:
     events: Sequence[Event]
     sampling: Sampling
     accepted: Sequence[Accepted]
-    setting: Setting
     facts: Facts
     """The inputs of the rules."""
     written: Sequence[WrittenObject] = ()

@@ -11,10 +11,10 @@ import pytest
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Outcome
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.story import action_text, line_text
 from clusterproof.checker.drill.report.words import cell, circumstances, duration
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.request import Request

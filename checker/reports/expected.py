@@ -6,7 +6,8 @@ import argparse
 from collections.abc import Iterable, Sequence
 
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.reports.acceptance import Accepted, accepted_by, with_accepted
+from clusterproof.checker.reports.acceptance import accepted_by, with_accepted
+from clusterproof.checker.reports.accepted import Accepted
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.baseline import EarlierFindings, changes, read_baseline, with_known
 from clusterproof.checker.reports.terminal import Terminal

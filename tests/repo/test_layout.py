@@ -82,6 +82,19 @@ LAYERS = {
         cli conformance state_machine
         pytest_plugin
     """,
+    "checker/drill": """
+        model
+        plan
+        simulate
+        outcomes
+        fixes
+        rules
+        result
+        report
+        run
+        planning
+        change traces written_fixes
+    """,
     "checker/search": """
         graphs processes symmetry
         shared
@@ -121,6 +134,7 @@ LAYERS = {
         explorer
     """,
 }
+WITHOUT_LAZY_EXCEPTIONS = {"checker/drill"}  # imports inside functions and for types count, too
 GUARDS = {"__name__ == '__main__'", "TYPE_CHECKING"}
 WRITTEN_AS_USERS_DO = ("models/kubernetes/examples/", "models/operators/examples/")  # nothing imports them
 LANGUAGE_MAY_USE = {"attrs"}
@@ -235,7 +249,8 @@ def test_folders_are_built_in_layers(checkout: Checkout, folder: str) -> None:
     offenders = [
         f"{file}:{found.line} imports {found.name}"
         for file, found in imports_of_the_package(checkout)
-        if file.startswith(f"{folder}/") and found.name.startswith(package) and not found.lazy
+        if file.startswith(f"{folder}/") and found.name.startswith(package)
+        if not found.lazy or folder in WITHOUT_LAZY_EXCEPTIONS
         if (own := file.removeprefix(f"{folder}/").split("/")[0].removesuffix(".py")) != "__init__"
         if own != (other := found.name.removeprefix(package).split(".")[0]) and height[other] >= height[own]
     ]

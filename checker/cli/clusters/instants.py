@@ -91,7 +91,7 @@ def run_of_trace(path: Path, target: str) -> tuple[Trace, ClusterRun]:
     """The steps of a trace in the whole cluster. Raises the errors of `instant_of_trace`."""
     recorded = read_one_trace(path)
     if DRILL in recorded.run:
-        from clusterproof.checker.drill.report.traces import played_again
+        from clusterproof.checker.drill.traces import played_again
 
         trace, run = played_again(recorded, request_of(recorded, path))
         return trace, ClusterRun(run)

@@ -14,17 +14,17 @@ import attrs
 from clusterproof.checker.cli.cores_option import cores_of
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.gaps import gaps_of
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.report.service_map import service_map
-from clusterproof.checker.drill.report.traces import refuse_large, write_traces
-from clusterproof.checker.drill.report.written_fixes import deliver_fixes, refuse_to_lose_fixes
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.drill.traces import refuse_large, write_traces
+from clusterproof.checker.drill.written_fixes import deliver_fixes, refuse_to_lose_fixes
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.omissions import unit_rows
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is_number, parse_settings

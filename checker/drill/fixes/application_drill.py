@@ -17,20 +17,6 @@ from clusterproof.models.kubernetes import api as objects
 
 
 @frozen(kw_only=True)
-class Setting:
-    """The nodes and the startup time, and which of these facts are only assumed."""
-
-    topology: objects.Topology
-    labels_known: bool = True
-    """Whether the nodes have their real labels. Otherwise they are assumed to have the labels that pods ask for."""
-    sizes_known: bool = True
-    """Whether the nodes have a size. Otherwise they have room for everything."""
-    startup_seconds: int = 10
-    startup_given: bool = False
-    """Whether the user gave `startup_seconds`. Otherwise containers are assumed to start before a probe kills them."""
-
-
-@frozen(kw_only=True)
 class ApplicationResult:
     """The rows of one application before and after its fixes."""
 

@@ -16,7 +16,6 @@ from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster, is_large
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.independence import are_independent
-from clusterproof.checker.drill.report.words import length
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.room import with_unlimited_room
@@ -140,8 +139,7 @@ def _regression_question(effect: Effect) -> str:
     name, event = bare_name(effect.service), " ".join(BY_NAME[effect.event].heading)
     if loses_answer(effect):
         return f"does it help in the whole cluster, too? With all changes together, {name} has no answer ({event})."
-    change = f"{event}: {length(effect.before)} -> {length(effect.after)}"
-    return f"can you make room for it? With all changes together, {name} gets worse ({change})."
+    return f"can you make room for it? With all changes together, {name} gets worse ({event})."
 
 
 def _suspects(

@@ -1,1 +1,1 @@
-"""The data that the stages of a drill hand on: events, outcomes, notes and the result."""
+"""The data that the stages of a drill hand on: events, outcomes, stories, fixes and notes."""

@@ -10,7 +10,7 @@ from clusterproof.checker.inputs.clusters.dependencies import declarations
 from clusterproof.checker.inputs.clusters.workloads import FIELDS
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.startup import duration_seconds
-from clusterproof.checker.reports import acceptance
+from clusterproof.checker.reports import accepted
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.manifests.backends import SENDER
@@ -26,7 +26,7 @@ KINDS = {
     second_pods.ANNOTATION: _WORKLOADS,
     declarations.ANNOTATION: _WORKLOADS,
     SENDER: (),
-    acceptance.ANNOTATION: (),
+    accepted.ANNOTATION: (),
 }
 """The kinds on which each annotation is read; empty for any."""
 ALSO_OF_PODS = (second_pods.ANNOTATION, declarations.ANNOTATION)

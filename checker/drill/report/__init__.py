@@ -1,1 +1,5 @@
-"""The result of a drill as a table, JSON, a page and a kustomize component."""
+"""The result of a drill in words: the screen, the page, JSON and a kustomize component.
+
+The report decides nothing: it changes no cell and no exit code. The screen and the page rank the same findings. The
+default screen has at most 40 lines of 100 columns for any input, so every list and paragraph on it has a limit.
+"""

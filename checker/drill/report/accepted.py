@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.reports.answers import is_expected
 
 Accepted = Mapping[tuple[str, str], str]

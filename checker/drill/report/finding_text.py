@@ -7,7 +7,6 @@ from collections.abc import Iterator, Sequence
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.plan.second_pods import Twice
 from clusterproof.checker.drill.report.findings import Finding, Harm, Problem
 from clusterproof.checker.drill.report.needs import NEEDED_FOR
@@ -15,9 +14,10 @@ from clusterproof.checker.drill.report.notes import says
 from clusterproof.checker.drill.report.story import diagnosis_of, reason_text
 from clusterproof.checker.drill.report.table import names_of, short_names, some_names
 from clusterproof.checker.drill.report.words import circumstances, duration, length
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
 from clusterproof.checker.inputs.clusters.workloads import bare_name
-from clusterproof.checker.reports.acceptance import FOR_GOOD
+from clusterproof.checker.reports.accepted import FOR_GOOD
 from clusterproof.checker.reports.words import counted
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 

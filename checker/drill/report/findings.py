@@ -9,13 +9,13 @@ from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import Event, Kind
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import ProposedFix
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
 from clusterproof.checker.drill.plan.second_pods import Evidence
 from clusterproof.checker.drill.report.accepted import accepted_outages
 from clusterproof.checker.drill.report.places import places_of_fix
 from clusterproof.checker.drill.report.words import NEARLY
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.result import DrillResult
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
 from clusterproof.models.kubernetes.api.omissions import Reason
 

@@ -9,11 +9,11 @@ from collections.abc import Mapping, Sequence
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.report.notes import warns
 from clusterproof.checker.drill.report.story import action_text
 from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import NEARLY, circumstances, duration
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.reports.words import counted
 
 

@@ -10,7 +10,6 @@ from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
-from clusterproof.checker.drill.model.result import NO_ANSWER, DrillResult
 from clusterproof.checker.drill.report.accepted import Accepted, accepted_outages
 from clusterproof.checker.drill.report.answers import fix_for, outage_text
 from clusterproof.checker.drill.report.finding_text import Wording
@@ -24,6 +23,7 @@ from clusterproof.checker.drill.report.service_map import service_map
 from clusterproof.checker.drill.report.story import line_text
 from clusterproof.checker.drill.report.table import harmful, names_of, short_names, some_names
 from clusterproof.checker.drill.report.words import cell, duration
+from clusterproof.checker.drill.result import NO_ANSWER, DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.render.html.document import Card, Cell, Document, Frame, Story, Table

@@ -9,11 +9,11 @@ from typing import Any
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import MissingPause, ProposedFix
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
 from clusterproof.checker.drill.report.notes import joined, note_json, says, sentences
 from clusterproof.checker.drill.report.places import places_of_fix
 from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, reason_text
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.reports.answers import all_findings
 from clusterproof.models.kubernetes.manifests.routes import routes

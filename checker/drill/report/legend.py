@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.table import harmful, some_names
 from clusterproof.checker.drill.report.words import duration, how_often
+from clusterproof.checker.drill.result import DrillResult
 
 _DOWN = {True: "every request fails", False: "no pod runs"}
 """The meaning of DOWN for a Service (True), and for a workload without one (False)."""

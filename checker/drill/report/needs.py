@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TypeVar
 
 from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.report.table import some_names
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.inputs.clusters.workloads import bare_name
 

@@ -8,7 +8,6 @@ from textwrap import wrap
 
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.report.finding_text import Wording, acceptance, general_advice
 from clusterproof.checker.drill.report.findings import Finding, Harm, findings_of
 from clusterproof.checker.drill.report.headline import first_sentences
@@ -19,6 +18,7 @@ from clusterproof.checker.drill.report.pauses import pause_facts, pause_title
 from clusterproof.checker.drill.report.story import line_text
 from clusterproof.checker.drill.report.table import Table, names_of, table_of
 from clusterproof.checker.drill.report.words import duration
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.acceptance import accepted_lines

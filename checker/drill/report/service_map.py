@@ -9,12 +9,12 @@ import attrs
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.report.accepted import Accepted, accepted_outages
 from clusterproof.checker.drill.report.needs import NEEDED_FOR
 from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import cell, how_often
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.render.maps.service_map import Box, Fate, Level, Link, MapEvent, Role, ServiceMap, Status
 from clusterproof.checker.reports.words import counted

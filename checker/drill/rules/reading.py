@@ -9,7 +9,7 @@ from clusterproof.checker.drill.model.notes import Basis, Note, Severity
 from clusterproof.checker.drill.model.references import PART, Ref
 from clusterproof.checker.drill.plan.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
 from clusterproof.checker.drill.rules.rule import Facts, rule
-from clusterproof.checker.reports.acceptance import unknown_objects
+from clusterproof.checker.reports.accepted import unknown_objects
 from clusterproof.models.kubernetes.api.operators import LEADER
 from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.manifests.errors import one_line

@@ -7,7 +7,6 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.fixes.application_drill import Setting
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
@@ -18,12 +17,26 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.reports.acceptance import Accepted
+from clusterproof.checker.reports.accepted import Accepted
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import Manifests, NodeSpec
+from clusterproof.models.kubernetes.api import Manifests, NodeSpec, Topology
 
 Wording = str | Mapping[str, str]
 """A template that `report/notes.py` fills, or one for each `Note.case`."""
+
+
+@frozen(kw_only=True)
+class Setting:
+    """The nodes and the startup time, and which of these facts are only assumed."""
+
+    topology: Topology
+    labels_known: bool = True
+    """Whether the nodes have their real labels. Otherwise they are assumed to have the labels that pods ask for."""
+    sizes_known: bool = True
+    """Whether the nodes have a size. Otherwise they have capacity for everything."""
+    startup_seconds: int = 10
+    startup_given: bool = False
+    """Whether the user gave `startup_seconds`. Otherwise containers are assumed to start before a probe kills them."""
 
 
 @frozen(kw_only=True)

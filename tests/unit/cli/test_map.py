@@ -11,10 +11,10 @@ from typing import Any
 
 import pytest
 
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.html_report import drill_document
 from clusterproof.checker.drill.report.service_map import service_map
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.maps.dot import map_graph

@@ -10,12 +10,12 @@ from support.kubernetes.dependencies import app, env, init, probe
 from support.kubernetes.notes import noted
 
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.report.story import line_text
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.simulate.calls import Calls, Share
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN

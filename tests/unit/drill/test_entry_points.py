@@ -10,11 +10,11 @@ import pytest
 import yaml
 from support.kubernetes.clusters import deployment, ingress, load_balancer, namespace, service
 
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.kustomize import Kustomization, component_files
 from clusterproof.checker.drill.report.screen import Screen
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request

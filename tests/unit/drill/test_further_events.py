@@ -13,7 +13,6 @@ from support.kubernetes.notes import noted
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.model.script import EventStep
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.outcomes.excuses import shown_events
@@ -21,6 +20,7 @@ from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.table import names_of, table_of
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.strikes import strikes_of

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from clusterproof.checker.drill.outcomes.wrong_selectors import wrong_selectors
 from clusterproof.checker.drill.plan.selecting import pods_selected, services_of_members, services_of_peers
-from clusterproof.checker.drill.rules.wrong_selectors import wrong_selectors
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 

@@ -14,10 +14,10 @@ import attrs
 
 from clusterproof.checker.atomic_files import write_together
 from clusterproof.checker.drill.model.proposals import ProposedFix
-from clusterproof.checker.drill.model.result import DrillResult
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.kustomize import KUSTOMIZATION, Kustomization, component_files
 from clusterproof.checker.drill.report.places import places_of_fix
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.repository.kustomizations import kustomization_in
 from clusterproof.checker.inputs.repository.workspace import Settings
