@@ -4,6 +4,6 @@
   entry: clusterproof
   args: [drill, -f, .]
   language: python
-  types: [yaml]
+  files: \.(ya?ml|tpl|tmpl|gotmpl|jsonnet|libsonnet)$
   pass_filenames: false
   require_serial: true

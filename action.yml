@@ -7,9 +7,14 @@ branding:
 inputs:
   args:
     description: >-
-      What to run, such as "drill -f . --environment production --fetch --strict";
-      nothing to only install clusterproof for later steps
-    default: ""
+      What to run, such as "drill --environment production --fetch --strict"; "" to only install clusterproof for
+      later steps. Default: drill if clusterproof.yaml lists sources, else only install
+    default: auto
+  run-commands:
+    description: >-
+      "true" runs the commands in clusterproof.yaml. They run whatever a pull request says,
+      so never allow this for pull requests of strangers
+    default: "false"
   programs:
     description: The programs to install, of helm, kustomize and kubectl; nothing to use those on the PATH
     default: helm kustomize
@@ -48,7 +53,13 @@ runs:
       shell: bash
       env:
         ARGS: ${{ inputs.args }}
+        RUN_COMMANDS: ${{ inputs.run-commands }}
       run: |
+        if [ "$ARGS" = auto ]; then
+          grep -qsE '^(sources|environments):' clusterproof.yaml clusterproof.yml || exit 0
+          ARGS=drill
+        fi
+        if [ "$RUN_COMMANDS" = true ]; then ARGS="$ARGS --run-commands"; fi
         PATH="$RUNNER_TEMP/clusterproof/programs:$PATH" exec "$RUNNER_TEMP/clusterproof/bin/python" -P -c '
         import os, shlex, sys
         from clusterproof.checker.cli import main

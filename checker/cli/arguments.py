@@ -32,6 +32,7 @@ TARGET_HELP = "a built-in system, a check file, a folder of manifests, or FILE.p
 
 COMMANDS = {
     "drill": "commands.drill",
+    "init": "commands.init",
     "needs": "commands.needs",
     "check": "commands.check",
     "explore": "commands.explore",
@@ -106,6 +107,7 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     )
     drill.make_epilog = drill_help
     add_drill_options(drill)
+    _add_init(commands)
     needs = commands.add_parser(
         "needs", help="print the guessed dependencies, for you to confirm", epilog=NEEDS_HELP,
         formatter_class=raw,
@@ -134,6 +136,15 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
         "validate", help="find out whether a log fits a specification", epilog=VALIDATE_HELP, formatter_class=raw
     )
     add_validate_options(validate)
+
+
+def _add_init(commands: argparse._SubParsersAction[Parser]) -> None:
+    init = commands.add_parser("init", help="write a clusterproof.yaml that says what this repository deploys")
+    init.add_argument("folder", metavar="DIR", nargs="?", default=".", help="the repository; default: this folder")
+    init.add_argument("--environment", metavar="NAME", default="", help="write only this environment")
+    init.add_argument("--fetch", action="store_true", help="download remote charts and bases")
+    init.add_argument("--workflow", action="store_true", help="also write a workflow for GitHub")
+    init.add_argument("--print", action="store_true", help="print the file instead of writing it")
 
 
 def _add_views(commands: argparse._SubParsersAction[Parser]) -> None:

@@ -11,7 +11,7 @@ from clusterproof.checker.reports.finding_options import add_finding_options
 
 DRILL_HELP = """\
 examples:
-  clusterproof drill                                       the built-in example
+  clusterproof drill                                       what clusterproof.yaml says; without it, an example
   clusterproof drill -f .                                  a repository: charts, kustomizations, Flux, Argo CD
   clusterproof drill -f k8s/ --nodes nodes.yaml            your manifests, and the output of kubectl get nodes -o yaml
   clusterproof drill -f k8s/ --workers 6 --zones 3         without a file for the nodes

@@ -5,6 +5,7 @@ from __future__ import annotations
 DESCRIPTION = """\
 Finds what breaks your Kubernetes cluster before it runs.
 
+  clusterproof init              write down what this repository deploys, for the commands below
   clusterproof drill -f k8s/     which Services go down, when and for how long, and what to change
   clusterproof check -f k8s/     which properties hold, whatever happens in whatever order
 """

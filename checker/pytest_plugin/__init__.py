@@ -1,4 +1,4 @@
-"""The pytest plugin: files that end in `.clusterproof.yaml` are tests, one for each property and object.
+"""The pytest plugin: `clusterproof.yaml` and files that end in `.clusterproof.yaml` are tests.
 
 pytest loads this module in every project where clusterproof is installed. So it imports the rest only when it finds a
 check file.
@@ -7,6 +7,7 @@ check file.
 from __future__ import annotations
 
 import logging
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -21,7 +22,7 @@ SUFFIXES = (".clusterproof.yaml", ".clusterproof.yml")
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the option for the folder of the traces."""
+    """Add the options for the traces and for rendering."""
     group = parser.getgroup("clusterproof")
     group.addoption(
         "--clusterproof-out",
@@ -29,15 +30,23 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         default=None,
         help="write the traces of refuted properties into this folder instead of pytest's cache",
     )
+    group.addoption("--clusterproof-environment", metavar="NAME", default="", help="the environment of check files")
+    group.addoption("--clusterproof-fetch", action="store_true", help="download remote charts and bases")
+    group.addoption("--clusterproof-run-commands", action="store_true", help="run the commands in check files")
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> CheckFile | None:
     """Collect a check file."""
-    if not file_path.name.endswith(SUFFIXES):
+    if not (file_path.name.endswith(SUFFIXES) or _declares_sources(file_path)):
         return None
     from clusterproof.checker.pytest_plugin.check_files import CheckFile  # noqa: PLC0415  (only where there is such a file)
 
     return CheckFile.from_parent(parent, path=file_path)
+
+
+def _declares_sources(file: Path) -> bool:
+    """Whether a file is a clusterproof.yaml with sources. Other files of that name were never tests."""
+    return f".{file.name}" in SUFFIXES and bool(re.search(rb"(?m)^(sources|environments):", file.read_bytes()))
 
 
 @pytest.fixture

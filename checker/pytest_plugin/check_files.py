@@ -10,10 +10,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from attrs import evolve
 
 from clusterproof.checker.check.selection import instances_of, selected
+from clusterproof.checker.inputs.repository.workspace import Settings
+from clusterproof.checker.inputs.targets.check_file import OWN_FILES, read_check_file
 from clusterproof.checker.inputs.targets.division import with_only_properties
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.pytest_plugin.gaps import gap_items
@@ -45,7 +48,7 @@ Key = tuple[str, str]
 class CheckFile(pytest.File):
     """A check file. Each process checks it once, when its first item runs.
 
-    With `drill` it is drilled, and checked only if it also names properties.
+    With `drill`, or as clusterproof.yaml, it is drilled, and checked only if it also names properties.
     """
 
     accepted: Sequence[Accepted] = ()
@@ -53,7 +56,18 @@ class CheckFile(pytest.File):
     @cached_property
     def request(self) -> Request:
         """The request in the file. Raises the errors in it."""
-        return expanded(Request(target=from_here(self.path)))
+        option = self.config.getoption
+        settings = Settings(
+            programs=True,
+            environment=option("--clusterproof-environment"),
+            fetch=option("--clusterproof-fetch"),
+            commands=option("--clusterproof-run-commands"),
+        )
+        drill = DrillChoice() if self.path.name in OWN_FILES else None
+        written = read_check_file(Path(from_here(self.path)), settings.environment)
+        has_environment = written is not None and any(each.environment for each in written.declarations)
+        settings = settings if has_environment else evolve(settings, environment="")  # the option is for all files
+        return expanded(Request(target=from_here(self.path), rendering=settings, drill=drill))
 
     @cached_property
     def subject(self) -> Subject:

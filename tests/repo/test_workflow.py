@@ -129,6 +129,7 @@ def test_little_else_is_used(checkout: Checkout) -> None:
     [
         ('drill --accept "no such event<=1s" --set a=b;ls', "there is no event or property 'no such event'"),
         ('drill --accept "', "::error::args: No closing quotation"),
+        ("auto", "it failed: consent was given"),
     ],
 )
 def test_the_action_runs_what_it_is_given(checkout: Checkout, tmp_path: Path, args: str, says: str) -> None:
@@ -140,7 +141,9 @@ def test_the_action_runs_what_it_is_given(checkout: Checkout, tmp_path: Path, ar
     (programs / "python").chmod(0o755)
     for name in ("attrs", "shlex", "yaml"):
         (tmp_path / f"{name}.py").write_text("raise SystemExit(9)")
-    environment = {**os.environ, "RUNNER_TEMP": str(tmp_path), "ARGS": args}
+    environment = {**os.environ, "RUNNER_TEMP": str(tmp_path), "ARGS": args, "RUN_COMMANDS": "true"}
+    if args == "auto":
+        (tmp_path / "clusterproof.yaml").write_text("sources: [{command: echo consent was given >&2; false}]")
     words = ["bash", "-e", "-c", action["runs"]["steps"][-1]["run"]]
     done = subprocess.run(words, env=environment, cwd=tmp_path, capture_output=True, text=True, check=False, timeout=60)
 

@@ -247,3 +247,14 @@ def test_what_is_not_drilled_is_a_test_too(pytester: pytest.Pytester) -> None:
 
     done.assert_outcomes(failed=1, skipped=1)
     done.stdout.fnmatch_lines(["*::refused[[]Deployment/db] FAILED*", "*::left-out[[]Keycloak/login] SKIPPED*"])
+
+
+@pytest.mark.slow
+def test_the_file_of_a_repository_is_drilled(pytester: pytest.Pytester) -> None:
+    """A clusterproof.yaml with sources needs no arguments, and its commands need consent."""
+    (pytester.path / "clusterproof.yaml").write_text("sources: [k8s, {command: echo kind ; false}]\n")
+    done = run(pytester, "clusterproof.yaml", "-k", "left-out")
+
+    assert done.parseoutcomes()["failed"] == 1
+    done.stdout.fnmatch_lines(["*command `echo kind ; false`: was not run*"])
+    run(pytester, "-k", "left-out", "--clusterproof-run-commands").stdout.fnmatch_lines(["*exit code 1*"])

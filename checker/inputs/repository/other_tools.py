@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+from attrs import evolve
+
 from clusterproof.checker.inputs.repository.units import NotRenderedError, Rendered, Unit
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import frozen
@@ -27,13 +29,23 @@ class Tool:
     """A pattern for a workload in such a file."""
     is_generator: bool = False
     """Whether its output is usually in the repository, too."""
+    command: str = ""
+    """The command that `init` proposes, with {file} or {folder}; empty if the tool prints no manifests."""
+    is_complete: bool = False
+    """Whether that command often works as it is."""
 
 
+_HELMFILE = Tool(
+    "helmfile",
+    "helmfile project",
+    r"(.*/)?helmfile(\.d/)?[^/]*\.(ya?ml|gotmpl)",
+    r"^(releases|helmfiles|bases):",
+    command="helmfile --file {file} template",
+    is_complete=True,
+)
 _TOOLS = (
-    Tool(
-        "helmfile", "helmfile project", r"(.*/)?helmfile(\.d/)?[^/]*\.(ya?ml|gotmpl)", r"^(releases|helmfiles|bases):"
-    ),
-    Tool("helmfile", "helmfile project", r".*\.(ya?ml|gotmpl)", r"^releases:\s(.*\n){0,20}[ -]+chart: "),
+    _HELMFILE,
+    evolve(_HELMFILE, files=r".*\.(ya?ml|gotmpl)", workload=r"^releases:\s(.*\n){0,20}[ -]+chart: "),
     Tool(
         "Terraform",
         "Terraform module",
@@ -42,15 +54,37 @@ _TOOLS = (
     ),
     Tool("Fleet", "Fleet bundle", r".*/fleet\.ya?ml", r"^helm:"),
     Tool("Pulumi", "Pulumi program", r".*/(index\.ts|__main__\.py|main\.go)", r"pulumi[-_/]kubernetes"),
-    Tool("Tanka", "Tanka environment", r".*/spec\.json", r"tanka\.dev/"),
-    Tool("cdk8s", "cdk8s program", r".*/cdk8s\.yaml", r"^app:", is_generator=True),
-    Tool("Jsonnet", "Jsonnet program", r".*\.(jsonnet|libsonnet)", rf"{_KINDS}|\bdeployment\.new", is_generator=True),
-    Tool("CUE", "CUE package", r".*\.cue", _KINDS, is_generator=True),
+    Tool(
+        "Tanka",
+        "Tanka environment",
+        r".*/spec\.json",
+        r"tanka\.dev/",
+        command="tk show --dangerous-allow-redirect {folder}",
+        is_complete=True,
+    ),
+    Tool(
+        "cdk8s",
+        "cdk8s program",
+        r".*/cdk8s\.yaml",
+        r"^app:",
+        is_generator=True,
+        command="cd {folder} && cdk8s synth --stdout",
+    ),
+    Tool(
+        "Jsonnet",
+        "Jsonnet program",
+        r".*\.(jsonnet|libsonnet)",
+        rf"{_KINDS}|\bdeployment\.new",
+        is_generator=True,
+        command="jsonnet --yaml-stream {file}",
+    ),
+    Tool("CUE", "CUE package", r".*\.cue", _KINDS, is_generator=True, command="cue export --out yaml ./{folder}"),
     Tool(
         "a template engine",
         "template folder",
         r".*[.-](j2|jinja2?|erb|tm?pl|tftpl|template|envsubst|in)",
         rf"^kind: *{_KINDS}",
+        command="envsubst < {file}",
     ),
 )
 

@@ -32,7 +32,8 @@ _COMMAND = re.compile(
 _CHART_SETTING = re.compile(r"^[ \t-]*(helm[-_]?)?chart[-_]?(path|ref)? *[:=] *(?P<chart>\S.*)", re.IGNORECASE)
 _VARIABLE = re.compile(r"\$?{{.*?}}|\${[^}]*}|\$\([^)]*\)|\$\w+|<<.*?>>")
 _WORD = re.compile(r"[\w.*/@-]+")
-_SET = re.compile(r"--set(?:-\w+)?[ =]+[\"']?([^=\s]+)=")
+_SET = re.compile(r"--set(?:-string)?[ =]+[\"']?([^=\s]+)=[\"']?([^\s\"']*)")
+_LITERAL = re.compile(r"[\w./\[\]-]+=[\w./:,=-]+")
 _IMAGE = re.compile(r"image|tag|version|digest|sha|commit", re.IGNORECASE)
 _CREDENTIAL = re.compile(
     r"((?:pass|secret|token|key|credential)[\w.-]*=[\"']?|--(?:password|token) |://[^/\s:]+:)[^\s$\"'@]+", re.IGNORECASE
@@ -66,8 +67,18 @@ class Recipe:
         """Whether it gives Helm more than the version of an image."""
         if not self.is_command:
             return bool(re.search(r"\b(values\w*|set\w*|overrides) *[:={]", self.text, re.IGNORECASE))
-        has_file = re.search(r" (-f|--values)[ =]", self.text)
-        return "helm" in self.text.lower() and bool(has_file or not all(map(_IMAGE.search, _SET.findall(self.text))))
+        has_settings = not all(_IMAGE.search(key) for key, _ in _SET.findall(self.text))
+        return "helm" in self.text.lower() and (self.has_values_files or has_settings)
+
+    @property
+    def has_values_files(self) -> bool:
+        """Whether a command has the option for a values file."""
+        return bool(re.search(r" (-f|--values)[ =]", self.text))
+
+    def assignments(self) -> list[str]:
+        """The arguments of `--set` that have neither a variable nor a credential."""
+        found = (f"{key}={value}" for key, value in _SET.findall(self.text))
+        return [each for each in found if _LITERAL.fullmatch(each) and not _CREDENTIAL.search(each)]
 
     def names(self, path: Path, top: Path) -> bool:
         """Whether it names a path. It may run in its own folder, in the top folder, or in a folder between."""

@@ -1,0 +1,172 @@
+"""`clusterproof init`: writes a clusterproof.yaml from what the folder seems to deploy."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import shlex
+import sys
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from attrs import evolve
+
+from clusterproof.checker.inputs.targets.check_file import OWN_FILES
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.request import is_number
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.reports.findings import listed
+from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.starter_file import check_file_text, workflow_text
+from clusterproof.checker.reports.words import counted
+from clusterproof.checker.stages import stage
+
+if TYPE_CHECKING:
+    from clusterproof.checker.inputs.repository.proposal import Proposal
+
+WORKFLOW = Path(".github", "workflows", "clusterproof.yml")
+MAX_ENVIRONMENTS = 4
+"""Each one is rendered, so further ones are only named."""
+MAX_QUESTIONS = 3
+MAX_LINES = 8
+
+
+def run(options: argparse.Namespace) -> int:
+    """Write the files, and say what is left to do."""
+    folder = Path(options.folder)
+    if not folder.is_dir():
+        raise UsageError(f"{folder} is not a folder; write the folder of your repository")
+    existing = next((folder / each for each in OWN_FILES if os.path.lexists(folder / each)), None)
+    if existing and not options.print:
+        if not options.workflow:
+            raise UsageError(f"{existing} exists, and init overwrites nothing; --print shows what it would write")
+        _write_workflow(folder, has_commands=False)
+        return 0
+    proposals = _proposals(folder, options)
+    if options.print:
+        print(check_file_text(proposals, {}), end="")
+        return 0
+    is_terminal = sys.stdin is not None and sys.stdin.isatty() and sys.stdout.isatty()
+    proposals = _with_answers(proposals) if is_terminal else proposals
+    scope = _asked_scope() if is_terminal else {}
+    has_workflow = os.path.lexists(_root(folder) / WORKFLOW)
+    wants_workflow = options.workflow or (is_terminal and not has_workflow and _is_yes("Add a workflow for GitHub?"))
+    _create(folder / OWN_FILES[0], check_file_text(proposals, scope))
+    print(*map(printable, _summary(folder, proposals)), sep="\n")
+    if wants_workflow:
+        _write_workflow(folder, has_commands=_has_commands(proposals[0]))
+    elif not (has_workflow or is_terminal):
+        print(f"To drill each pull request on GitHub: {_command('init', folder)} --workflow")
+    return 0
+
+
+def _proposals(folder: Path, options: argparse.Namespace) -> list[Proposal]:
+    """The proposal for the default environment, and for the next few."""
+    from clusterproof.checker.inputs.repository.environments import named
+    from clusterproof.checker.inputs.repository.proposal import proposal_for
+    from clusterproof.checker.inputs.repository.workspace import Settings
+
+    wanted, progress = options.environment, ProgressLine()
+    settings = Settings(programs=True, fetch=options.fetch, progress=lambda unit: stage(f"rendering {unit}"))
+    try:
+        with progress.stages():
+            first = proposal_for(folder, evolve(settings, environment=wanted))
+            if wanted and not named(wanted, [*first.environments]):
+                raise unknown("environment", wanted, first.environments, "--environment")
+            others = [each for each in first.environments if each != first.environment and not wanted]
+            rest = [proposal_for(folder, evolve(settings, environment=each)) for each in others[: MAX_ENVIRONMENTS - 1]]
+    finally:
+        progress.close()
+    return [first, *(each for each in rest if any(not entry.doubt for entry in each.entries))]
+
+
+def _with_answers(proposals: Sequence[Proposal]) -> list[Proposal]:
+    """Ask about the first few doubtful units."""
+    doubtful = [each for each in proposals[0].entries if each.is_question][:MAX_QUESTIONS]
+    deployed = {each.name for each in doubtful if _is_yes(f"Is {printable(each.name)} deployed?")}
+    return [
+        evolve(each, entries=[evolve(one, doubt="") if one.name in deployed else one for one in each.entries])
+        for each in proposals
+    ]
+
+
+def _asked_scope() -> dict[str, int]:
+    workers = _asked_number("How many worker nodes does the cluster have?", 999)
+    zones = workers and _asked_number("In how many zones?", workers)
+    return {key: number for key, number in (("workers", workers), ("zones", zones)) if number}
+
+
+def _asked_number(question: str, most: int) -> int:
+    """A number from 1 on; 0 if the user gives none."""
+    while answer := _answer(f"{question} [Enter: unknown]"):
+        if is_number(answer) and 0 < int(answer) <= most:
+            return int(answer)
+        print(f"Write a number from 1 to {most}.")
+    return 0
+
+
+def _is_yes(question: str) -> bool:
+    return _answer(f"{question} [y/N]").lower() in ("y", "yes")
+
+
+def _answer(question: str) -> str:
+    try:
+        return input(f"{question} ").strip()
+    except EOFError:
+        return ""
+
+
+def _summary(folder: Path, proposals: Sequence[Proposal]) -> Iterator[str]:
+    first = proposals[0]
+    active = [each for each in first.entries if not each.doubt]
+    names = [each.environment or "default" for each in proposals]
+    where = f" for {names[0]}" + f" (also: {', '.join(names[1:])})" * bool(names[1:]) if first.environment else ""
+    commented = len(first.entries) - len(active)
+    more = f", and {commented} commented out" if commented else ""
+    yield f"Wrote {folder / OWN_FILES[0]} with {counted(len(active), 'source')}{where}{more}."
+    for each in sorted(active, key=lambda each: not each.to_do)[:MAX_LINES]:
+        yield f"  {next(iter(each.fields))}: {each.name}" + f"  TODO: {each.to_do}" * bool(each.to_do)
+    yield from [f"  and {len(active) - MAX_LINES} more"] * (len(active) > MAX_LINES)
+    if unsure := [each.name for each in first.entries if each.doubt and each.is_question]:
+        yield f"Commented out, but maybe deployed: {listed(unsure, MAX_LINES)}."
+    drill = _command("drill -f" if folder.parts else "drill", folder) + " --run-commands" * _has_commands(first)
+    yield f"{'This is a guess. Correct the file' if active else 'Write your sources into it'}, then run: {drill}"
+
+
+def _has_commands(proposal: Proposal) -> bool:
+    return any("command" in each.fields and not each.doubt for each in proposal.entries)
+
+
+def _command(name: str, folder: Path) -> str:
+    return f"clusterproof {name}" + (f" {shlex.quote(str(folder))}" if folder.parts else "")
+
+
+def _root(folder: Path) -> Path:
+    from clusterproof.checker.inputs.repository.isolation.border import repository_of
+
+    return Path(os.path.relpath(repository_of(folder.resolve()) or folder))
+
+
+def _write_workflow(folder: Path, *, has_commands: bool) -> None:
+    root = _root(folder)
+    file = root / WORKFLOW
+    if not file.parent.resolve().is_relative_to(root.resolve()):
+        raise UsageError(f"{file.parent} is a link out of the repository, so nothing is written there")
+    if os.path.lexists(file):
+        raise UsageError(f"{file} exists, and init overwrites nothing")
+    args = f"drill -f {shlex.quote(Path(os.path.relpath(folder, root)).as_posix())}"
+    file.parent.mkdir(parents=True, exist_ok=True)
+    _create(file, workflow_text(args, has_commands=has_commands))
+    print(printable(f"Wrote {file}. Replace OWNER in it."))
+
+
+def _create(file: Path, text: str) -> None:
+    """Write a new file, or none. Raises OSError, also if it has appeared in the meantime."""
+    stream = file.open("x", encoding="utf-8", errors="backslashreplace")
+    try:
+        with stream:
+            stream.write(text)
+    except OSError as error:
+        file.unlink()
+        raise OSError(error.errno, error.strerror, str(file)) from None

@@ -1,0 +1,246 @@
+"""Turns a guess into the entries of a clusterproof.yaml. What is doubtful becomes an entry that is switched off."""
+
+from __future__ import annotations
+
+import os
+import shlex
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import closing, suppress
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from attrs import Factory, evolve
+
+from clusterproof.checker.inputs.repository.chart_values import Supplier
+from clusterproof.checker.inputs.repository.deployed import Deployed
+from clusterproof.checker.inputs.repository.environments import rank
+from clusterproof.checker.inputs.repository.guessing import Search
+from clusterproof.checker.inputs.repository.recipes import Recipe
+from clusterproof.checker.inputs.repository.standalone_charts import release_name
+from clusterproof.checker.inputs.repository.units import CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
+from clusterproof.checker.inputs.repository.workspace import Settings, Workspace
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+
+UNKNOWN_VALUES = "YOUR-VALUES.yaml"
+"""Stands for values files that cannot be told. The drill stops at it, and so never drills the defaults by mistake."""
+
+
+@frozen(kw_only=True, eq=False)
+class Entry:
+    """A proposed source."""
+
+    fields: Mapping[str, Any]
+    """Its keys in the check file."""
+    doubt: str = ""
+    """Why it is commented out; empty if it is not."""
+    to_do: str = ""
+    """What the user has to finish or confirm."""
+    recipe: Recipe | None = None
+    """The repository's own line that deploys it."""
+    is_question: bool = False
+    """Whether only the user can tell that it is deployed."""
+
+    @property
+    def name(self) -> str:
+        """Its path or command."""
+        return str(next(iter(self.fields.values())))
+
+
+@frozen(kw_only=True)
+class Proposal:
+    """The proposed sources of one environment."""
+
+    environment: str
+    environments: Sequence[str]
+    entries: Sequence[Entry]
+    excluded: Sequence[str]
+    recipes: Sequence[Recipe]
+    """The repository's own commands that deploy something, the most likely first."""
+
+
+def proposal_for(folder: Path, settings: Settings) -> Proposal:
+    """Guess what a folder deploys in one environment. A folder without any YAML file has no entries."""
+    with closing(Workspace(folder, settings)) as workspace:
+        search, deployed = Search.of(workspace), Deployed(units=())
+        with suppress(ManifestError):
+            deployed = search.guess()
+        commands = [each for each in search.values.recipes if each.is_command]
+        return Proposal(
+            environment=deployed.environment or (settings.environment if deployed.environments else ""),
+            environments=deployed.environments,
+            entries=[*_Proposer(search, deployed).entries()],
+            excluded=_excluded(deployed),
+            recipes=sorted(commands, key=lambda each: (each.is_documentation, rank(f"{each.file.name} {each.text}"))),
+        )
+
+
+def _excluded(deployed: Deployed) -> list[str]:
+    """The Flux and Argo CD objects that belong to other environments."""
+    used = {(each.unit.kind, each.unit.name) for each in deployed.units}
+    skipped = {(each.kind, each.name) for each in deployed.skipped if each.kind not in (FILES, KUSTOMIZATION, CHART)}
+    return [f"{kind}/{name}" for kind, name in sorted(skipped - used)]
+
+
+@define(eq=False, slots=False)
+class _Proposer:
+    """Makes the entries for a search that is complete."""
+
+    search: Search
+    deployed: Deployed
+    _listed: set[Path] = Factory(set)
+
+    def entries(self) -> Iterator[Entry]:
+        """The units that were read, the commands for other tools, and the units that were skipped."""
+        for each in self._roots:
+            doubt = self._doubt(each)
+            for entry in self._entries_of(each.unit, whole_folders=not doubt):
+                yield self._with_problem(evolve(entry, doubt=entry.doubt or doubt, is_question=bool(doubt)), each)
+        yield from self._commands()
+        skipped = [each for each in self.deployed.skipped.items() if each[0].kind in (FILES, KUSTOMIZATION, CHART)]
+        for unit, why in sorted(skipped, key=lambda each: each[1] is Skipped.FIXTURE):
+            if why is not Skipped.ENVIRONMENT:
+                yield from (evolve(each, doubt=why.value) for each in self._entries_of(unit, whole_folders=False))
+
+    @cached_property
+    def _roots(self) -> list[Rendered]:
+        """The units from which all others follow, including those that Flux or Argo CD render again."""
+        parents = self.search.tree.parents
+        self_made = {(each.unit.kind, each.unit.name) for each, above in parents.items() if above is each}
+        return [
+            each
+            for each in self.search.read
+            if each in self.deployed.units
+            or (each.unit not in self.deployed.skipped and any((r.kind, r.name) in self_made for r in each.resources))
+        ]
+
+    @cached_property
+    def _weights(self) -> Counter[Rendered]:
+        return self.search.weights()
+
+    def _doubt(self, root: Rendered) -> str:
+        """Why a unit that was read may not be deployed: it lies apart from a main unit, and no script names it."""
+        main = next((each for each in self._weights if self._weights[each] > self._weights.total() / 2), None)
+        if main is None or root not in self.deployed.doubtful or main.unit.path is None or root.unit.path is None:
+            return ""
+        is_near = len({self._relative(each).partition("/")[0] for each in (main.unit.path, root.unit.path)}) == 1
+        runs_pods = self._weights[root] or root.errors or any(each.kind in ("Pod", "Job") for each in root.resources)
+        if not runs_pods or is_near or self._recipe_of(root):
+            return ""
+        return "it lies apart from the main part, and no script names it"
+
+    def _recipe_of(self, root: Rendered) -> Recipe | None:
+        paths = [root.unit.path, *(self.search.read[root].files if root.unit.kind == FILES else ())]
+        scripts = (each for each in self.search.values.recipes if not each.is_documentation)
+        top = self.search.workspace.folder
+        return next((each for each in scripts if any(each.names(path, top) for path in paths if path)), None)
+
+    def _with_problem(self, entry: Entry, root: Rendered) -> Entry:
+        """Add the reason why a unit gave no objects. That of a chart is void once it has other values."""
+        problems = [each for each in root.omitted if each.reason is not Reason.REMOTE and each.kind != "chart"]
+        problems += [each for each in root.omitted if each.kind == "chart" and not (entry.recipe or entry.to_do)]
+        problem = next((each for each in problems if root.unit.kind == FILES or not root.resources), None)
+        if problem is None:
+            return entry
+        if root.unit.kind == FILES:
+            return evolve(entry, to_do=f"{Path(problem.name).name} is a template: write the command that fills it in")
+        return evolve(entry, to_do=problem.detail if problem.reason is Reason.VALUES else problem.advice)
+
+    def _entries_of(self, unit: Unit, *, whole_folders: bool) -> Iterator[Entry]:
+        assert unit.path is not None
+        if unit.kind == CHART:
+            yield self._chart(unit.path)
+        elif unit.kind == KUSTOMIZATION:
+            yield Entry(fields={"kustomization": self._relative(unit.path)})
+        else:
+            yield from (Entry(fields={"path": each}) for each in self._paths(unit, whole_folders=whole_folders))
+
+    def _paths(self, unit: Unit, *, whole_folders: bool) -> list[str]:
+        """The fewest paths that name the files of a unit and nothing doubtful. A folder also covers future files."""
+        files = next((each.files for each in self.search.candidates.found if each.unit == unit), None) or [unit.path]
+        top, folder = self.search.workspace.folder, files[0].parent
+        inner = [each for each in (folder, *folder.parents) if top in each.parents]
+        if not self._listed.isdisjoint(inner) and whole_folders:
+            return []
+        clean = [each for each in inner if whole_folders and self._has_only_deployed_files(each)]
+        if clean:
+            below = [each for each in self._plain_folders if each.is_relative_to(clean[-1])]
+            widest = Path(os.path.commonpath(below or [folder]))
+            self._listed.add(widest)
+            return [f"{self._relative(widest)}/"]
+        if len(files) > 1 and {each for each in self.search.values.files if each.parent == folder} <= {*files}:
+            return [self._relative(folder / f"*{suffix}") for suffix in dict.fromkeys(each.suffix for each in files)]
+        return [self._relative(each) for each in files if self._may_be_manifest(each)]
+
+    def _may_be_manifest(self, file: Path) -> bool:
+        return "apiVersion" in self.search.workspace.text_or_nothing(file)
+
+    @cached_property
+    def _plain_folders(self) -> dict[Path, Sequence[Path]]:
+        """The files of the units of plain files that are not in doubt, by their folder."""
+        units = (each for each in self._roots if each.unit.kind == FILES and not self._doubt(each))
+        found: dict[Path, Sequence[Path]] = {}
+        for files in (self.search.read[each].files for each in units):
+            found[files[0].parent] = [*found.get(files[0].parent, ()), *files]
+        return found
+
+    def _has_only_deployed_files(self, folder: Path) -> bool:
+        inside = (each for each in self.search.values.files if each.is_relative_to(folder))
+        others = (each for each in inside if each not in self._plain_folders.get(each.parent, ()))
+        return not any(each.stem.lower() == "kustomization" or self._may_be_manifest(each) for each in others)
+
+    def _chart(self, chart: Path) -> Entry:
+        """A chart with the values that its recipe names, or else with those of the environment."""
+        values, fields = self.search.values, {"chart": self._relative(chart)}
+        supplier, own = values.supplier(chart), values.own(chart)
+        recipe = supplier.recipe if supplier else None
+        if recipe is not None and recipe.file in self.search.tools:
+            return Entry(fields=fields, doubt=f"{self._relative(recipe.file)} deploys it")
+        files = [*map(self._relative, (supplier.files if supplier and (recipe or not own) else ()) or own)]
+        if not files and recipe is not None and (not recipe.is_command or recipe.has_values_files):
+            files = [UNKNOWN_VALUES]
+        more = {
+            "namespace": (recipe and recipe.option("-n", "--namespace")) or self._own_namespace(chart),
+            "values": files,
+            "set": recipe.assignments() if recipe else [],
+        }
+        fields |= {key: value for key, value in more.items() if value}
+        return Entry(fields=fields, recipe=recipe, to_do=_values_to_do(supplier, own, files))
+
+    def _own_namespace(self, chart: Path) -> str:
+        """Several charts get a namespace each, so that their objects cannot collide."""
+        with suppress(ManifestError):
+            if sum(each.unit.kind == CHART for each in self._roots) > 1:
+                return release_name(self.search.workspace, chart)
+        return ""
+
+    def _commands(self) -> Iterator[Entry]:
+        """A command for each file of another tool. Only the first one that needs no further word is switched on."""
+        has_first = False
+        for file in sorted(self.search.tools, key=lambda each: (rank(self._relative(each)), len(each.parts))):
+            tool, whole = self.search.tools[file], file.parent if file.parent.suffix == ".d" else file
+            paths = {"file": self._relative(whole), "folder": self._relative(file.parent)}
+            command = tool.command.format_map({key: shlex.quote(each) for key, each in paths.items()})
+            if not command:
+                yield Entry(fields={"command": "..."}, doubt=f"{tool.name} deploys {paths['folder']}; list its charts")
+            elif has_first or not tool.is_complete:
+                yield Entry(fields={"command": command}, doubt=f"{tool.name} renders it; finish the command")
+            else:
+                has_first = True
+                yield Entry(
+                    fields={"command": command}, to_do="add your environment, and make sure that it changes nothing"
+                )
+
+    def _relative(self, path: Path) -> str:
+        return Path(os.path.relpath(path, self.search.workspace.folder)).as_posix()
+
+
+def _values_to_do(supplier: Supplier | None, own: Sequence[Path], files: Sequence[str]) -> str:
+    if UNKNOWN_VALUES in files:
+        return "write the values files that this line uses"
+    if supplier is not None and supplier.recipe is not None:
+        return "compare `values` and `set` with this line"
+    return "the values file is a guess" if supplier is not None and not own else ""

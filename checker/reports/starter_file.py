@@ -1,0 +1,151 @@
+"""The text of the files that `clusterproof init` writes."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING
+
+from clusterproof.checker.render.escape import printable
+
+if TYPE_CHECKING:
+    from clusterproof.checker.inputs.repository.proposal import Entry, Proposal
+    from clusterproof.checker.inputs.repository.recipes import Recipe
+
+MAX_COMMENTED = 12
+MAX_RECIPES = 6
+MAX_QUOTE = 600
+WIDTH = 116
+
+_HEAD = """\
+# What this repository deploys. `clusterproof drill` reads this file, and then guesses nothing.
+# `clusterproof init` guessed its content, so correct it. Paths are relative to this file, and may contain *.
+#
+# A source is one of these:
+#   - path: k8s/                        # manifests, with subfolders; Flux and Argo CD objects are followed
+#   - kustomization: overlays/prod
+#   - chart: charts/web                 # remote: its name, with `repository:` and `version:`; needs --fetch
+#     release: web
+#     namespace: shop
+#     values: [config/prod.yaml]
+#     set: {image.tag: v1}
+#   - command: helmfile -e prod template  # prints manifests; runs only with --run-commands
+"""
+
+_ANSWERS = """\
+# Your answers. They can also stand in an environment.
+# exclude: [k8s/debug.yaml, Job/migrate]  # files and objects of the sources that are not deployed
+# drill:
+#   twice: [Deployment/web]             # may get a second pod
+#   once: [Deployment/scheduler]        # must never run twice
+# needs:                                # what needs what; `clusterproof needs` prints its guesses
+#   Deployment/web: {Service/db: requests}
+# accept:                               # outages that do not fail the run
+#   - "cache: worker-lost<=10m because the shop works without it"
+"""
+
+_WORKFLOW = """\
+name: clusterproof
+on: pull_request
+permissions:
+  contents: read
+jobs:
+  drill:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v6
+      # Replace OWNER by the account that hosts your copy of clusterproof.
+      - uses: OWNER/clusterproof@main
+        with:
+          args: {args}
+"""
+
+
+def check_file_text(proposals: Sequence[Proposal], scope: Mapping[str, int]) -> str:
+    """A clusterproof.yaml. proposals: one for each environment, the default first. scope: the workers and zones."""
+    first = proposals[0]
+    if first.environment or len(proposals) > 1:
+        lines = ["environments:  # the first is the default; choose another with --environment NAME"]
+        for each in proposals:
+            lines.append(f"  {_yaml(each.environment or 'default', None).removesuffix(' null')}")
+            lines += (f"    {line}" for line in _sources(each, with_comments=each is first))
+        others = [name for name in first.environments if name not in [each.environment for each in proposals]]
+        lines += _comment(f"There are also: {', '.join(others)}", "  ") if others else ()
+        lines += ["  # `clusterproof init --print --environment NAME` shows their sources."] * bool(others)
+    else:
+        lines = [*_sources(first, with_comments=True)]
+    nodes = [
+        "# Your nodes, best from `kubectl get nodes -o yaml > nodes.yaml`. Without them, a small cluster is assumed.",
+        "# nodes: nodes.yaml",
+        _yaml("scope", dict(scope)) if scope else "# scope: {workers: 6, zones: 3}",
+    ]
+    parts = ([_HEAD.rstrip()], [*_recipes(first)], lines, nodes, [_ANSWERS.rstrip()])
+    return "\n\n".join("\n".join(each) for each in parts if each) + "\n"
+
+
+def workflow_text(args: str, *, has_commands: bool) -> str:
+    """A workflow for GitHub that drills each pull request."""
+    consent = (
+        "          # Commands run whatever a pull request says, so this allows them only for your own branches.\n"
+        "          # run-commands: ${{ github.event.pull_request.head.repo.full_name == github.repository }}\n"
+    )
+    return _WORKFLOW.format(args=_yaml("args", args).removeprefix("args: ")) + consent * has_commands
+
+
+def _recipes(proposal: Proposal) -> Iterator[str]:
+    """The repository's own commands that stand beside no source."""
+    beside = {each.recipe.text for each in proposal.entries if each.recipe and not each.doubt}
+    rest = [*{each.text: each for each in reversed(proposal.recipes) if each.text not in beside}.values()]
+    rest.sort(key=proposal.recipes.index)
+    if rest:
+        yield "# The repository deploys with these lines. Make sure that the sources say the same:"
+        yield from (line for each in rest[:MAX_RECIPES] for line in _quote(each, ""))
+    if len(rest) > MAX_RECIPES:
+        yield f"#   and {len(rest) - MAX_RECIPES} more"
+
+
+def _sources(proposal: Proposal, *, with_comments: bool) -> Iterator[str]:
+    yield "sources:"
+    for entry in (each for each in proposal.entries if not each.doubt):
+        yield from _comment(f"TODO: {entry.to_do}", "  ") if entry.to_do else ()
+        yield from _quote(entry.recipe, "  ") if entry.recipe else ()
+        yield from (f"  {line}" for line in _item(entry))
+    doubtful, last = [each for each in proposal.entries if each.doubt and with_comments], ""
+    for entry in doubtful[:MAX_COMMENTED]:
+        yield from _comment(f"Left out: {entry.doubt}", "  ") if entry.doubt != last else ()
+        yield from (f"  # {line}" for line in _item(entry))
+        last = entry.doubt
+    if len(doubtful) > MAX_COMMENTED:
+        yield f"  # and {len(doubtful) - MAX_COMMENTED} more"
+    if proposal.excluded:
+        yield "exclude:  # they seem to belong to other environments"
+        yield from (f"  - {_yaml('a', each).removeprefix('a: ')}" for each in proposal.excluded)
+
+
+def _item(entry: Entry) -> list[str]:
+    return [f"{' ' if number else '-'} {_yaml(*each)}" for number, each in enumerate(entry.fields.items())]
+
+
+def _yaml(key: str, value: object) -> str:
+    """A key with its value, always on one line, so that a file's name cannot add keys or leave a comment."""
+    from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
+
+    return yaml_line({key: value})[1:-1]
+
+
+def _quote(recipe: Recipe, indent: str) -> list[str]:
+    text = textwrap.shorten(f"{recipe.place}: {recipe.quoted}", MAX_QUOTE, placeholder=" ...")
+    return _comment(text, indent, inner="  ")
+
+
+def _comment(text: str, indent: str, inner: str = "") -> list[str]:
+    first = f"{indent}# {inner}"
+    return textwrap.wrap(
+        printable(text),
+        WIDTH,
+        initial_indent=first,
+        subsequent_indent=f"{first}    ",
+        break_long_words=False,
+        break_on_hyphens=False,
+    )
