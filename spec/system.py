@@ -167,6 +167,10 @@ class System(Generic[S]):
     """The name in reports."""
     opaque: bool = field(default=False, kw_only=True)
     """Whether one field holds the whole state. The learned engine then gains nothing, so "auto" does not use it."""
+    stepwise: bool = field(default=False, kw_only=True)
+    """Whether a check searches without faults first, then with each fault alone, and only then with all."""
+    obstacle: str = field(default="", kw_only=True)
+    """An error or an UnsupportedStep that some execution is known to meet. A check then only looks for short bugs."""
 
     @property
     def initial_states(self) -> tuple[S, ...]:

@@ -76,6 +76,20 @@ def audited(result: CheckResult, system: System[Any], bounds: Bounds) -> CheckRe
     return attrs.evolve(result, properties=properties, audit=audit, seconds=result.seconds + time.monotonic() - started)
 
 
+def random_findings(
+    compiled: Compiled, instances: Sequence[PropertyInstance], bounds: Bounds, steps: int
+) -> list[PropertyResult]:
+    """What random runs find for properties that no search has decided. bounds: only the seconds and the memory."""
+    until = math.inf if bounds.seconds is None else time.monotonic() + bounds.seconds
+    found, left = list[PropertyResult](), [each for each in instances if each.prop.kind not in ("reachable", "promise")]
+    with deferred_interrupts() as interrupted:
+        watchdog = Watchdog(Options(bounds=bounds, until=until), interrupted)
+        while new := _Runs(compiled, left, watchdog, MIN_LENGTH, is_audit=False).take(steps)[0]:
+            found += new
+            left = [each for each in left if each.key not in {(one.name, one.object_name) for one in new}]
+    return found
+
+
 def steps_for(result: CheckResult) -> int:
     """The number of steps that take about a tenth of the time of a check, estimated from its counts.
 
@@ -121,6 +135,8 @@ class _Runs:
     watchdog: Watchdog
     length: int
     """The maximum number of steps of a run, and of its fair continuation."""
+    is_audit: bool = True
+    """Whether a finding contradicts a proof."""
     count: int = field(init=False, default=0)
     """The number of runs that have begun."""
     seeds: dict[str, int] = field(init=False, factory=dict)
@@ -214,15 +230,16 @@ class _Runs:
         found = shrunk(context, found, until, self.watchdog.interrupted, SHORTENING_STATES)
         drawn = {} if row in compiled.initial_rows() else {START_SEED: self.seeds[row]}
         compiled.starts = [row] if drawn else compiled.starts
-        shown, reason = (attrs.evolve(found, shortest=False),), f"{found.says}; {REPORT_IT}"
+        shown, reason = (attrs.evolve(found, shortest=False),), found.says + f"; {REPORT_IT}" * self.is_audit
         answer = Answer(instance=found.instance, verdict=Verdict.REFUTED, reason=reason, counterexamples=shown)
         result = with_traces(compiled, answer, len(context.visited.rows))
-        return attrs.evolve(result, traces=tuple(_marked(trace, drawn) for trace in result.traces))
+        notes = (REPORT_IT,) * self.is_audit
+        return attrs.evolve(result, traces=tuple(_marked(trace, drawn, notes) for trace in result.traces))
 
 
-def _marked(trace: Trace, start: Mapping[str, int]) -> Trace:
-    """Add the request for a bug report to a trace. start: its seed, if its first state is not one of the proof."""
-    why = trace.why and attrs.evolve(trace.why, notes=(*trace.why.notes, REPORT_IT))
+def _marked(trace: Trace, start: Mapping[str, int], notes: tuple[str, ...]) -> Trace:
+    """Add notes to a trace. start: its seed, if its first state is not one of the proof."""
+    why = trace.why and attrs.evolve(trace.why, notes=(*trace.why.notes, *notes))
     return attrs.evolve(trace, why=why, run={**trace.run, **start})
 
 

@@ -24,18 +24,22 @@ from clusterproof.checker.check.selection import (
     instances_of,
     out_of_scope,
     report_refuted,
+    result_for,
     selected,
     undetermined_if_unchecked,
     with_traces,
     without_instances,
 )
 from clusterproof.checker.check.single_faults import TIME_SHARE, SingleFaults
+from clusterproof.checker.check.stepwise import Results, search_stepwise
 from clusterproof.checker.check.summary import SearchSummary, unused_symmetry
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.stop_reason import (
+    ALL_DECIDED,
     FIRST_REFUTATION,
     INTERRUPTED,
     StoppedBy,
+    StopReason,
     stopped_by,
 )
 from clusterproof.checker.results.verdict import Verdict
@@ -48,7 +52,7 @@ from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.checker.search.symmetry.declared import check_symmetry
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
 from clusterproof.data_classes import define
-from clusterproof.errors import SpecError, UserCodeError
+from clusterproof.errors import SpecError, UnsupportedStep, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import PropertyInstance
@@ -58,7 +62,10 @@ from clusterproof.system import System
 LIMITS = {StoppedBy.SECONDS, StoppedBy.STATES, StoppedBy.MEMORY, StoppedBy.REFUTATION}
 """The reasons for stopping that mean that the search was too large."""
 
-Results = dict[PropertyInstance, PropertyResult]
+BRIEF_STATES = 300
+"""The states that are searched although the system has an obstacle."""
+
+MAX_RANDOM_STEPS = 1_000_000
 
 
 @define(eq=False, kw_only=True)
@@ -105,7 +112,9 @@ class Run:
         """The results, in the declared order of the properties."""
         if self.system.constraint is not None:
             refuse_empty_constraint(self.whole)
-        elif self.single_faults.are_several and self.options.bounds.seconds and self.options.checkpoints is None:
+        elif self._is_stepwise or (
+            self.single_faults.are_several and self.options.bounds.seconds and self.options.checkpoints is None
+        ):
             self.time.share = 1.0 - TIME_SHARE
         wanted = instances_of(self.whole, selected(self.system, chosen))
         results = {instance: out for instance in wanted if (out := out_of_scope(self.whole, instance)) is not None}
@@ -115,9 +124,7 @@ class Run:
                 # A checkpoint depends on which values were met, and the time limit may end this test.
                 tested = self.whole if self.options.checkpoints is None else Compiled(self.system)
                 check_symmetry(tested, until=self.options.until)
-            results |= self._search(inside)
-            if self.time.share < 1:
-                self._try_single_faults(results)
+            results |= self._answer(inside)
         if not wanted and self.summary.error:  # with a property, the property reports it
             return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=self.summary.error)]
         results = for_all_initial_states(self.whole, results)
@@ -127,15 +134,76 @@ class Run:
             one if one.name in checked else undetermined_if_unchecked(one, by_name=chosen is not None) for one in found
         ]
 
-    def _search(self, property_instances: Sequence[PropertyInstance]) -> Results:
-        """Let the engine answer the properties."""
+    @property
+    def _is_stepwise(self) -> bool:
+        is_plain = self.system.constraint is None and self.options.checkpoints is None
+        return (
+            self.system.stepwise
+            and is_plain
+            and self.system.deadlock != "forbidden"
+            and self.single_faults.have_budgets
+        )
+
+    def _answer(self, property_instances: Sequence[PropertyInstance]) -> Results:
+        if self.system.obstacle:
+            return self._look_briefly(property_instances)
+        if self._is_stepwise and property_instances:
+            return self._search_stepwise(property_instances)
+        results = self._search(property_instances)[1]
+        if self.time.share < 1:
+            self._try_single_faults(results)
+        return results
+
+    def _look_briefly(self, property_instances: Sequence[PropertyInstance]) -> Results:
+        """Report the obstacle of the system at once, beside the bugs that the first states show."""
+        obstacle, bounds = self.system.obstacle, self.options.bounds
+        states = min(bounds.states or BRIEF_STATES, BRIEF_STATES)
+        self.options = attrs.evolve(self.options, bounds=attrs.evolve(bounds, states=states))
+        results = self._search(property_instances)[1]
+        self._call_unfinished(StopReason("some steps could not be followed"))
+        verdict = Verdict.UNDETERMINED if isinstance(obstacle, UnsupportedStep) else Verdict.ERROR
+        return {
+            instance: result if result.verdict is Verdict.REFUTED else result_for(instance, verdict, str(obstacle))
+            for instance, result in results.items()
+        }
+
+    def _search_stepwise(self, property_instances: Sequence[PropertyInstance]) -> Results:
+        """Search with more and more faults. If a bound ends that, take random runs with all faults."""
+        results, is_whole = search_stepwise(
+            self.single_faults, property_instances, self._search, stop_at_first=self.options.stop_at_first
+        )
+        cut, self.time.share = self.summary.explorations[-1].cut, 1.0
+        if not is_whole:
+            self._call_unfinished(cut or (FIRST_REFUTATION if self.options.stop_at_first else ALL_DECIDED))
+        unknown = [instance for instance, result in results.items() if result.verdict is Verdict.UNDETERMINED]
+        if unknown and stopped_by(cut) in LIMITS and not self._stop_reason():
+            from clusterproof.checker.check.audit import random_findings  # noqa: PLC0415  (most checks end in time)
+
+            steps = self.options.bounds.states if stopped_by(cut) is StoppedBy.STATES else None
+            bounds = attrs.evolve(self.options.bounds, seconds=self.time.left())
+            for found in random_findings(self.whole, unknown, bounds, steps or MAX_RANDOM_STEPS):
+                results[next(each for each in unknown if each.key == (found.name, found.object_name))] = found
+                report_refuted([found], self.on_refuted)
+        return results
+
+    def _call_unfinished(self, why: str) -> None:
+        self.summary.explorations = [attrs.evolve(one, cut=why) for one in self.summary.explorations]
+
+    def _search(
+        self, property_instances: Sequence[PropertyInstance], faults: Sequence[str] | None = None
+    ) -> tuple[EngineRun, Results]:
+        """Let the engine answer the properties. faults: the only ones that may happen; None for all."""
         bounds = attrs.evolve(self.options.bounds, seconds=self.time.left())
-        options = attrs.evolve(self.options, bounds=bounds, on_refuted=partial(self._report_early, property_instances))
-        self.whole.shared_cache = (
-            SharedCache() if self.system.recomputes else None
-        )  # such a system is searched several times
-        run = without_leaving(self.engine(self.whole, with_leaving(self.whole, property_instances), options))
-        self.whole.shared_cache = None
+        options = attrs.evolve(self.options, bounds=bounds)
+        if faults is None:
+            options = attrs.evolve(options, on_refuted=partial(self._report_early, property_instances))
+        part = self.whole if faults is None else self.single_faults.only(faults)
+        part.shared_cache = SharedCache() if self.system.recomputes else None  # such a system is searched several times
+        run = without_leaving(self.engine(part, with_leaving(self.whole, property_instances), options))
+        part.shared_cache = None
+        if faults is not None:
+            answers = tuple(self.single_faults.with_all_budgets(answer, faults) for answer in run.answers)
+            run = attrs.evolve(run, answers=answers)
         self.unmerged += run.unmerged
         self.time.note(refuted=any(a.verdict is Verdict.REFUTED for a in run.answers), resumed=run.resumed)
         self.summary = SearchSummary.of(self.whole, run)
@@ -143,7 +211,7 @@ class Run:
         self.summary.assumptions[:0] = constraint_assumptions(self.whole, run)
         results = {answer.instance: self._with_traces(answer, run.states_behind(answer)) for answer in run.answers}
         report_refuted(results.values(), self.on_refuted)
-        return results
+        return run, results
 
     def _with_traces(self, answer: Answer, states_seen: int) -> PropertyResult:
         return with_traces(self.whole, answer, states_seen, fewer_faults=self.fewer_faults)

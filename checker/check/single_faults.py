@@ -1,4 +1,4 @@
-"""Checks properties with one kind of fault at a time.
+"""Checks properties with only some of the faults of a system.
 
 A search that is too large with all faults together may end in seconds for each fault alone.
 """
@@ -50,7 +50,22 @@ class SingleFaults:
     @property
     def are_several(self) -> bool:
         """Whether there are several faults and all have a budget. An unlimited fault cannot be turned off."""
-        return len(self._slots) > 1 and min(self._slots.values()) >= 0
+        return len(self._slots) > 1 and self.have_budgets
+
+    @property
+    def have_budgets(self) -> bool:
+        """Whether every fault can be turned off."""
+        return all(slot >= 0 for slot in self._slots.values())
+
+    @property
+    def names(self) -> list[str]:
+        """The names of the faults."""
+        return [*self._slots]
+
+    def budget_of(self, fault: str) -> int:
+        """How often a fault may happen."""
+        slot = self._slots[fault]
+        return int(self.whole.schema.value_at(self.whole.initial_rows()[0], slot))
 
     def search(
         self, property_instances: Collection[PropertyInstance], search: SearchFor
@@ -71,11 +86,11 @@ class SingleFaults:
             ]
             if not left:
                 break
-            run = search(self._only(fault), left, len(self._slots) - number)
+            run = search(self.only([fault]), left, len(self._slots) - number)
             for answer in run.answers:
                 prop = answer.instance.prop
-                if _decides(answer):
-                    decided[answer.instance] = self._with_all_budgets(answer, fault)
+                if decides(answer):
+                    decided[answer.instance] = self.with_all_budgets(answer, [fault])
                 elif prop.kind != "reachable" and answer.verdict in (Verdict.PROVED, None):
                     harmless.setdefault(answer.instance, []).append(
                         fault
@@ -93,20 +108,20 @@ class SingleFaults:
             return "PROVED for each fault alone"
         return f"PROVED if the only fault is {' or '.join(faults)}"
 
-    def _others(self, fault: str) -> Iterator[int]:
-        return (slot for name, slot in self._slots.items() if name != fault)
+    def _others(self, faults: Collection[str]) -> Iterator[int]:
+        return (slot for name, slot in self._slots.items() if name not in faults)
 
-    def _only(self, fault: str) -> Compiled:
-        """The system in which only this fault can happen."""
-        used_up = tuple((slot, self.whole.schema.encode(slot, 0)) for slot in self._others(fault))
+    def only(self, faults: Collection[str]) -> Compiled:
+        """The system in which only these faults can happen."""
+        used_up = tuple((slot, self.whole.schema.encode(slot, 0)) for slot in self._others(faults))
         part = copy(self.whole)
         part.starts = tuple(dict.fromkeys(patch(row, used_up) for row in self.whole.initial_rows()))
         return part
 
-    def _with_all_budgets(self, answer: Answer, fault: str) -> Answer:
+    def with_all_budgets(self, answer: Answer, faults: Collection[str]) -> Answer:
         """The same executions in the whole system, where the other faults could happen but do not."""
         first = self.whole.initial_rows()[0]
-        unused = tuple((slot, first[slot]) for slot in self._others(fault))
+        unused = tuple((slot, first[slot]) for slot in self._others(faults))
 
         def whole(found: Counterexample) -> Counterexample:
             rows = tuple(patch(row, unused) for row in found.path.rows)
@@ -115,8 +130,8 @@ class SingleFaults:
         return attrs.evolve(answer, counterexamples=tuple(map(whole, answer.counterexamples)))
 
 
-def _decides(answer: Answer) -> bool:
-    """Whether an answer for one fault also holds with all faults, because a single execution shows it.
+def decides(answer: Answer) -> bool:
+    """Whether an answer for some faults also holds with all faults, because a single execution shows it.
 
     A `reachable` property may make more claims after several faults than after one.
     """

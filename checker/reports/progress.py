@@ -22,6 +22,8 @@ from clusterproof.data_classes import define
 
 QUIET_SECONDS = 60.0
 TERMINAL_SECONDS = 0.5
+PATIENCE_SECONDS = 10.0
+"""Without a terminal, a check that has taken this long names its findings before it ends."""
 
 
 def _now() -> float:
@@ -39,6 +41,7 @@ class ProgressLine:
     _shown: float = field(init=False, factory=_now)
     _visible: bool = field(init=False, default=False)
     _refuted: dict[tuple[str, str], PropertyResult] = field(init=False, factory=dict)
+    _unreported: dict[str, None] = field(init=False, factory=dict)
     _lines_above: int = field(init=False, default=0)
     _stage: str = field(init=False, default="reading")
 
@@ -72,6 +75,9 @@ class ProgressLine:
 
     def search(self, progress: Progress) -> None:
         """Report the progress of the search."""
+        if self._unreported and time.monotonic() - self.started > PATIENCE_SECONDS:
+            self.say(f"REFUTED so far: {', '.join(self._unreported)}; the search goes on")
+            self._unreported = {}
         if self._lines_above:
             self._show(self._text_after_refutation())
         else:
@@ -82,6 +88,10 @@ class ProgressLine:
     def on_refuted(self) -> OnRefuted | None:
         """The callback that shows refuted properties before the search ends; None if they are not shown."""
         return self._show_refuted if self.shows_findings and self.stream.isatty() else None
+
+    def note_refuted(self, properties: Sequence[PropertyResult]) -> None:
+        """Name refuted properties in a line of their own, if the search goes on for long."""
+        self._unreported |= dict.fromkeys(one.name for one in properties if self.shows_findings)
 
     def _show_refuted(self, properties: Sequence[PropertyResult]) -> None:
         from clusterproof.checker.reports.findings import finding_sections, findings

@@ -44,5 +44,6 @@ def check_subject(
 
         result, subject = check_groups(subject, check, progress, machines)
     else:
-        result = joined(check.result(subject, progress.search, progress.on_refuted))
+        on_refuted = progress.on_refuted or (progress.note_refuted if subject.system.stepwise else None)
+        result = joined(check.result(subject, progress.search, on_refuted))
     return with_whole_bound(result, subject.max_seconds), subject

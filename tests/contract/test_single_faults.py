@@ -195,3 +195,32 @@ def test_faults_with_the_same_name_are_told_apart(check):
     (result,) = check(system, bounds=LITTLE).properties
 
     assert result.reason.endswith("; PROVED for each fault alone")
+
+
+def stepwise(*properties):
+    """The tanks, searched with more and more faults."""
+    return attrs.evolve(tanks(*properties), stepwise=True)
+
+
+def test_stepwise_search_says_what_it_has_finished(check):
+    """A bound leaves the answers of the smaller searches."""
+    (result,) = check(stepwise(never_both_full), bounds=Bounds(depth=TOP + 3)).properties
+
+    assert result.verdict is Verdict.UNDETERMINED
+    assert result.reason.endswith("; holds without faults and with one break-first or one break-second")
+
+
+@pytest.mark.parametrize("judged", [first_has_room, stays_dry, never_both_full, second_is_full, both_are_full])
+def test_stepwise_search_changes_no_verdict(check, judged):
+    """Without a bound, it answers like the search with all faults."""
+    (whole,), (result,) = (check(system).properties for system in (tanks(judged), stepwise(judged)))
+
+    assert result.verdict is whole.verdict
+
+
+def test_random_runs_follow_a_bound(check):
+    """What needs all faults, and lies beyond the bound, is found by chance."""
+    (result,) = check(stepwise(never_both_full), bounds=LITTLE).properties
+
+    assert result.verdict is Verdict.REFUTED
+    assert "audit" not in result.reason
