@@ -1,23 +1,17 @@
-"""Turns the arguments of `operator_system` into a model: reads the files, and imports the operator."""
+"""Turns the arguments of `operator_system` into the steps of the user and the cluster at the start."""
 
 from __future__ import annotations
 
-import sys
-from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
-from contextlib import contextmanager
-from functools import partial
+from collections.abc import Iterator, Sequence
 from pathlib import Path
-from types import ModuleType
-from typing import Any
 
 from attrs import field
 
 from clusterproof.data_classes import define
-from clusterproof.errors import SpecError, UserCodeError
+from clusterproof.errors import SpecError
 from clusterproof.models.kubernetes.api.rest.values import Body
 from clusterproof.models.operators.api_server import (
     ApiServer,
-    CrdError,
     Fresh,
     Kind,
     NotModelledError,
@@ -26,55 +20,12 @@ from clusterproof.models.operators.api_server import (
     Response,
 )
 from clusterproof.models.operators.api_server.etcd import SYSTEM_NAMESPACES
+from clusterproof.models.operators.definitions import DEFINITION, Definitions
 from clusterproof.models.operators.model import UserCommand
-from clusterproof.models.operators.running.loading import Program
-from clusterproof.models.operators.running.memory import Memory
-from clusterproof.models.operators.running.outside import Service, StandIn, service_for
-from clusterproof.models.operators.running.plain_api import Api
-from clusterproof.models.operators.running.reconcile_function import ReconcileFunction
-from clusterproof.models.operators.running.rerun import Runner, constant_reply
-from clusterproof.models.operators.running.sandbox import Sandbox, Unwind
+from clusterproof.models.operators.running.outside import Service, service_for
+from clusterproof.models.operators.running.rerun import constant_reply
 from clusterproof.models.operators.scenario import Apply, Delete, Edit, UserStep, Wait, objects_in
-from clusterproof.models.operators.transports import NetworkError, intercepted
-from clusterproof.models.operators.world import BEGINNING, ServiceCall
-
-_DEFINITION = "CustomResourceDefinition"
-_MAX_SLEEPS = 20
-
-
-def server_for(definitions: Sequence[Body], objects: Sequence[Body]) -> tuple[ApiServer, list[str]]:
-    """An API server for some objects, and the names of the definitions that were generated for unknown kinds."""
-    crds = {each["metadata"]["name"]: each for each in (*definitions, *objects) if each["kind"] == _DEFINITION}
-    try:
-        known = {(each.group, each.kind) for each in ApiServer(crds.values()).kinds}
-        unknown = {(each["apiVersion"].rpartition("/")[0], each["kind"]): each for each in objects}
-        guessed = (
-            [] if crds else [_guessed_crd(body) for key, body in unknown.items() if key not in known and "." in key[0]]
-        )
-        return ApiServer([*crds.values(), *guessed]), [each["metadata"]["name"] for each in guessed]
-    except CrdError as error:
-        raise SpecError(f"crds: {error}") from None
-
-
-def _guessed_crd(body: Body) -> Body:
-    group, _, version = body["apiVersion"].rpartition("/")
-    word = body["kind"].lower()
-    ends_in_y = word.endswith("y") and word[-2:-1] not in "aeiou"
-    plural = f"{word[:-1]}ies" if ends_in_y else f"{word}es" if word.endswith(("s", "x", "ch", "sh")) else f"{word}s"
-    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
-    served = {"name": version, "served": True, "storage": True, "schema": schema, "subresources": {"status": {}}}
-    spec = {
-        "group": group,
-        "scope": "Namespaced",
-        "names": {"kind": body["kind"], "plural": plural},
-        "versions": [served],
-    }
-    return {
-        "apiVersion": "apiextensions.k8s.io/v1",
-        "kind": _DEFINITION,
-        "metadata": {"name": f"{plural}.{group}"},
-        "spec": spec,
-    }
+from clusterproof.models.operators.world import ServiceCall
 
 
 def kind_named(server: ApiServer, name: str, api_version: str = "") -> Kind:
@@ -92,7 +43,7 @@ def script_of(server: ApiServer, user: Sequence[UserStep], here: Path) -> Iterat
         if isinstance(step, Wait):
             yield UserCommand("wait", None, "", "", {"seconds": step.seconds})
         elif isinstance(step, Apply):
-            for body in (each for each in objects_in(step.manifests, here) if each["kind"] != _DEFINITION):
+            for body in (each for each in objects_in(step.manifests, here) if each["kind"] != DEFINITION):
                 kind, name = kind_named(server, body["kind"], body["apiVersion"]), body["metadata"]["name"]
                 namespace = (body["metadata"].get("namespace") or "default") if kind.namespaced else ""
                 yield UserCommand(
@@ -139,11 +90,16 @@ def _apply_patch(last: Body, body: Body) -> Body:
 class Setup:
     """The cluster before the operator starts. It answers the requests that the operator sends while it is imported."""
 
-    server: ApiServer
+    definitions: Definitions
     services: tuple[Service, ...]
     objects: Objects = ()
     requests: list[Request | ServiceCall] = field(factory=list)
     _request_count: int = 0
+
+    @property
+    def server(self) -> ApiServer:
+        """The API server."""
+        return self.definitions.server
 
     def create(self, existing: Sequence[Body], script: Sequence[UserCommand]) -> None:
         """Create the objects that are there at the start, and the namespaces that no step creates."""
@@ -155,7 +111,7 @@ class Setup:
             {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": each}} for each in names
         ]
         for body in sorted([*namespaces, *existing], key=lambda each: each["kind"] != "Namespace"):
-            if body["kind"] != _DEFINITION:
+            if body["kind"] != DEFINITION:
                 kind = kind_named(self.server, body["kind"], body["apiVersion"])
                 response = self._handle(
                     Request.of("POST", kind.path(body["metadata"].get("namespace") or "default"), body)
@@ -167,9 +123,10 @@ class Setup:
         """Answer a request of code that is being imported."""
         if "://" in request.path:
             return self.ask(request)
-        if constant := constant_reply(self.server, request):
+        if constant := self.definitions.accept(request) or constant_reply(self.server, request):
             return constant
-        self.requests.append(request)
+        self.definitions.make_up_for(request)
+        self.requests += [request] * ("/customresourcedefinitions" not in request.path)  # these never change
         return self._handle(request)
 
     def ask(self, request: Request | ServiceCall) -> Response:
@@ -188,146 +145,3 @@ class Setup:
         except NotModelledError as error:
             raise SpecError(str(error)) from None
         return response
-
-
-@define(eq=False)
-class Loader:
-    """Imports an operator, with stand-ins for its services."""
-
-    setup: Setup
-    here: Path
-    program: Program = field(factory=Program)
-    runner: Runner = field(init=False)
-    registry: Any = None
-    """The registry of kopf handlers; None if the operator has none."""
-    stand_ins: dict[str, StandIn] = field(init=False)
-    random_variables: list[str] = field(factory=list)
-    """The global variables that got random values during the import."""
-
-    def __attrs_post_init__(self) -> None:
-        self.runner = Runner(self.setup.server, self.program, Memory(self.program.is_own))
-        self.runner.answer_at_import = self.setup.ask
-        self.stand_ins = {
-            each.name: StandIn(each, self.runner.send) for each in self.setup.services if not each.is_http
-        }
-
-    def load(self, source: object) -> None:
-        """Import the code. Raises SpecError or UserCodeError."""
-        is_file = isinstance(source, str | Path)
-        with self._startup_sandbox(str(source)) as sandbox, _own_kopf_registry(is_file) as registry:
-            sandbox.on_draw = lambda: self.random_variables.extend(filter(None, [self.program.variable_being_drawn()]))
-            self.program.load(source, self.here)
-            self.registry = None if self.program.function else registry()
-        if self.registry is None and self.program.function is None:
-            self.program.function = getattr(self.program.main, "reconcile", None)
-            if self.program.function is None:
-                message = f"{source} has no kopf handlers and no function reconcile.\n"
-                raise SpecError(message + '  name the function that reconciles one object: "FILE.py:FUNCTION"')
-
-    @contextmanager
-    def _startup_sandbox(self, who: str) -> Generator[Sandbox]:
-        sandbox = Sandbox(seed=0, now=BEGINNING)
-
-        def stop_polling(_seconds: float) -> None:
-            if sandbox.sleeps > _MAX_SLEEPS:
-                sandbox.refuse("polls in vain (is something missing in crds= or existing=?)")
-
-        sandbox.on_sleep = stop_polling
-        try:
-            with intercepted(self.setup.send, self.setup.send), sandbox.entered():
-                yield sandbox
-        except Unwind:
-            message = f"{who} {sandbox.refused} at its start, which is not modelled.\n"
-            raise SpecError(
-                message + "  replace that call, e.g. with unittest.mock.patch around operator_system"
-            ) from None
-        except NetworkError as error:
-            raise SpecError(
-                f"{who}: {error}\n  replace that call, e.g. with unittest.mock.patch around operator_system"
-            ) from None
-        except SpecError:
-            raise
-        except (Exception, SystemExit) as error:
-            raise UserCodeError(who, error.__cause__ or error) from error
-
-    def use_function(self, kind: Kind, owned: Sequence[str], watched: Sequence[str]) -> None:
-        """Use the reconcile function as the operator."""
-        function, server = self.program.function, self.setup.server
-        assert function is not None
-
-        def offered(namespace: str) -> Mapping[str, object]:
-            return {"api": Api(server, self.runner.send, namespace or "default"), **self.stand_ins}
-
-        kinds = (tuple(kind_named(server, each) for each in names) for names in (owned, watched))
-        operator = self.runner.operator = ReconcileFunction(
-            self.program, function, kind, next(kinds), next(kinds), offered
-        )
-        self._track_variables([function], operator.parameters)
-
-    def use_kopf(self, without: Sequence[str]) -> Any:
-        """Use the kopf handlers as the operator, and return it."""
-        from clusterproof.models.operators.running import kopf_handlers  # noqa: PLC0415  (kopf is optional)
-
-        runner, setup, memory = self.runner, self.setup, self.runner.memory
-        registry = kopf_handlers.leave_out(self.registry, without)
-        operator = runner.operator = kopf_handlers.KopfHandlers(
-            self.program, memory, setup.server, registry, runner.send
-        )
-        self._track_variables(operator.roots, ())
-        objects, before = setup.objects, len(setup.requests)
-        with self.program.importable(), self._startup_sandbox("a startup handler") as sandbox:
-            operator.start_up(operator.settings)
-            operator.reruns_startup = len(setup.requests) > before or sandbox.used_random
-            if operator.reruns_startup:
-                setup.objects = objects
-                del setup.requests[before:]
-                memory.reset()
-            memory.adopt_changes()
-        return operator
-
-    def _track_variables(self, roots: Sequence[object], parameters: Sequence[str]) -> None:
-        """Put the stand-ins into the operator's modules, and track its variables."""
-        program, unused = self.program, {*self.stand_ins} - {*parameters}
-        finder = Memory(program.is_own)
-        finder.track([*roots, *program.modules()])
-        for variables in finder.modules():
-            program.prepare(variables, self.runner.caches.stand_in)
-            for name, stand_in in self.stand_ins.items():
-                first, *inside = name.split(".")
-                if first in variables and name not in parameters:
-                    program.replacements.append((variables, first, _with_attribute(variables[first], inside, stand_in)))
-                    unused.discard(name)
-        if unused:
-            message = f"outside: the operator has no global variable or parameter {min(unused)}.\n"
-            raise SpecError(message + "  write the name by which its code calls the service, or the service's URL")
-        with program.importable():
-            self.runner.memory.track([*roots, *program.modules()])
-
-
-def _with_attribute(owner: object, path: Sequence[str], value: object) -> object:
-    """A proxy for `owner` in which one attribute path is replaced, such as `client` of `boto3`."""
-    if not path:
-        return value
-    proxy = ModuleType("stand-in")
-    vars(proxy).update({path[0]: _with_attribute(getattr(owner, path[0], None), path[1:], value)})
-    vars(proxy)["__getattr__"] = partial(getattr, owner)
-    return proxy
-
-
-@contextmanager
-def _own_kopf_registry(is_private: bool) -> Generator[Callable[[], Any]]:
-    """Collect the handlers that are registered inside the block, even if the block is the first to import kopf."""
-    outer = sys.modules["kopf"].get_default_registry() if is_private and "kopf" in sys.modules else None
-    if outer is not None:
-        sys.modules["kopf"].set_default_registry(sys.modules["kopf"].OperatorRegistry())
-
-    def registry() -> Any:
-        found = sys.modules["kopf"].get_default_registry() if "kopf" in sys.modules else None
-        parts = [getattr(found, name, None) for name in ("_changing", "_watching", "_spawning")]
-        return found if any(each and each.get_all_handlers() for each in parts) else None
-
-    try:
-        yield registry
-    finally:
-        if is_private and "kopf" in sys.modules:
-            sys.modules["kopf"].set_default_registry(outer or sys.modules["kopf"].OperatorRegistry())

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import ast
 import json
+import textwrap
 from collections.abc import Iterator, Sequence
 from http import HTTPStatus
 from typing import Any
@@ -12,9 +14,10 @@ from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.comparable_state import body_of, fields_of
 from clusterproof.models.operators.oracle.patterns import shown
 from clusterproof.models.operators.running.outside import RAISED
+from clusterproof.models.operators.running.programs import PROGRAM
 from clusterproof.models.operators.steps.move import Move
 from clusterproof.models.operators.steps.requests import changes, read, request_title
-from clusterproof.models.operators.world import Call, RunResult, ServiceCall, Sleep, Task, World, find_object
+from clusterproof.models.operators.world import NO_OBJECT, Call, RunResult, ServiceCall, Sleep, Task, World, find_object
 from clusterproof.narrated_steps import Arrow
 from clusterproof.system import ChangedField
 
@@ -58,6 +61,13 @@ def _cache_update_text(m: Model, before: World, move: Move) -> str:
 def _begin_line(m: Model, w: World, task: Task) -> str:
     if task.reason == "startup":
         return "kopf runs the startup handlers"
+    if task.reason == "daemon":
+        does = "is told to stop" if task.is_stopping else "wakes up" if task.suspended.point else "starts"
+        return (
+            f"the task {task.timer} {does}"
+            if task.key == NO_OBJECT
+            else f"the daemon {task.timer} of {m.title(task.key)} {does}"
+        )
     title = m.title(task.key)
     if task.reason == "reconcile":
         return f"reconcile {title}"
@@ -82,6 +92,9 @@ def _call_line(m: Model, w: World, move: Move, call: Call) -> str:
 
 
 def _request_text(m: Model, move: Move, call: Call) -> str:
+    if isinstance(call.request, ServiceCall) and call.request.service.startswith(PROGRAM):
+        words = ast.literal_eval(call.request.arguments)[1].get("args", [move.label])
+        return textwrap.shorten(" ".join(words), 60, placeholder=" ...")
     if isinstance(call.request, ServiceCall):
         arguments = call.request.arguments.removeprefix("((").removesuffix("),{},)").rstrip(",")
         return f"{move.label}({arguments if len(arguments) <= 40 and '{' not in arguments else '...'})"

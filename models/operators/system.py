@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-import re
 import sys
 import weakref
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from itertools import pairwise
 from pathlib import Path
 from types import ModuleType
 
 from clusterproof import Component, System
-from clusterproof.assumption_kinds import SpecificAssumption
-from clusterproof.errors import SpecError
+from clusterproof.errors import SpecError, UnsupportedStep
 from clusterproof.models.operators.actions import (
     OperatorState,
     Resource,
@@ -21,20 +19,20 @@ from clusterproof.models.operators.actions import (
     other_components,
     state_of,
 )
-from clusterproof.models.operators.building import Loader, Setup, checked_steps, kind_named, script_of, server_for
+from clusterproof.models.operators.assumptions import assumptions_of, assumptions_of_the_start, errors_without_faults
+from clusterproof.models.operators.building import Setup, checked_steps, kind_named, script_of
+from clusterproof.models.operators.calibration import calibrated
 from clusterproof.models.operators.claims import Invariant, Properties, may_read_pods
+from clusterproof.models.operators.definitions import Definitions
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.narration import objects_shown, worth_showing
 from clusterproof.models.operators.oracle.oracle import Oracle
 from clusterproof.models.operators.oracle.undisturbed import Undisturbed
-from clusterproof.models.operators.running.outside import Service
-from clusterproof.models.operators.running.variations import HORIZON
+from clusterproof.models.operators.running.replacing import services_in
 from clusterproof.models.operators.scenario import Apply, Manifests, UserStep, objects_in
-from clusterproof.models.operators.steps.environment import command_title
+from clusterproof.models.operators.starting import Loader
 from clusterproof.models.operators.steps.faults import start_process
-from clusterproof.models.operators.steps.reconciling import SEEDS, canonical
-from clusterproof.models.operators.steps.requests import send_request
-from clusterproof.models.operators.steps.workloads import BECOME_READY, CLAIMS, PODS, holds_back_pods
+from clusterproof.models.operators.steps.reconciling import canonical
 from clusterproof.models.operators.world import CannotFollowError, World
 from clusterproof.system import Narration
 
@@ -57,7 +55,7 @@ def operator_system(
     watches: Sequence[str] = (),
     cached: bool | int = False,
     workers: int | None = None,
-    outside: Mapping[str, Callable[[], object]] | None = None,
+    outside: Mapping[str, Callable[..., object]] | None = None,
     faults: Mapping[str, int] | None = None,
     invariants: Sequence[Invariant] = (),
     ignore: Sequence[str] = (),
@@ -70,13 +68,14 @@ def operator_system(
     here = Path(sys._getframe(1).f_globals.get("__file__") or "-").resolve().parent  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
     steps, present, invariants = checked_steps(user), [*objects_in(existing, here)], tuple(invariants)
     applied = [body for each in steps if isinstance(each, Apply) for body in objects_in(each.manifests, here)]
-    server, guessed = server_for([*objects_in(crds, here)], [*present, *applied])
-    services = tuple(Service(name, make) for name, make in (outside or {}).items())
-    script, setup = tuple(script_of(server, steps, here)), Setup(server, services)
-    setup.create(present, script)
-    loader = Loader(setup, here)
+    definitions, outside = Definitions(), outside or {}
+    definitions.read([*objects_in(crds, here)], [*present, *applied])
+    server, setup = definitions.server, Setup(definitions, services_in(outside))
+    setup.create(present, tuple(script_of(server, steps, here)))
+    loader = Loader(setup, here, outside, _as_tuple(without))
     loader.load(operator)
-    kopf = None if loader.registry is None else loader.use_kopf(_as_tuple(without))
+    kopf = None if loader.registry is None else loader.use_kopf()
+    script = tuple(script_of(server, steps, here))  # the operator may have defined kinds
     if kopf is None:
         kinds = [each.kind for each in script if each.kind] + [kind_named(server, each["kind"]) for each in present]
         main = kind_named(server, kind) if kind else min(kinds, key=lambda each: not each.is_custom)
@@ -85,9 +84,9 @@ def operator_system(
     m = Model(
         server=server,
         runner=loader.runner,
-        start=World(setup.objects, tuple(each.fields_at_start() for each in services)),
+        start=World(setup.objects, tuple(each.fields_at_start() for each in setup.services)),
         script=script,
-        services=services,
+        services=setup.services,
         lag=0 if kopf else int(cached),
         is_kopf=kopf is not None,
         has_invariants=bool(invariants),
@@ -96,64 +95,14 @@ def operator_system(
         random_at_import=tuple(each for each in loader.random_variables if each not in _as_tuple(ignore)),
         handler_ids=kopf.handler_ids if kopf else {},
     )
-    _calibrate(
-        m, workers or (1 if kopf is None or kopf.is_serial else None), (kopf.memos, kopf.indexers) if kopf else ()
-    )
-    assumptions = [
-        f"{name} has a made-up CRD with a status subresource; give the real one in crds=" for name in guessed
-    ]
-    assumptions += ["what the operator reads while it is imported does not change"] * bool(setup.requests)
+    m = calibrated(m, definitions, kopf, workers)
+    assumptions = [*assumptions_of_the_start(loader)]
     assumptions += ["kopf has no cache, so handlers read from the API server"] * bool(kopf and cached)
-    assumptions += [f"these handlers are left out: {', '.join(_as_tuple(without))}"] * bool(without)
     return _system(m, USUAL_FAULTS if faults is None else faults, invariants, assumptions)
 
 
 def _as_tuple(names: Sequence[str]) -> tuple[str, ...]:
     return (names,) if isinstance(names, str) else tuple(names)
-
-
-def _calibrate(m: Model, workers: int | None, kopf_containers: Sequence[object]) -> None:
-    """Find out whether pods matter and the operator changes global variables. Refuse a scenario that cannot run."""
-    if not any(m.operator.watches(each.kind.resource) for each in m.script if each.kind) and not m.operator.at_start(
-        m.start.objects
-    ):
-        raise SpecError(
-            "the operator watches none of the user's objects.\n  compare their kinds with crds= and the handlers"
-        )
-    m.makes_pods = m.makes_pods or m.operator.watches(PODS)
-    run = Oracle(m).reference_run
-    run.rest_after(len(m.script))
-    asked = [m.target(each.request) for move in run.moves if move.call for each in move.exchanges]
-    looked_at = {each.kind.resource for each in asked if each.kind and each.verb != "create"}
-    seen = {each for w in (m.start, *(move.world for move in run.moves)) for each in w.objects}
-    if not m.makes_pods and (looked_at & {PODS, CLAIMS} or any(map(holds_back_pods, seen))):
-        m.makes_pods = True
-        run = Oracle(m).reference_run
-        run.rest_after(len(m.script))
-    m.writes_globals = any(move.world.memory or (move.call and move.call.writes_globals) for move in run.moves)
-    is_serial = m.runner.memory.has_locks or (m.writes_globals and not _may_race(m, run, kopf_containers))
-    m.workers = workers or (1 if is_serial else 2)
-    if run.refusal is not None:
-        raise run.refusal
-    if not (
-        run.has_failed or run.is_endless or any(each.call or (each.ended and each.ended.error) for each in run.moves)
-    ):
-        message = "the operator makes no call in this scenario, so there is nothing to check.\n"
-        raise SpecError(message + "  compare the user's objects with its filters and its first conditions")
-    for done in run.missing:
-        if not any(each.error for each in run.rests[done].delayed):
-            command, titles = m.script[done], [m.title(each.key) for each in run.rests[done].objects]
-            if command.verb != "apply":
-                message = f"the user cannot {command_title(m, command)}, because there is no such object then.\n"
-                raise SpecError(message + f"  there are: {', '.join(titles) or 'none'}")
-
-
-def _may_race(m: Model, run: Undisturbed, kopf_containers: Sequence[object]) -> bool:
-    """Whether the handlers of several objects share variables. One worker would hide their races."""
-    objects = {move.task.key for move in run.moves if move.task and move.call and move.task.reason != "startup"}
-    memories = {move.world.memory for move in run.moves}
-    only_kopf_state = any(memories) and all(m.runner.memory.is_inside(each, kopf_containers) for each in memories)
-    return len(objects) > 1 and not only_kopf_state
 
 
 def _system(
@@ -175,13 +124,15 @@ def _system(
     return System(
         state_of(m, first),
         opaque=True,
+        stepwise=True,
+        obstacle=_obstacle(oracle.reference_run),
         components=components,
         properties=[*properties.built_in(), *map(properties.from_invariant, invariants)],
         budgets={action: wanted.get(name, 0) for name, action in known.items()},
         domains={
             Resource: [*dict.fromkeys(each.resource for each in m.server.kinds if m.operator.watches(each.resource))]
         },
-        assumptions=[*assumed, *_assumptions(m, oracle.reference_run)],
+        assumptions=[*errors_without_faults(oracle.reference_run), *assumed, *assumptions_of(m, oracle.reference_run)],
         narration=Narration(
             describe=lambda s: [", ".join(m.title(each.key) for each in s.packed.world.objects) or "an empty cluster"],
             machinery=[action for each in components for action in each.actions if not action.fault],
@@ -190,6 +141,11 @@ def _system(
             show=lambda s: objects_shown(m, s.packed.world),
         ),
     )
+
+
+def _obstacle(run: Undisturbed) -> str:
+    """What stops the reference run. No property can be proved without that run."""
+    return UnsupportedStep(run.failure) if isinstance(run.failure, CannotFollowError) else str(run.failure or "")
 
 
 def _first_world(m: Model) -> World:
@@ -219,41 +175,3 @@ def _restrict_to_run(stepper: Stepper, first: World, run: Undisturbed) -> World 
         "the operator keeps changing its global variables; name those that do not matter in ignore="
     )
     return None
-
-
-def _assumptions(m: Model, run: Undisturbed) -> Iterator[str]:
-    """The assumptions of the verdicts that apply to this operator."""
-    rest = max(run.rests.values(), key=lambda each: len(each.objects), default=m.start)
-    made = [m.title(each.key) for each in rest.objects if each.key not in rest.applied]
-    yield f"the undisturbed run is right, which makes {', '.join(made) or 'no objects'}"
-    yield from map(SpecificAssumption, _dropped_fields(m, run))
-    yield from m.operator.assumptions
-    yield f"the operator works on {'one task' if m.workers == 1 else f'at most {m.workers} tasks'} at a time"
-    if not m.is_kopf:
-        behind = f"the cache of each watched kind is at most {m.lag} event{'s' * (m.lag > 1)} behind"
-        yield behind if m.lag else "reads go to the API server; with a cache, write cached=True"
-    used = [each for move in run.moves for each in (move.call, move.ended) if each]
-    if any(each.used_random for each in used):
-        yield f"random numbers are values and decide nothing; they repeat after {SEEDS} reconciles that store some"
-    if any(each.read_clock for each in used):
-        days = HORIZON // 86_400
-        yield f"time passes only by wait(), and to deadlines within {days} days if the operator asks to be called"
-    if any(each.resource in BECOME_READY for move in run.moves for each in move.world.objects):
-        yield "workloads become ready in one step, and stay so" + ("" if m.makes_pods else "; they have no pods")
-        yield "pods start even if a Secret, ConfigMap or claim is missing; no TTL or retention policy deletes anything"
-    yield "the operator keeps nothing in files or inside libraries; its sets and coroutines have one order"
-    yield "events and ready workloads come only where the operator can notice them, which changes no end"
-    yield "it has all permissions, and there are no webhooks and no other operators"
-    if m.ignored:
-        yield f"ignored: {', '.join(m.ignored)}"
-    yield from (each[0].lower() + each[1:].rstrip(".") for each in m.server.assumptions)
-
-
-def _dropped_fields(m: Model, run: Undisturbed) -> Iterator[str]:
-    """The user's steps with a field that the API server drops. After a typo, the scenario checks less than it seems."""
-    for before, move in zip((m.start, *(each.world for each in run.moves)), run.moves, strict=False):
-        for exchange in move.exchanges if move.actor == "user" else ():
-            strict = exchange.request._replace(query=(("fieldValidation", "Strict"),))
-            message = send_request(m, before, strict)[1].body().get("message", "")
-            if fields := re.findall(r'unknown field \\?"([^"\\]*)', str(message)):
-                yield f"the step `{move.label}` does not set {', '.join(fields)}: the schema has no such field"

@@ -5,8 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from functools import lru_cache
-from typing import Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
 
+from attrs import field
+
+from clusterproof.data_classes import frozen
 from clusterproof.models.operators.api_server import Key, Objects, Request, Response, Stored
 
 BEGINNING = 1_893_456_000
@@ -23,17 +26,36 @@ class CannotFollowError(Exception):
     """The operator does something that the model cannot follow, so nothing is proved."""
 
 
+NO_OBJECT: Key = ("", "", "")
+"""The key of a task that belongs to the process."""
+
+
+@frozen(order=True)
+class Suspension:
+    """The sleep at which a daemon has stopped. Daemons with the same point go on alike, however they got there."""
+
+    point: bytes = b""
+    """The positions in its functions, and the local variables that it may still read. Empty before it has begun."""
+    rounds: tuple[Any, ...] = field(default=(), eq=False, order=False, repr=False)
+    """The `Round`s whose replay brings the daemon to this point."""
+
+
 class Task(NamedTuple):
     """A reason to call the operator. All but "reconcile" are kopf's."""
 
     key: Key
-    reason: Literal["reconcile", "startup", "index", "listed", "ADDED", "MODIFIED", "DELETED", "retry", "timer"]
+    reason: Literal[
+        "reconcile", "startup", "index", "listed", "ADDED", "MODIFIED", "DELETED", "retry", "timer", "daemon"
+    ]
     body: str = ""
     """The object as the event showed it."""
     timer: str = ""
-    """The id of kopf's timer handler, if the reason is "timer"."""
+    """The name of the timer or the daemon. A background task counts as a daemon for NO_OBJECT."""
     outdated: bool = False
     """The event is older than the operator's own last patch."""
+    suspended: Suspension = Suspension()
+    is_stopping: bool = False
+    """Whether kopf has asked the daemon to stop."""
 
 
 class DelayedTask(NamedTuple):
@@ -49,7 +71,9 @@ class DelayedTask(NamedTuple):
     deadline: int = 0
     """For a no-op, the seconds after which it would act differently; 0 for never."""
     once: bool = False
-    """Whether it is a timer without an interval, which fires once after each edit of its object."""
+    """Whether it is a timer without an interval, which fires once after each edit of its object, or an ended daemon."""
+    quiet_points: frozenset[bytes] = frozenset()
+    """The sleeps that a daemon has passed since anything changed. It is a no-op when it comes back to one of them."""
 
 
 class ServiceCall(NamedTuple):
@@ -66,6 +90,24 @@ class Sleep(NamedTuple):
     seconds: float
 
 
+class Lock(NamedTuple):
+    """A lock or a semaphore of the operator."""
+
+    name: str
+    capacity: int
+
+
+class LockUse(NamedTuple):
+    """What a run has done with locks since its previous call."""
+
+    kept: frozenset[Lock] = frozenset()
+    """The locks that it has held all the time."""
+    taken: frozenset[Lock] = frozenset()
+    """The other locks that it holds now. It waits for these before its next call."""
+    probed: frozenset[str] = frozenset()
+    """The names of the locks of which it has asked whether they are free."""
+
+
 class Call(NamedTuple):
     """A request of the running operator, with what the run has used before it."""
 
@@ -78,6 +120,11 @@ class Call(NamedTuple):
     read_clock: bool = False
     writes_globals: bool = False
     """Whether the run has changed global variables so far."""
+    results: tuple[str, ...] = ()
+    """The fields of the status into which this request of kopf puts what handlers other than on.create returned."""
+    locks: LockUse = LockUse()
+    advice: str = ""
+    """What to write in the scenario if the model cannot answer."""
 
 
 class RunInput(NamedTuple):
@@ -90,6 +137,8 @@ class RunInput(NamedTuple):
     """The pickled state that kopf keeps in memory for the object."""
     seed: int
     now: int
+    daemons: tuple[str, ...] = ()
+    """The daemons of the object that have begun and not ended."""
 
 
 class RunResult(NamedTuple):
@@ -98,12 +147,17 @@ class RunResult(NamedTuple):
     error: str = ""
     delayed: tuple[DelayedTask, ...] = ()
     """The retries and timers that the run asks for."""
+    mishaps: tuple[str, ...] = ()
+    """The exceptions that the run raised or logged, other than those that ask for a retry."""
     kopf_state: bytes = b""
     version: str = ""
     """The resourceVersion after kopf's last patch."""
     memory: bytes = b""
     used_random: bool = False
     read_clock: bool = False
+    locks: LockUse = LockUse()
+    is_bookkeeping: bool = False
+    """Whether only kopf has run, and none of the operator's code."""
 
 
 class Run(NamedTuple):
@@ -164,13 +218,16 @@ class World(NamedTuple):
     """How often the clock has jumped to a deadline since the user's last step."""
     implicit_owners: tuple[tuple[Key, str], ...] = ()
     """For claims and Secrets without an owner reference: the uid of the object whose reconcile created them."""
+    results: frozenset[tuple[Key, str]] = frozenset()
+    """The objects and the fields of their statuses that hold what handlers other than on.create have returned."""
     loss: Loss | None = None
     salt: int = 0
     """Changes all generated ids. It is 0, except in the runs that find out which fields are random."""
 
     def mentions(self, token: str) -> bool:
         """Whether an id occurs anywhere. If not, it can be given out again."""
-        memories = (self.memory, *(run.start.memory for run in self.runs))
+        memories = [self.memory, *(run.start.memory for run in self.runs)]
+        memories += [each.task.suspended.point for each in self.delayed]
         return token in "".join(self._texts()) or token.encode() in b"".join(memories)
 
     def _texts(self) -> Iterator[str]:

@@ -59,10 +59,10 @@ LAYERS = {
         api_server
         transports world
         running
-        model scenario
+        definitions model scenario
         building steps
-        oracle
-        narration
+        oracle starting
+        assumptions calibration narration
         actions
         claims
         system

@@ -30,7 +30,18 @@ class ApiServer:
 
     def __init__(self, crds: Iterable[Body] = ()) -> None:
         """Raises CrdError."""
-        self.crds = tuple(crds)
+        self._serve(tuple(crds))
+
+    def define(self, crd: Body) -> None:
+        """Add a definition, in place of any other for its kind. Only for use before a search. Raises CrdError."""
+
+        def kind_of(each: Body) -> object:
+            return value_at(each, "spec.group"), value_at(each, "spec.names.kind")
+
+        self._serve((*(each for each in self.crds if kind_of(each) != kind_of(crd)), crd))
+
+    def _serve(self, crds: tuple[Body, ...]) -> None:
+        self.crds = crds
         self.kinds = (*(kind for crd in self.crds for kind in custom_kinds(crd)), *built_in_kinds())
         self._by_plural = {(kind.api_version, kind.plural): kind for kind in self.kinds}
         self._by_kind = {(kind.group, kind.kind): kind for kind in reversed(self.kinds)}
@@ -77,6 +88,8 @@ class ApiServer:
                 x = evolve(x, objects=self._definitions())
             if kind.resource == _DEFINITIONS and target.verb == "create":
                 self._refuse_known_definition(value_at(x.sent(), "metadata.name"))
+            if kind.resource == _DEFINITIONS and target.verb in _WRITES:  # some operators keep their own up to date
+                return objects, _get(evolve(x, objects=self._definitions()))[1]
             after, response = _handler(x, target.verb)(x)
         except StatusError as error:
             return objects, Response(error.code, text_of(error.status))

@@ -26,8 +26,12 @@ def comparable_state(m: Model, w: World) -> tuple[Body, Body]:
     addresses = {each.body()["spec"].get("clusterIP"): f"<address of {each.name}>" for each in services}
     for stored in w.objects:
         title, body = m.title(stored.key), body_of(m, _without_allocations(stored, addresses))
+        for name in (name for key, name in w.results if key == stored.key):
+            body.get("status", {}).pop(name, None)  # whether those handlers ran at all depends on the timing
         if stored.key in w.applied:
-            statuses[title] = {"status": _without_handler_results(m, body.pop("status", {}))}
+            statuses[title] = {"status": body.pop("status", {})}
+        elif body.get("status") == {}:
+            del body["status"]
         things[title] = body
     things |= {service.title: fields_of(written) for service, written in zip(m.services, w.outside, strict=True)}
     return _without_ignored(things, "", m.ignored), _without_ignored(statuses, "", m.ignored)
@@ -63,13 +67,6 @@ def body_of(m: Model, stored: Stored) -> Body:
     if stored.resource == "secrets" and body.get("data"):
         body["data"] = {key: base64.b64decode(value).decode("latin-1") for key, value in body["data"].items()}
     return body
-
-
-def _without_handler_results(m: Model, status: Any) -> Any:
-    """Drop the results of kopf handlers other than on.create. Whether those ran at all depends on the timing."""
-    if not isinstance(status, dict):
-        return status
-    return {key: value for key, value in status.items() if "create" in m.handler_ids.get(key, ("create",))}
 
 
 def fields_of(written: str) -> Body:

@@ -2,57 +2,52 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Callable, Iterator
-from itertools import combinations, islice
-from typing import NamedTuple
+from collections.abc import Callable
+from itertools import pairwise
 
 from attrs import field
 
 from clusterproof.data_classes import define
-from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Key, Objects, Stored
-from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.model import Model, UserCommand
 from clusterproof.models.operators.oracle.comparable_state import comparable_state, is_ignored
-from clusterproof.models.operators.oracle.patterns import Difference, Pattern, differences, pattern_of
-from clusterproof.models.operators.oracle.undisturbed import Plan, Undisturbed, with_other_ids
+from clusterproof.models.operators.oracle.ends import Ends
+from clusterproof.models.operators.oracle.leftovers import CLAIM, Leftovers
+from clusterproof.models.operators.oracle.patterns import Difference, differences, part_of, random_values
+from clusterproof.models.operators.oracle.undisturbed import Plan, Undisturbed, rest_with
 from clusterproof.models.operators.steps.environment import is_at_rest, is_being_deleted, target_of
-from clusterproof.models.operators.steps.faults import start_process
+from clusterproof.models.operators.steps.requests import changes
 from clusterproof.models.operators.world import World, find_object
-
-_TIME_SHIFT = 400 * 86_400 + 3_727
-"""An offset in seconds that changes every part of a date and of a time."""
-
-_MAX_PLANS = 64
-_CLAIM = "PersistentVolumeClaim/"
-
-
-class _End(NamedTuple):
-    """The expected end of a run, as patterns for the two parts of `comparable_state`."""
-
-    things: Pattern
-    statuses: Pattern
 
 
 @define(eq=False)
 class Oracle:
-    """Compares worlds at rest with undisturbed runs, which it computes on demand."""
+    """Compares worlds at rest with undisturbed runs."""
 
     model: Model
-    _runs: dict[tuple[Plan, int, bool], Undisturbed] = field(factory=dict)
-    _ends: dict[tuple[Plan, int], _End | None] = field(factory=dict)
-    _differing: dict[object, list[Difference]] = field(factory=dict)
+    _ends: Ends = field(init=False)
+    _leftovers: Leftovers = field(init=False)
+    _with_inputs: dict[World, World | None] = field(factory=dict)
+
+    def __attrs_post_init__(self) -> None:
+        self._ends = Ends(self.model)
+        self._leftovers = Leftovers(self._ends)
 
     @property
     def reference_run(self) -> Undisturbed:
         """The reference run: undisturbed, and the user waits for the operator after each step."""
-        return self._run(Plan())
+        return self._ends.reference_run
 
-    # ---------------------------------------------------------------- the properties
+    # ---------------------------------------------------------------- rest, and waiting for the user
     def endless_retries(self, w: World) -> list[str]:
         """The errors that repeat at rest."""
-        failing = [each for each in w.delayed if each.error]
-        return [each.error for each in failing if not self._waits_for_the_user(w.done, each.task.key, _is_failing)]
+        return [
+            each.error
+            for each in w.delayed
+            if each.error
+            and not self._waits_for_the_user(w.done, each.task.key, _is_failing)
+            and not self._misses_an_input(w, each.task.key)
+        ]
 
     def _waits_for_the_user(self, done: int, key: Key, is_stuck: Callable[[World, Key], bool]) -> bool:
         """Whether an object is also stuck in the reference run, until the user acts on another object."""
@@ -62,12 +57,31 @@ class Oracle:
                 return rest is not None and step > done and not self.model.script[step - 1].targets(key)
         return False
 
+    def _misses_an_input(self, w: World, key: Key) -> bool:
+        """Whether the task for an object would stop failing if the user brought back the other deleted objects."""
+        if w not in self._with_inputs:
+            deleted = self._deleted_by_the_user(w)
+            self._with_inputs[w] = rest_with(self.model, w, deleted) if deleted else None
+        rest = self._with_inputs[w]
+        return rest is not None and find_object(w.objects, key) is not None and not _is_failing(rest, key)
+
+    def _deleted_by_the_user(self, w: World) -> list[Stored]:
+        """The user's own objects that the user has deleted, as they were before that."""
+        m, found = self.model, dict[Key, Stored]()
+        for done, command in enumerate(m.script[: w.done]):
+            before = self.reference_run.rest_after(done) if command.verb == "delete" else None
+            old = target_of(before, command) if before else None
+            if old and target_of(w, command) is None and (old.key in w.applied or target_of(m.start, command)):
+                found[old.key] = old
+        return [*found.values()]
+
     def end_differences(self, w: World) -> list[str]:
         """The differences from the undisturbed runs, if a world at rest matches none of them."""
-        if not is_at_rest(self.model, w):
+        if not is_at_rest(self.model, w) or any(e.error and self._misses_an_input(w, e.task.key) for e in w.delayed):
             return []
-        return _describe(self._differences(w), "an undisturbed run")
+        return _describe(self._ends.differences(w), "an undisturbed run")
 
+    # ---------------------------------------------------------------- deletions
     def unfinished_deletions(self, w: World) -> list[str]:
         """The objects that wait for their finalizers or, at rest, the leftovers of deleted objects."""
         m = self.model
@@ -79,152 +93,100 @@ class Oracle:
                 f"{m.title(each.key)} waits for the finalizer {name}"
                 for each, name in zip(stuck, finalizers, strict=True)
             ]
-        return [f"{_location(each)} is left behind" for each in self._leftovers(w)]
+        return [f"{_location(each)} is left behind" for each in self._leftovers.of(w)]
 
+    # ---------------------------------------------------------------- history
     def history_differences(self, w: World) -> list[str]:
         """The differences from a run that creates the objects with their last spec.
 
-        The status may record history, and claims may outlive a scale-down.
+        The status may record history, and claims may outlive a scale-down. Without a deleted input, a new object could
+        not be made, so there is nothing to compare with.
         """
         m = self.model
-        edits_existing = any(target_of(m.start, each) for each in m.script[: w.done])
-        batched = frozenset(range(0 if edits_existing else 1, w.done))
-        if not batched or not is_at_rest(m, w) or self._differences(w) or self._leftovers(w):
+        first = 0 if any(target_of(m.start, each) for each in m.script[: w.done]) else 1
+        batched = frozenset(range(first, w.done))
+        if not batched or not is_at_rest(m, w) or self._ends.differences(w) or self._leftovers.of(w):
             return []
-        differing = self._differences_from_new(w, batched)
+        if any(map(is_being_deleted, w.objects)) or any(self._is_an_input(e.key) for e in self._deleted_by_the_user(w)):
+            return []
+        differing = self._differences_from_new(w, Plan(batched))
         # A user who edits or orphans a child must wait until it exists. Differences caused by that wait are ignored.
-        edits = {at for at in self._run(Plan(batched)).missing if at < w.done and m.script[at].verb == "edit"}
+        edits = {at for at in self._ends.run(Plan(batched)).missing if at < w.done and m.script[at].verb == "edit"}
         waits = edits | {at for at in batched if m.script[at].body.get("propagationPolicy") == "Orphan"}
         if differing and waits:
-            without_waits = self._differences_from_new(w, batched - waits)
+            without_waits = self._differences_from_new(w, Plan(batched - waits))
             may_drift = any({*m.script[at].body} != {"status"} for at in edits)
             differing = [
                 each for each in differing if each in without_waits or (may_drift and each.expected is not None)
             ]
+        if differing and w.clock != m.start.clock:
+            differing = min(differing, self._differences_from_new(w, _ageing(m.script[: w.done], first)), key=len)
         return _describe(differing, "a new object with the same spec")
 
-    def _differences_from_new(self, w: World, batched: frozenset[int]) -> list[Difference]:
-        fresh = self._required_end(Plan(batched), w.done, "a new object with the last spec")
-        things, ends = comparable_state(self.model, w)[0], [fresh, self._end(Plan(batched, backwards=True), w.done)]
+    def _is_an_input(self, key: Key) -> bool:
+        """Whether the operator only reads an object: it is none of its custom objects, and no task for it writes."""
+        m = self.model
+        if m.operator.watches(key[0]) and m.kind_of(key).is_custom:
+            return False
+        return not any(
+            before.outside != move.world.outside
+            or any(at != key for at, _, _ in changes(before.objects, move.world.objects))
+            for before, move in self.reference_run.steps()
+            if move.task and move.task.key == key
+        )
+
+    def _differences_from_new(self, w: World, plan: Plan) -> list[Difference]:
+        fresh = self._ends.required_end(plan, w.done, "a new object with the last spec")
+        things, ends = (
+            comparable_state(self.model, w)[0],
+            [fresh, self._ends.end(plan._replace(backwards=True), w.done)],
+        )
         found_in = [
             [each for each in differences(end.things, things) if not _may_record_history(each)] for end in ends if end
         ]
         return min(found_in, key=len, default=[])
 
+    # ---------------------------------------------------------------- data
     def lost_data(self, w: World) -> list[str]:
-        """The claim or Secret that the last step destroyed, unless the user asked for that."""
+        """The claim or Secret that the last step destroyed, unless the user asked for that, or it can be rebuilt."""
         if w.loss is None or is_ignored(title := self.model.title(w.loss.key), self.model.ignored):
             return []
         if w.loss.overwritten:
             return [f"{title} gets new random data, although its owner lives"]
         rests = [rest.objects if (rest := self.reference_run.rest_after(done)) else () for done in range(w.done + 1)]
         needed = find_object(rests[-1], w.loss.key)
-        edits = [done for done, command in enumerate(self.model.script[: w.done]) if command.verb != "delete"]
-        if needed is None or any(_count_like(needed, rests[at + 1]) < _count_like(needed, rests[at]) for at in edits):
+        if needed is None or (needed.resource == "secrets" and self._is_derived(w, title)):
+            return []
+        steps = zip(self.model.script, pairwise(rests), strict=False)
+        if any(
+            one.verb != "delete" and _count_like(needed, new) < _count_like(needed, old) for one, (old, new) in steps
+        ):
             return []
         return [f"{title} is deleted, although its owner lives"]
 
-    # ---------------------------------------------------------------- comparing
-    def _differences(self, w: World) -> list[Difference]:
-        key = "end", w.objects, w.outside, w.done
-        if key not in self._differing:
-            things, statuses = comparable_state(self.model, w)
-            self._differing[key] = [
-                *self._differences_from_runs(things, w.done, 0),
-                *self._differences_from_runs(statuses, w.done, 1),
-            ]
-        return self._differing[key]
+    def _is_derived(self, w: World, title: str) -> bool:
+        """Whether the operator has made a Secret, and each random value in it still exists in another place."""
+        others = {*comparable_state(self.model, w)[0]} - {title}
+        ends = [end.things for done in range(w.done + 1) if (end := self._ends.end(Plan(), done))]
+        return title in self._leftovers.made_for and all(
+            random_values(part_of(things, title, "data"))
+            <= {value for other in others for value in random_values(part_of(things, other))}
+            for things in ends
+        )
 
-    def _differences_from_runs(self, actual: object, done: int, part: int) -> list[Difference]:
-        """No differences if any undisturbed run matches; otherwise those from the first run that comes to rest."""
-        first: list[Difference] | None = None
-        for plan in self._plans(done, restarts=part == 1):
-            end = self._end(plan, done)
-            differing = differences(end[part], actual) if end else None
-            if differing == []:
-                return []
-            first = first or differing
-        return first or []
 
-    def _plans(self, done: int, *, restarts: bool) -> Iterator[Plan]:
-        """The schedules to try. A slow operator sees several steps as one, and a restart may show in the status."""
-        pauses = range(1, done)
-        subsets = (frozenset(each) for size in range(done) for each in combinations(pauses, size))
-        for batched in [*islice(subsets, _MAX_PLANS - 1), frozenset(pauses)]:
-            yield Plan(batched)
-            if self._run(Plan(batched)).had_choice:
-                yield Plan(batched, backwards=True)
-            if restarts:
-                yield Plan(batched, restarts=True)
+def _ageing(script: tuple[UserCommand, ...], first: int) -> Plan:
+    """A run in which the objects get their last spec at once, and only then grow old and are deleted.
 
-    def _leftovers(self, w: World) -> list[Difference]:
-        """The objects and entries that would not exist if the deleted objects had never been created."""
-        script, skipped, absent = self.model.script, set[int](), set[Key]()
-        for done, command in enumerate(script[: w.done]):
-            earlier = [at for at in range(done + 1) if script[at].targets(command.key)]
-            existing = target_of(self.model.start, command)
-            if command.verb == "delete" and (existing or any(script[at].verb == "apply" for at in earlier)):
-                is_recreated = any(each.verb == "apply" and each.targets(command.key) for each in script[done : w.done])
-                is_gone = is_recreated or target_of(w, command) is None
-                if is_gone and command.body["propagationPolicy"] != "Orphan":
-                    skipped.update(earlier)
-                    absent.update([existing.key] if existing else ())
-        key = "left", w.objects, w.outside, w.done
-        if skipped and key not in self._differing:
-            plan = Plan(skipped=frozenset(skipped), absent=frozenset(absent))
-            end = self._required_end(plan, w.done, "a cluster without the deleted objects")
-            differing = differences(end.things, comparable_state(self.model, w)[0]) if end else []
-            services = {each.title for each in self.model.services}
-            extra = [
-                each for each in differing if each.expected is None and (each.path[0] in services or _is_an_entry(each))
-            ]
-            extra = [each for each in extra if not self._is_kept_by_kubernetes(w, each)]
-            # A living object's entry, such as a port, may have another name because the deleted object came first.
-            surplus = Counter(map(_siblings, extra)) - Counter(_siblings(e) for e in differing if e.actual is None)
-            self._differing[key] = [each for each in extra if surplus[_siblings(each)]]
-        return self._differing.get(key, [])
+    What an operator does when a deadline passes is no effect of the edits.
+    """
 
-    def _is_kept_by_kubernetes(self, w: World, extra: Difference) -> bool:
-        """The claims of a StatefulSet outlive it."""
-        made = {self.model.title(key) for key, _ in w.implicit_owners}
-        return len(extra.path) == 1 and extra.path[0].startswith(_CLAIM) and extra.path[0] not in made
+    def comes_last(at: int) -> bool:
+        is_final = not any(each.verb == "apply" and each.targets(script[at].key) for each in script[at:])
+        return script[at].verb == "wait" or (script[at].verb == "delete" and is_final)
 
-    def _run(self, plan: Plan, salt: int = 0, *, is_later: bool = False) -> Undisturbed:
-        if (plan, salt, is_later) not in self._runs:
-            m, w = self.model, self.model.start
-            if salt:
-                self.reference_run.rest_after(len(m.script))
-                w = with_other_ids(m, w, salt, self.reference_run.moves)
-            w = w._replace(objects=tuple(each for each in w.objects if each.key not in plan.absent))
-            w = w._replace(clock=w.clock + _TIME_SHIFT * is_later)
-            self._runs[plan, salt, is_later] = Undisturbed(m, plan, start_process(m, w))
-        return self._runs[plan, salt, is_later]
-
-    def _required_end(self, plan: Plan, done: int, what: str) -> _End | None:
-        """An end that a comparison needs. Raises SpecError if only the reference run has one."""
-        end = self._end(plan, done)
-        if end is None and self.reference_run.rest_after(done) is not None:
-            raise SpecError(f"there is nothing to compare with, because the operator does not come to rest for {what}")
-        return end
-
-    def _end(self, plan: Plan, done: int) -> _End | None:
-        if (plan, done) not in self._ends:
-            self._ends[plan, done] = self._new_end(plan, done)
-        return self._ends[plan, done]
-
-    def _new_end(self, plan: Plan, done: int) -> _End | None:
-        run = self._run(plan)
-        rest = run.rest_after(done)
-        if rest is None:
-            return None
-        used = [each for move in run.moves for each in (move.call, move.ended) if each]
-        is_random = any(each.used_random for each in used) or bool(self.model.services)
-        uses_time = any(each.read_clock for each in used) or self.model.is_kopf
-        variants = [self._run(plan, salt).rest_after(done) for salt in ((1, 2) if is_random else (1,))]
-        shifted = self._run(plan, is_later=True).rest_after(done) if uses_time else None
-        samples = [comparable_state(self.model, each) for each in (rest, *variants) if each]
-        timed = [comparable_state(self.model, shifted)] if shifted else []
-        return _End(*(pattern_of([each[part] for each in samples], *(each[part] for each in timed)) for part in (0, 1)))
+    order = tuple(sorted(range(len(script)), key=comes_last))
+    return Plan(frozenset(range(first, sum(not comes_last(at) for at in order))), order=order)
 
 
 def _count_like(stored: Stored, objects: Objects) -> int:
@@ -245,19 +207,8 @@ def _is_terminating(w: World, key: Key) -> bool:
     return any(each.key == key and is_being_deleted(each) for each in w.objects)
 
 
-def _siblings(difference: Difference) -> tuple[str, ...]:
-    """The path that an entry shares with the others in its dict, or an object with the others of its kind."""
-    return difference.path[:-1] or (difference.path[0].partition("/")[0],)
-
-
-def _is_an_entry(difference: Difference) -> bool:
-    """Whether a difference is an object, a finalizer or content, rather than status or other metadata."""
-    inside = difference.path[1:]
-    return inside[:1] not in (("status",), ("metadata",)) or inside[1:2] == ("finalizers",)
-
-
 def _may_record_history(difference: Difference) -> bool:
-    is_old_claim = len(difference.path) == 1 and difference.expected is None and difference.path[0].startswith(_CLAIM)
+    is_old_claim = len(difference.path) == 1 and difference.expected is None and difference.path[0].startswith(CLAIM)
     return is_old_claim or difference.path[1:2] == ("status",)
 
 

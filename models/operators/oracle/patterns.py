@@ -7,14 +7,10 @@ with other random numbers and ids, and an optional last one ran at another time.
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterator, Sequence
-from itertools import takewhile
 from typing import Any, NamedTuple
 
-_WORDS = re.compile(r"[A-Za-z0-9]+|[^A-Za-z0-9]")
-_MIN_IDENTITY_LENGTH = 4
-"""Shorter values may be equal by accident, so they get no identity."""
+from clusterproof.models.operators.oracle.wildcards import WORDS, Identity, Wildcard, wildcard_of
 
 
 class Difference(NamedTuple):
@@ -29,15 +25,6 @@ class Difference(NamedTuple):
     """Another place that should have the same random value."""
 
 
-class _Wildcard(NamedTuple):
-    """Matches any text with this start and end, or any value if both are empty."""
-
-    start: str = ""
-    end: str = ""
-    identity: tuple[str, ...] = ()
-    """The values in the samples, if they are random and not times. Wildcards with one identity must match one value."""
-
-
 class _Entries(NamedTuple):
     """A dict, or a list whose order does not count."""
 
@@ -47,7 +34,7 @@ class _Entries(NamedTuple):
     is_list: bool
 
 
-Pattern = _Wildcard | _Entries | str | float | bool | None
+Pattern = Wildcard | _Entries | str | float | bool | None
 _NO_SAMPLE = object()
 
 
@@ -58,9 +45,9 @@ def pattern_of(samples: Sequence[Any], other_time: Any = _NO_SAMPLE) -> Pattern:
     if not isinstance(first, dict | list):
         if all(each == first for each in every):
             return first  # type: ignore[no-any-return]
-        return _wildcard(every, len(samples), is_time=other_time is not _NO_SAMPLE and other_time != first)
+        return wildcard_of(every, len(samples))
     if any(type(each) is not type(first) or len(each) != len(first) for each in every):
-        return _Wildcard()
+        return Wildcard()
 
     def joined(parts: Sequence[Any]) -> Pattern:
         return pattern_of(parts[: len(samples)], *parts[len(samples) :])
@@ -78,28 +65,28 @@ def _entries(value: Any) -> list[tuple[str, Any]]:
 def _paired(rests: list[list[tuple[str, Any]]]) -> Iterator[tuple[tuple[str, Any], ...]]:
     """Pair the entries of the samples by the words that all samples share."""
     if len(rests[0]) > 1:
-        common = set[str].intersection(*({*_WORDS.findall(json.dumps(each))} for each in rests))
+        common = set[str].intersection(*({*WORDS.findall(json.dumps(each))} for each in rests))
 
         def fixed_words(entry: tuple[str, Any]) -> list[str]:
-            return [word for word in _WORDS.findall(json.dumps(entry)) if word in common and word.isalnum()]
+            return [word for word in WORDS.findall(json.dumps(entry)) if word in common and word.isalnum()]
 
         rests = [sorted(each, key=fixed_words) for each in rests]
     return zip(*rests, strict=True)
 
 
-def _wildcard(values: Sequence[Any], samples: int, *, is_time: bool) -> _Wildcard:
-    if not all(isinstance(each, str) for each in values):
-        return _Wildcard()
-    words = [_WORDS.findall(each) for each in values]
-    start = _common_start(words)
-    end = _common_start([each[len(start) :][::-1] for each in words])[::-1]
-    middles = tuple("".join(each[len(start) : len(each) - len(end)]) for each in words[:samples])
-    has_identity = not is_time and max(map(len, middles)) >= _MIN_IDENTITY_LENGTH
-    return _Wildcard("".join(start), "".join(end), middles if has_identity else ())
+def part_of(pattern: Pattern, *path: str) -> Pattern:
+    """The pattern under some keys; None if there is none."""
+    for key in path:
+        pattern = pattern.fixed.get(key) if isinstance(pattern, _Entries) else None
+    return pattern
 
 
-def _common_start(texts: Sequence[Sequence[str]]) -> list[str]:
-    return [words[0] for words in takewhile(lambda words: len({*words}) == 1, zip(*texts, strict=False))]
+def random_values(pattern: Pattern) -> set[Identity]:
+    """The random values that a pattern holds. One without an identity is like no other."""
+    if isinstance(pattern, Wildcard):
+        return {hole.identity or (str(id(hole)),) for hole in pattern.holes if not hole.is_time}
+    parts = [*pattern.fixed.values(), *(part for _, part in pattern.loose)] if isinstance(pattern, _Entries) else []
+    return {value for part in parts for value in random_values(part)}
 
 
 def differences(pattern: Pattern, actual: Any) -> list[Difference]:
@@ -107,22 +94,22 @@ def differences(pattern: Pattern, actual: Any) -> list[Difference]:
     return [*_differences(pattern, actual, (), {})]
 
 
-_Bindings = dict[tuple[str, ...], tuple[str, tuple[str, ...]]]
-"""For the identity of each wildcard, the value that it matched first and the path of that value."""
+_Bindings = dict[Identity, tuple[str, tuple[str, ...]]]
+"""For the identity of each random value, the value that it matched first and the path of that value."""
 
 
 def _differences(
     pattern: Pattern, actual: Any, path: tuple[str, ...], bindings: _Bindings | None
 ) -> Iterator[Difference]:
-    if isinstance(pattern, _Wildcard):
-        text = actual if isinstance(actual, str) else ""
-        if not (text.startswith(pattern.start) and text.endswith(pattern.end)):
+    if isinstance(pattern, Wildcard):
+        values = pattern.match(actual if isinstance(actual, str) else "")
+        if values is None:
             yield Difference(path, shown(pattern), shown(actual))
-        elif pattern.identity and bindings is not None:
-            middle = text[len(pattern.start) : len(text) - len(pattern.end)]
-            value, twin = bindings.setdefault(pattern.identity, (middle, path))
-            if value != middle:
-                yield Difference(path, shown(value), shown(middle), twin)
+        for identity, found in values if values and bindings is not None else ():
+            assert bindings is not None
+            value, twin = bindings.setdefault(identity, (found, path))
+            if value != found:
+                yield Difference(path, shown(value), shown(found), twin)
     elif not isinstance(pattern, _Entries):
         if pattern != actual:
             yield Difference(path, shown(pattern), shown(actual))
@@ -144,36 +131,33 @@ def _loose_differences(
     def fits(pattern: Pattern, actual: Any) -> bool:
         return next(_differences(pattern, actual, path, None), None) is None
 
-    unmatched: list[tuple[Pattern, Pattern]] = []
+    entries, unmatched = left[:], list[tuple[Pattern, Pattern]]()
     for key, part in loose:
-        entry = next((each for each in left if fits(key, each[0]) and fits(part, each[1])), None)
+        fitting = [each for each in entries if fits(key, each[0]) and fits(part, each[1])]
+        entry = next((each for each in fitting if each in left), None)
         if entry is None:
             unmatched.append((key, part))
             continue
         left.remove(entry)
-        if len(loose) == 1 and not left:  # otherwise they may be paired in another way
+        if len(fitting) == 1:  # otherwise they may be paired in another way
             yield from _differences(key, entry[0], (*path, entry[0]), bindings)
             yield from _differences(part, entry[1], (*path, entry[0]), bindings)
     for key, part in unmatched:
         entry = next((each for each in left if fits(key, each[0])), None)
         if entry is None:
-            yield Difference((*path, _name(key)), shown(part), None)
+            yield Difference((*path, str(key)), shown(part), None)
         else:
             left.remove(entry)
             yield from _differences(part, entry[1], (*path, entry[0]), None)
     yield from (Difference((*path, key), None, shown(value)) for key, value in left)
 
 
-def _name(key: Pattern) -> str:
-    return f"{key.start}*{key.end}" if isinstance(key, _Wildcard) else str(key)
-
-
 def _example(pattern: Any) -> Any:
-    if isinstance(pattern, _Wildcard):
-        return _name(pattern)
+    if isinstance(pattern, Wildcard):
+        return str(pattern)
     if not isinstance(pattern, _Entries):
         return pattern
-    entries = [*pattern.fixed.items(), *((_name(key), part) for key, part in pattern.loose)]
+    entries = [*pattern.fixed.items(), *((str(key), part) for key, part in pattern.loose)]
     return (
         [_example(part) for _, part in entries] if pattern.is_list else {key: _example(part) for key, part in entries}
     )

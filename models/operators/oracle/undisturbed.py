@@ -11,15 +11,18 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
-from clusterproof.models.operators.api_server import Key
+from clusterproof.models.operators.api_server import Key, Request, Stored
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.running.outside import literal, service_for
 from clusterproof.models.operators.steps import environment, faults, reconciling
 from clusterproof.models.operators.steps.move import Move
+from clusterproof.models.operators.steps.requests import send_request
 from clusterproof.models.operators.world import CannotFollowError, Sleep, Task, World
 
 MAX_TASKS = 120
 """A run counts as endless if the operator begins more than this many tasks for one step of the user."""
+
+_WRITTEN_METADATA = ("name", "namespace", "labels", "annotations")
 
 
 class Plan(NamedTuple):
@@ -35,6 +38,8 @@ class Plan(NamedTuple):
     """The operator is restarted each time it comes to rest."""
     absent: frozenset[Key] = frozenset()
     """The existing objects that are left out at the start."""
+    order: tuple[int, ...] = ()
+    """The indexes of the steps in the order in which the user takes them; empty for the order of the scenario."""
 
 
 @define(eq=False)
@@ -48,26 +53,31 @@ class Undisturbed:
     """The world at rest, by the number of steps that the user has taken."""
     moves: list[Move] = field(factory=list)
     is_endless: bool = False
-    has_failed: bool = False
-    """The run met something that the model cannot follow. The search will meet and report it, too."""
-    refusal: SpecError | None = None
-    """The error for a step of the user that the API server refused."""
+    failure: SpecError | CannotFollowError | None = None
+    """What the run met that the model cannot follow."""
     had_choice: bool = False
     """Several objects were waiting for the operator at once."""
     missing: list[int] = field(factory=list)
     """The indexes of the user's steps whose object did not exist."""
+    _first: World = field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self._first = self.world
+
+    def steps(self) -> Iterator[tuple[World, Move]]:
+        """Each move so far, with the world before it."""
+        return zip((self._first, *(each.world for each in self.moves)), self.moves, strict=False)
 
     def rest_after(self, done: int) -> World | None:
         """The world at rest after this many steps of the user; None if the run does not come to rest."""
         try:
-            while done not in self.rests and self.world.done <= done and not (self.is_endless or self.has_failed):
+            while done not in self.rests and self.world.done <= done and not (self.is_endless or self.failure):
                 if self.world.done in self.rests or self.world.done in self.plan.batched:
                     self._user_acts()
                 else:
                     self._settle()
         except (SpecError, CannotFollowError) as error:
-            self.has_failed = True
-            self.refusal = error if isinstance(error, environment.RefusedStepError) else None
+            self.failure = error
         return self.rests.get(done)
 
     def loop_length(self) -> int:
@@ -85,9 +95,10 @@ class Undisturbed:
 
     def _user_acts(self) -> None:
         m, w = self.model, self.world
-        moves = [] if w.done in self.plan.skipped else environment.user_acts(m, w)
+        at = self.plan.order[w.done] if self.plan.order else w.done
+        moves = [] if at in self.plan.skipped else environment.user_sends(m, w, m.script[at])
         if not moves:
-            self.missing += [w.done] * (w.done not in self.plan.skipped)
+            self.missing += [at] * (at not in self.plan.skipped)
             self.world = w._replace(done=w.done + 1)
         elif self.plan.batched & {w.done, w.done + 1}:
             self.world = moves[0].world._replace(queue=_coalesced(moves[0].world.queue))
@@ -131,6 +142,15 @@ class Undisturbed:
     def _take(self, move: Move) -> None:
         self.world = reconciling.canonical(self.model, move.world._replace(loss=None))
         self.moves.append(move._replace(world=self.world))
+
+
+def rest_with(m: Model, w: World, objects: Sequence[Stored]) -> World | None:
+    """The world at rest after the user has created some objects again; None if there is none."""
+    for stored in objects:
+        body = stored.body()
+        body["metadata"] = {name: each for name, each in body["metadata"].items() if name in _WRITTEN_METADATA}
+        w = send_request(m, w, Request.of("POST", m.kind_of(stored.key).path(stored.namespace), body))[0]
+    return Undisturbed(m, Plan(), w).rest_after(w.done)
 
 
 def _coalesced(queue: tuple[Task, ...]) -> tuple[Task, ...]:

@@ -13,6 +13,7 @@ import aiohttp
 import kopf
 
 from clusterproof.models.operators.api_server import Request, Response
+from clusterproof.models.operators.running.kopf_versions import kopf_version
 from clusterproof.models.operators.running.sandbox import untracked_time
 from clusterproof.models.operators.world import BEGINNING
 
@@ -20,6 +21,7 @@ MAX_RETRIES = 5
 """A handler that takes `retry`, `started` or `runtime` sees them grow up to this retry. Then a day has passed."""
 
 _BEGINNING = datetime.fromtimestamp(BEGINNING, UTC)
+_HAS_TIME_ZONES = kopf_version() >= (1, 37)
 
 
 class Context:
@@ -43,6 +45,9 @@ class _Reply:
 
     async def json(self) -> object:
         return json.loads(self._text)
+
+    async def text(self) -> str:
+        return self._text
 
     def raise_for_status(self) -> None:
         raise aiohttp.ClientResponseError(None, (), status=self.status)  # type: ignore[arg-type]
@@ -70,21 +75,21 @@ class TimelessProgress(kopf.ProgressStorage):
         if record is None:
             return None
         now = _now()
-        started = now - (_BEGINNING - datetime.fromisoformat(record["started"]))
+        started = now - (_BEGINNING - _parsed(record["started"]))
         wakes = now + timedelta(hours=1) if record.get("delayed") and not self._is_due else None
         times = {"started": started, "delayed": wakes}  # in kopf's format, or it would store the record again
-        record = {**record, **{name: each and each.isoformat(timespec="microseconds") for name, each in times.items()}}
+        record = {**record, **{name: each and _written(each) for name, each in times.items()}}
         return {name: each for name, each in record.items() if each is not None}
 
     def store(self, *, key: Any, record: Any, body: Any, patch: Any) -> None:
         """Store a record without its absolute times."""
         handler, now = self._handlers.get(key), _now()
         stored: Any = self._storage.fetch(key=key, body=body)
-        wakes = datetime.fromisoformat(record["delayed"]) if record["delayed"] else now
+        wakes = _parsed(record["delayed"]) if record["delayed"] else now
         sleeps = wakes > now + timedelta(milliseconds=10)
-        retries, tried_for = record["retries"], wakes - datetime.fromisoformat(record["started"])
+        retries, tried_for = record["retries"], wakes - _parsed(record["started"])
         if handler is None:  # it has not run now
-            tried_for = _BEGINNING - datetime.fromisoformat(stored["started"]) if stored else timedelta()
+            tried_for = _BEGINNING - _parsed(stored["started"]) if stored else timedelta()
         elif handler.retries is None and handler.timeout is None:
             if {"retry", "started", "runtime"}.isdisjoint(inspect.signature(handler.fn).parameters):
                 retries, tried_for = min(retries, 1), timedelta()
@@ -110,6 +115,14 @@ class TimelessProgress(kopf.ProgressStorage):
     def clear(self, *, essence: Any) -> Any:
         """An object without the records."""
         return self._storage.clear(essence=essence)
+
+
+def _parsed(text: str) -> datetime:
+    return datetime.fromisoformat(text).replace(tzinfo=UTC)
+
+
+def _written(time: datetime) -> str:
+    return time.replace(tzinfo=UTC if _HAS_TIME_ZONES else None).isoformat(timespec="microseconds")
 
 
 def _now() -> datetime:

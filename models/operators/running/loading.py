@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import dis
 import importlib
 import importlib.util
@@ -19,9 +20,13 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
-from clusterproof.models.operators.running.sandbox import STAND_IN_FOR
+from clusterproof.models.operators.running.locks import watchable
+from clusterproof.models.operators.running.sandbox import STAND_IN_FOR, stand_in_advice
 
 _INSTALLED = tuple({sysconfig.get_path(name) for name in ("stdlib", "platstdlib", "purelib", "platlib")})
+
+FILE_PREFIX = "operator_file_"
+"""Begins the name of the operator's module if another module has the name of its file."""
 
 
 @define(eq=False)
@@ -44,7 +49,7 @@ class Program:
         if name not in self._own:
             module = self.private.get(name) or sys.modules.get(name)
             file = getattr(module, "__file__", None) or next(iter(getattr(module, "__path__", ())), "")
-            is_library = not file or name.partition(".")[0] == "clusterproof" or _is_installed(file)
+            is_library = not file or name.partition(".")[0] == "clusterproof" or is_installed(file)
             self._own[name] = f"{name}.".startswith(f"{self.package}.") or not is_library
         return self._own[name]
 
@@ -56,6 +61,31 @@ class Program:
                 frames.append(frame)
             frame = frame.f_back
         return frames
+
+    def caller(self) -> tuple[str, str]:
+        """The operator's line that has led to the running code, and the advice that replaces the function there."""
+        here = sys._getframe()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+        frames = self.own_frames(here) or self._waiting_frames()
+        if not frames:
+            return "", ""
+        called = next((each for each, _ in walk_stack(here) if each.f_back is frames[0]), None)
+        is_importing = any(each.f_code.co_name == "<module>" for each in frames)
+        candidates = [frames[0]] * (len(frames) > 1 and not is_importing) + [called] * (called is not None)
+        names = (_function_name(each) for each in candidates if each is not None)
+        name = next((each for each in names if "<" not in each and not each.startswith("clusterproof.")), "")
+        return place_of(frames[0]), name and stand_in_advice(name)
+
+    def _waiting_frames(self) -> list[FrameType]:
+        """The operator's frames in an asyncio task that waits, because a library may send from a task of its own."""
+        loop = asyncio.events._get_running_loop()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+        stacks: list[list[FrameType]] = []
+        for task in asyncio.all_tasks(loop) if loop else ():
+            frames, coroutine = list[FrameType](), task.get_coro()
+            while frame := getattr(coroutine, "cr_frame", None):
+                frames[:0] = [frame] * self.is_own(frame.f_globals.get("__name__", ""))
+                coroutine = getattr(coroutine, "cr_await", None)
+            stacks.append(frames)
+        return max(stacks, key=lambda frames: (len(frames), [*map(place_of, frames)]), default=[])
 
     def call(self, function: Callable[[], object]) -> object:
         """Call the operator's code. `own_frames` ends here, because the caller may be a file of the user, too."""
@@ -114,7 +144,7 @@ class Program:
         self.folders = (*dict.fromkeys(map(str, (file.parent, root, relative_to, Path.cwd()))),)
         parts = [*file.relative_to(root).with_suffix("").parts]
         if parts[0] in sys.modules or parts[0] in sys.stdlib_module_names or "clusterproof" in parts:
-            parts = [f"operator_file_{file.stem}"]  # for example, operator.py
+            parts = [FILE_PREFIX + file.stem]  # for example, operator.py
         self.package = parts[0]
         with self.importable():
             if len(parts) > 1:
@@ -132,9 +162,11 @@ class Program:
         return [*dict.fromkeys(filter(None, (self.main, own, *self.private.values())))]
 
     def prepare(self, variables: dict[str, object], for_cached: Callable[[object], object]) -> None:
-        """Replace a module's own references to `time.sleep` and the like, and its functions with a cache."""
+        """Replace a module's own references to `time.sleep` and the like, its locks, and its functions with a cache."""
         for name, value in [*variables.items()]:
             variables[name] = STAND_IN_FOR.get(id(value), value)
+            if lock := watchable(value):
+                self.replacements.append((variables, name, lock))
             is_class = isinstance(value, type) and self.is_own(value.__module__)
             owner = value if isinstance(value, type) and is_class else variables
             for attribute, each in vars(value).items() if is_class else [(name, value)]:
@@ -161,6 +193,14 @@ _CACHED = type(cache(len))
 _RANDOM_WRAPPERS = ("clusterproof", "random", "secrets", "uuid")
 
 
+def _function_name(frame: FrameType) -> str:
+    """The name under which `outside` finds the function of a frame. A stand-in of ours has that of the real one."""
+    module, name = frame.f_globals.get("__name__", ""), frame.f_code.co_qualname
+    if module.startswith("clusterproof.") and callable(real := frame.f_locals.get("original")):
+        module, name = getattr(real, "__module__", "<"), getattr(real, "__qualname__", "<")
+    return f"{module.removeprefix(FILE_PREFIX)}.{name}"
+
+
 def _swap(owner: dict[str, object] | type, name: str, value: object) -> object:
     """Set a global variable or a class attribute, and return what it held."""
     before = (owner if isinstance(owner, dict) else vars(owner))[name]
@@ -171,7 +211,8 @@ def _swap(owner: dict[str, object] | type, name: str, value: object) -> object:
     return before
 
 
-def _is_installed(file: str) -> bool:
+def is_installed(file: str) -> bool:
+    """Whether a file belongs to Python or to a library."""
     return file.startswith(_INSTALLED) or "site-packages" in file or "dist-packages" in file
 
 

@@ -13,7 +13,7 @@ import pickle
 import queue
 import sys
 import threading
-from collections import deque
+from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator, MutableMapping, MutableSequence, MutableSet
 from contextlib import suppress
 from functools import partial
@@ -23,13 +23,15 @@ from typing import Any
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.models.operators.running.locks import LOCKS, arguments_of
 from clusterproof.models.operators.world import CannotFollowError
 
 _ATOMS = (str, bytes, int, float, bool, type(None))
 _HOLDERS = (MutableMapping, MutableSequence, MutableSet, SimpleNamespace, queue.Queue, threading.Event)
 _STATELESS = ("Api", "Client", "Configuration", "Config", "Session", "Logger", "LoggerAdapter", "Environment")
 """Library objects whose class name ends like this hold no facts about the cluster, so they are interchangeable."""
-_LOCKS = ("lock", "Lock", "RLock", "Semaphore", "BoundedSemaphore", "Condition")
+_HANDLES = ("lock", "RLock", "Condition", "Task", "Thread")
+"""The same for the objects of libraries through which code runs concurrently, other than the locks that are watched."""
 _ABSENT = "clusterproof: no value"
 
 Content = dict[Any, Any] | list[Any] | set[Any]
@@ -41,14 +43,14 @@ class Memory:
 
     is_own: Callable[[str], bool]
     """Tells whether the module with a given name belongs to the operator."""
-    has_locks: bool = False
+    ignored_names: set[str] = field(factory=set)
     _known: list[object] = field(factory=list)
     _number_of: dict[int, int] = field(factory=dict)
     _original: dict[int, tuple[Any, Content]] = field(factory=dict)
     """By its number, each container with its content after the import."""
     _stateless: dict[str, object] = field(factory=dict)
-    _ignored_names: set[str] = field(factory=set)
     _ignored: set[int] = field(factory=set)
+    _restored_locks: list[object] = field(factory=list)
 
     def track(self, roots: Iterable[object]) -> None:
         """Track the containers that these objects reach, with their present content."""
@@ -59,7 +61,6 @@ class Memory:
                 continue
             self._number_of[id(value)] = len(self._known)
             self._known.append(value)
-            self.has_locks |= type(value).__name__ in _LOCKS
             if (content := self._content(value)) is not None:
                 self._original[len(self._known) - 1] = value, content
                 pending += _members(content)
@@ -71,7 +72,24 @@ class Memory:
 
     def can_change(self, value: object) -> bool:
         """Whether a value is a container, a lock or an instance of one of the operator's classes."""
-        return isinstance(value, _HOLDERS) or type(value).__name__ in _LOCKS or self.is_own(type(value).__module__)
+        return isinstance(value, (*_HOLDERS, *LOCKS)) or self.is_own(type(value).__module__)
+
+    def name_of_lock(self, lock: object) -> str:
+        """A name that a lock has in all runs that overlap; empty if no global variable holds it."""
+        if self.is_tracked(lock):
+            return str(self._number_of[id(lock)])
+        if places := [at for at, each in enumerate(self._restored_locks) if each is lock]:
+            return f"restored {places[0]}"
+        tables = ((number, each) for number, (each, _) in self._original.items() if isinstance(each, dict))
+        return next((f"{at}[{key!r}]" for at, table in tables for key, each in dict.items(table) if each is lock), "")
+
+    def holds_new(self, value: object) -> bool:
+        """Whether the global variables hold a mutable object that was made after the import. `restore` copies those."""
+        inside = Memory(self.is_own)
+        inside.track(
+            [each for now in self._differences().values() for each in _members(now) if not self.is_tracked(each)]
+        )
+        return self.can_change(value) and inside.is_tracked(value) and not self.is_tracked(value)
 
     def modules(self) -> list[dict[str, object]]:
         """The variables of each of the operator's modules."""
@@ -79,9 +97,9 @@ class Memory:
 
     def ignore(self, names: Iterable[str]) -> None:
         """Ignore changes to these global variables and their contents, such as counters for metrics."""
-        self._ignored_names = {*names}
+        self.ignored_names = {*names}
         inside = Memory(lambda _module: False)
-        values = [each[name] for each in self.modules() for name in self._ignored_names if name in each]
+        values = [each[name] for each in self.modules() for name in self.ignored_names if name in each]
         inside.track([*values, *(vars(each) for each in values if self.is_own(type(each).__module__))])
         self._ignored = {number for key, number in self._number_of.items() if key in inside._number_of}
 
@@ -108,8 +126,14 @@ class Memory:
         for number, now in self._changed():
             container, original = self._original[number]
             change = _difference(original, now)
-            if isinstance(container, dict) and isinstance(change, dict) and "__builtins__" in container:
-                change = {name: each for name, each in change.items() if name not in self._ignored_names}
+            if isinstance(container, dict) and isinstance(change, dict):
+                ignored = self.ignored_names if "__builtins__" in container else ()
+                is_table = isinstance(container, defaultdict) or type(container) is dict
+                change = {  # a lock for each object is made on demand, and its place names it
+                    name: each
+                    for name, each in change.items()
+                    if name not in ignored and not (is_table and name not in original and isinstance(each, LOCKS))
+                }
             if number not in self._ignored and (change or not isinstance(change, dict)):
                 changes[number] = change
         return changes
@@ -122,6 +146,7 @@ class Memory:
 
     def restore(self, saved: bytes) -> None:
         """Apply saved changes to containers that are as after the import."""
+        self._restored_locks.clear()
         for number, change in self.unpickled(saved).items() if saved else ():
             container, original = self._original[number]
             if isinstance(original, dict):
@@ -216,13 +241,18 @@ class Memory:
         if type(value) is set:
             return "set", sorted(value, key=repr)
         cls = type(value)
-        if cls.__name__.endswith((*_STATELESS, *_LOCKS)) and not self.is_own(cls.__module__):
+        if isinstance(value, LOCKS):
+            return "lock", (cls, arguments_of(value))
+        if cls.__name__.endswith((*_STATELESS, *_HANDLES)) and not self.is_own(cls.__module__):
             name = sys.intern(f"{cls.__module__}.{cls.__qualname__}")
             self._stateless.setdefault(name, value)
             return "one of", name
         return None
 
     def _dereference(self, reference: Any) -> object:
+        if isinstance(reference, tuple) and reference[0] == "lock":
+            self._restored_locks.append(reference[1][0](*reference[1][1]))
+            return self._restored_locks[-1]
         if isinstance(reference, tuple):
             return set(reference[1]) if reference[0] == "set" else self._stateless[reference[1]]
         return reference if isinstance(reference, str) else self._known[reference]

@@ -9,7 +9,7 @@ from typing import Protocol
 
 from clusterproof.models.operators.api_server import Objects, Stored
 from clusterproof.models.operators.running.loading import Program
-from clusterproof.models.operators.world import RunInput, RunResult, Task
+from clusterproof.models.operators.world import DelayedTask, RunInput, RunResult, Task
 
 Queue = tuple[Task, ...]
 
@@ -30,6 +30,10 @@ class Operator(Protocol):
         """The tasks of a new process that finds these objects."""
         ...
 
+    def background(self) -> tuple[DelayedTask, ...]:
+        """The periodic work of a new process that belongs to no object."""
+        ...
+
     def after_event(self, queue: Queue, old: Stored | None, new: Stored | None, known: Objects) -> Queue:
         """The queue after a watch event. known: the objects as the operator sees them."""
         ...
@@ -45,5 +49,11 @@ def error_text(error: BaseException, program: Program) -> str:
     lines = str(error).strip().splitlines()
     name, said = type(error).__name__, lines[0][:160] if lines else ""
     text = f"{name} ({status})" if isinstance(status, int) else f"{name}: {said}" if said else name
+    place = place_of_error(error, program)
+    return f"{text} at {place}" if place else text
+
+
+def place_of_error(error: BaseException, program: Program) -> str:
+    """The author's file and line that raised an exception; empty if there is none."""
     own = [each for each in walk_tb(error.__traceback__) if program.is_own(each[0].f_globals.get("__name__", ""))]
-    return f"{text} at {Path(own[-1][0].f_code.co_filename).name}:{own[-1][1]}" if own else text
+    return f"{Path(own[-1][0].f_code.co_filename).name}:{own[-1][1]}" if own else ""

@@ -8,7 +8,7 @@ import inspect
 import json
 import zlib
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from typing import Any, Self
 from urllib.parse import parse_qsl, urlsplit
 
 from attrs import field
@@ -16,7 +16,8 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Request, Response
-from clusterproof.models.operators.running.sandbox import Sandbox
+from clusterproof.models.operators.running.programs import PROGRAM
+from clusterproof.models.operators.running.sandbox import Sandbox, stand_in_advice
 from clusterproof.models.operators.world import BEGINNING, ServiceCall
 
 RAISED, TIMED_OUT = 500, 504
@@ -47,6 +48,8 @@ class Service:
     name: str
     """The URL of the service, or the name of the variable or parameter through which the operator calls it."""
     make: Callable[[], object]
+    has_state: bool = True
+    """False for a function that stands in for a URL."""
     _answers: dict[tuple[str, object, int], tuple[str, Response]] = field(factory=dict)
     _raised: dict[str, Exception] = field(factory=dict)
 
@@ -58,7 +61,7 @@ class Service:
     @property
     def title(self) -> str:
         """The name of the service in traces."""
-        return urlsplit(self.name).netloc if self.is_http else self.name
+        return urlsplit(self.name).netloc if self.is_http else self.name.removeprefix(PROGRAM)
 
     def serves(self, url: str) -> bool:
         """Whether a URL is this service's. Clients differ in whether they write the default port."""
@@ -179,7 +182,7 @@ def service_for(services: Sequence[Service], request: Request | ServiceCall) -> 
             return service
     origin = "/".join(request.path.split("/")[:3])
     message = f"{request.method} {request.path} goes to a service outside the cluster.\n"
-    raise SpecError(message + f'  describe it with a class: operator_system(..., outside={{"{origin}": MyService}})')
+    raise SpecError(f"{message}  write {stand_in_advice(origin, 'lambda method, path: (200, {})')}")
 
 
 def _run_coroutine(coroutine: Any) -> object:
@@ -208,18 +211,26 @@ def _decoded(request: Request) -> object:
 class StandIn:
     """Replaces the client of a service in the operator. Each call of a method is one step.
 
-    Calling it, or using it in `with`, gives itself, so it can replace a class or a function that connects.
+    Calling it, or using it in `with`, gives itself, so it can replace a class or a function that connects. If the
+    service has a method `__call__`, a call goes there.
     """
 
     def __init__(self, service: Service, send: Callable[[ServiceCall], Response]) -> None:
         self._service, self._send, self._class = service, send, type(service.make())
 
-    def __call__(self, *_arguments: object, **_named: object) -> StandIn:
+    def __call__(self, *arguments: object, **named: object) -> object:
+        return self._method("__call__")(*arguments, **named) if callable(self._service.make()) else self
+
+    def __enter__(self) -> Self:
         return self
 
-    __enter__ = __call__
-
     def __exit__(self, *_error: object) -> None:
+        return None
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_error: object) -> None:
         return None
 
     def __getattr__(self, name: str) -> object:
@@ -228,7 +239,9 @@ class StandIn:
             raise AttributeError(name)
         if isinstance(member, type):  # such as an exception that the operator catches
             return member
+        return self._method(name)
 
+    def _method(self, name: str) -> Callable[..., object]:
         def call(*arguments: object, **named: object) -> object:
             try:
                 written = literal((arguments, named))
@@ -239,4 +252,4 @@ class StandIn:
         async def awaited(*arguments: object, **named: object) -> object:
             return call(*arguments, **named)
 
-        return awaited if inspect.iscoroutinefunction(member) else call
+        return awaited if inspect.iscoroutinefunction(getattr(self._class, name, None)) else call

@@ -9,6 +9,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.rest.values import Body, controller_reference
 from clusterproof.models.operators.api_server import ApiServer, Kind, Request, Response
 from clusterproof.models.operators.api_server.messages import APPLY_PATCH, JSON, MERGE_PATCH
+from clusterproof.models.operators.running.sandbox import entered_sandbox
 
 Bodies = list[Body]
 
@@ -50,7 +51,7 @@ class Api:
 
     def get(self, kind: str, name: str, namespace: str | None = None, *, live: bool = False) -> Body:
         """An object. Raises NotFound."""
-        return self._request("GET", self._server.kind(kind).path(namespace or self._namespace, name), live=live)
+        return self._request("GET", self._kind(kind).path(namespace or self._namespace, name), live=live)
 
     def find(self, kind: str, name: str, namespace: str | None = None, *, live: bool = False) -> Body | None:
         """An object, or None."""
@@ -63,7 +64,7 @@ class Api:
         self, kind: str, namespace: str | None = None, *, labels: Mapping[str, str] | None = None, live: bool = False
     ) -> Bodies:
         """The objects with some labels. The namespace "" stands for all."""
-        known = self._server.kind(kind)
+        known = self._kind(kind)
         selector = ",".join(f"{key}={value}" for key, value in sorted((labels or {}).items()))
         path = known.path(self._namespace if namespace is None else namespace)
         items = self._request("GET", f"{path}?{urlencode({'labelSelector': selector})}", live=live)["items"]
@@ -92,22 +93,28 @@ class Api:
 
     def patch(self, kind: str, name: str, changes: Body, namespace: str | None = None) -> Body:
         """Change some fields with a merge patch. None removes a field."""
-        path = self._server.kind(kind).path(namespace or self._namespace, name)
+        path = self._kind(kind).path(namespace or self._namespace, name)
         return self._request("PATCH", path, changes, MERGE_PATCH)
 
     def patch_status(self, kind: str, name: str, status: Body, namespace: str | None = None) -> Body:
         """Change fields of the status with a merge patch, through its subresource."""
-        path = self._server.kind(kind).path(namespace or self._namespace, name, "status")
+        path = self._kind(kind).path(namespace or self._namespace, name, "status")
         return self._request("PATCH", path, {"status": status}, MERGE_PATCH)
 
     def delete(self, kind: str, name: str, namespace: str | None = None, *, uid: str | None = None) -> None:
         """Delete an object. Raises NotFound, or Conflict if it has another uid."""
-        path = self._server.kind(kind).path(namespace or self._namespace, name)
+        path = self._kind(kind).path(namespace or self._namespace, name)
         self._request("DELETE", path, {"preconditions": {"uid": uid}} if uid else None)
+
+    def _kind(self, name: str, api_version: str = "") -> Kind:
+        try:
+            return self._server.kind(name, api_version)
+        except LookupError:
+            entered_sandbox().refuse(f"uses the unknown kind {name}", "its CustomResourceDefinition into crds=")
 
     def _locate(self, body: Body) -> tuple[Kind, str, str]:
         metadata = body.get("metadata", {})
-        kind = self._server.kind(body["kind"], body.get("apiVersion", ""))
+        kind = self._kind(body["kind"], body.get("apiVersion", ""))
         return kind, metadata.get("namespace") or self._namespace, metadata.get("name", "")
 
     def _request(

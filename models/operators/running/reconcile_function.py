@@ -67,6 +67,10 @@ class ReconcileFunction:
         """The first queue of a process, which gets an event for every object."""
         return tuple(sorted({Task(key, "reconcile") for each in objects for key in self._affected_keys(each, objects)}))
 
+    def background(self) -> tuple[DelayedTask, ...]:
+        """A function has no background tasks."""
+        return ()
+
     def after_event(self, queue: Queue, old: Stored | None, new: Stored | None, known: Objects) -> Queue:
         """Queue the affected objects. The queue holds each object once."""
         keys = {key for each in (old, new) if each for key in self._affected_keys(each, known)}
@@ -97,7 +101,7 @@ class ReconcileFunction:
                 result = run_to_completion(result)
         except (Exception, SystemExit) as error:  # noqa: BLE001
             text = error_text(error, self.program)
-            return RunResult(error=text, delayed=(DelayedTask(start.task, error=text),))
+            return RunResult(text, (DelayedTask(start.task, error=text),), (f"reconcile raises {text}",))
         return RunResult(delayed=(DelayedTask(start.task),) if _wants_another_call(result) else ())
 
 

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import importlib
 import sys
-from collections.abc import Callable, Generator, Sequence
+from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import contextmanager
+from traceback import walk_stack
 from types import FrameType
 from typing import Any, NamedTuple, NoReturn
 
@@ -15,12 +16,22 @@ from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, SpecError
 from clusterproof.models.operators.api_server import ApiServer, Fresh, NotModelledError, Request, Response
 from clusterproof.models.operators.running.caches import Caches
-from clusterproof.models.operators.running.loading import Program, place_of
+from clusterproof.models.operators.running.daemons import Daemon, Round, can_suspend, live_variables, suspension_at
+from clusterproof.models.operators.running.loading import Program
+from clusterproof.models.operators.running.locks import HeldLocks
 from clusterproof.models.operators.running.memory import Memory
-from clusterproof.models.operators.running.operator import Operator
+from clusterproof.models.operators.running.operator import Operator, error_text
 from clusterproof.models.operators.running.sandbox import FREE_SLEEPS, Sandbox, Unwind
 from clusterproof.models.operators.transports import NetworkError, intercepted
-from clusterproof.models.operators.world import Call, CannotFollowError, RunInput, RunResult, ServiceCall, Sleep
+from clusterproof.models.operators.world import (
+    Call,
+    CannotFollowError,
+    DelayedTask,
+    RunInput,
+    RunResult,
+    ServiceCall,
+    Sleep,
+)
 
 MAX_CALLS = 200
 
@@ -42,12 +53,16 @@ class _Attempt:
     """One execution of the operator's code."""
 
     sandbox: Sandbox
-    memory: bytes
-    """The global variables at the beginning."""
+    start: RunInput
     replies: list[Response]
     known: int
     """The number of calls that earlier replays found. Their details are not collected again."""
     guess: Guess | None
+    locks: HeldLocks
+    rounds: list[tuple[RunInput, list[Response]]] = field(factory=list)
+    """The earlier rounds of a daemon that are not replayed yet, each with its unused replies."""
+    daemon: Daemon | None = None
+    ended: RunResult | None = None
     calls: list[Call] = field(factory=list)
     is_over: bool = False
     late_calls: int = 0
@@ -65,6 +80,8 @@ class Runner:
     operator: Operator = field(init=False)
     answer_at_import: Callable[[ServiceCall], Response] | None = None
     """Answers the calls of services while there is no run."""
+    programs: Mapping[str, Callable[..., object]] = field(factory=dict)
+    """The stand-ins for programs, by name."""
     _progress: dict[tuple[RunInput, Replies], Progress] = field(factory=dict)
     _failed: dict[tuple[RunInput, Replies], Exception] = field(factory=dict)
     _constant: dict[Request, Response | None] = field(factory=dict)
@@ -84,6 +101,10 @@ class Runner:
             failure = self._failed[start, replies]
             raise type(failure)(*failure.args)
         return found
+
+    def forget(self) -> None:
+        """Drop the cached runs, because the API server has got another kind."""
+        self._progress, self._failed, self._constant = {}, {}, {}
 
     def _replay(self, start: RunInput, replies: Replies, guess: Guess | None) -> None:
         before = self.progress(start, replies[:-1]).calls if replies else ()
@@ -111,22 +132,29 @@ class Runner:
     def _run(
         self, start: RunInput, replies: Replies, known: int, guess: Guess | None
     ) -> tuple[_Attempt, RunResult | None]:
-        sandbox = Sandbox(seed=start.seed, now=start.now, on_sleep=self._sleep, on_refusal=self._refused)
-        attempt = self._attempt = _Attempt(sandbox, start.memory, [*replies], known, guess)
-        ended, modules, tracer = None, len(self.program.private), sys.gettrace()
+        rounds: tuple[Round, ...] = start.task.suspended.rounds
+        first, locks = rounds[0].start if rounds else start, HeldLocks(self.memory.name_of_lock)
+        sandbox = self.sandbox(first.seed, first.now)
+        sandbox.on_sleep, sandbox.on_refusal, sandbox.on_pause = self._sleep, self._refused, self._pause
+        sandbox.on_lock = locks.note
+        if start.task.reason == "startup":
+            sandbox.on_background = lambda _work: None  # it is known since the first start
+        attempt = self._attempt = _Attempt(sandbox, start, [*replies], known, guess, locks)
+        attempt.rounds = [(each.start, [*each.replies]) for each in rounds]
+        modules, tracer = len(self.program.private), sys.gettrace()
         with self.program.importable():
             self.memory.adopt_changes()
             self.caches.clear_bypassed()
             try:
-                with self._catching_unwind(attempt), intercepted(self.send, self.send), sandbox.entered():
-                    self.memory.restore(start.memory)
-                    result: Any = self.program.call(lambda: self.operator.run(start))
+                with self._catching_unwind(attempt), intercepted(self.send, self.send, self.explain), sandbox.entered():
+                    self.memory.restore(first.memory)
+                    result: Any = self.program.call(lambda: self.operator.run(first))
                     if not attempt.is_over:
-                        used = {"used_random": sandbox.used_random, "read_clock": sandbox.read_clock}
-                        ended = result._replace(memory=self.memory.saved(), **used)
+                        self._end(attempt, result)
             finally:
                 if attempt.late_calls:
                     sys.settrace(tracer)
+                locks.release_all()
                 self.memory.reset()
                 self._attempt = None
         if name := self.caches.clear_bypassed():
@@ -136,11 +164,41 @@ class Runner:
             raise CannotFollowError(message)
         if len(self.program.private) != modules:  # it has imported a module of its own in a function
             return self._run_after_import(start, replies, known)
-        return attempt, ended
+        return attempt, attempt.ended
+
+    def sandbox(self, seed: int, now: int) -> Sandbox:
+        """A sandbox for the operator's code."""
+        return Sandbox(seed, now, is_own=self.program.is_own, programs=self.programs)
+
+    def logged(self, sandbox: Sandbox) -> list[str]:
+        """The exceptions that the operator's own code has caught and logged as errors."""
+        return [error_text(error, self.program) for module, error in sandbox.logged if self.program.is_own(module)]
+
+    def explain(self, what: str, advice: str = "") -> str:
+        """The message about something that the running code does, with its line and what to write in the scenario."""
+        place, replacement = self.program.caller()
+        task = self._attempt.start.task if self._attempt else None
+        advice = advice or replacement or (f'without=["{task.timer}"]' if task and task.timer else "")
+        return f"{place or 'the operator'} {what}" + f"\n  write {advice}" * bool(advice)
+
+    def _end(self, attempt: _Attempt, result: RunResult) -> None:
+        sandbox, locks = attempt.sandbox, attempt.locks.since_last_call()
+        if attempt.rounds:
+            raise CannotFollowError(f"{attempt.start.task.timer} does something else each time, with the same replies")
+        if locks.kept or locks.taken:
+            raise CannotFollowError(self.explain("still holds a lock when it returns or sleeps, which is not modelled"))
+        logged = (f"it logs {each}" for each in self.logged(sandbox) if each not in result.error)
+        attempt.ended = result._replace(
+            memory=self.memory.saved(),
+            mishaps=(*result.mishaps, *logged),
+            used_random=sandbox.used_random,
+            read_clock=sandbox.read_clock,
+            locks=locks,
+        )
 
     def _run_after_import(self, start: RunInput, replies: Replies, known: int) -> tuple[_Attempt, RunResult | None]:
         """The run may have changed the variables of the new modules already, so they are imported again."""
-        with self.program.importable(), intercepted(self.send, self.send), Sandbox(0, start.now).entered():
+        with self.program.importable(), intercepted(self.send, self.send), self.sandbox(0, start.now).entered():
             for module in self.program.private.values():
                 if not self.memory.is_tracked(module):
                     importlib.reload(module)
@@ -165,7 +223,9 @@ class Runner:
                 raise
 
     # ---------------------------------------------------------------- called by the operator's code
-    def send(self, request: Request | ServiceCall | Sleep, live: bool = False) -> Response:
+    def send(
+        self, request: Request | ServiceCall | Sleep, live: bool = False, results: tuple[str, ...] = ()
+    ) -> Response:
         """The recorded reply to a call. At the first call without one, the code is unwound."""
         attempt = self._attempt
         if attempt is None:
@@ -174,10 +234,25 @@ class Runner:
             return self.answer_at_import(request)
         if attempt.is_over:
             self._unwind(attempt)
-        if isinstance(request, Request) and (constant := self._constant_reply(attempt, request)):
+        try:
+            return self._reply(attempt, request, live=live, results=results)
+        except Exception as error:  # noqa: BLE001  (the operator must not get it)
+            what = str(error) if isinstance(error, NotModelledError) else f"clusterproof fails with {error!r}"
+            attempt.failure = SpecError(self.explain(f"makes a call that the model cannot answer: {what}"))
+            self._unwind(attempt)
+
+    def _reply(self, attempt: _Attempt, request: Request | ServiceCall | Sleep, **details: Any) -> Response:
+        if isinstance(request, Request) and (constant := self._constant_reply(request)):
             return constant
+        locks = attempt.locks.since_last_call()
+        if attempt.rounds:
+            return attempt.rounds[0][1].pop(0)
         number = len(attempt.calls)
-        attempt.calls.append(Call(request, "") if number < attempt.known else self._call(attempt, request, live))
+        attempt.calls.append(
+            Call(request, "")
+            if number < attempt.known
+            else self._call(attempt, request)._replace(locks=locks, **details)
+        )
         if number == len(attempt.replies):
             reply = attempt.guess(attempt.calls[-1]) if attempt.guess else None
             if reply is None:
@@ -185,24 +260,64 @@ class Runner:
             attempt.replies.append(reply)
         return attempt.replies[number]
 
-    def _call(self, attempt: _Attempt, request: Request | ServiceCall | Sleep, live: bool) -> Call:
-        frames = self.program.own_frames(sys._getframe())  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+    def _call(self, attempt: _Attempt, request: Request | ServiceCall | Sleep) -> Call:
+        sandbox, (place, advice) = attempt.sandbox, self.program.caller()
         if len(attempt.calls) >= MAX_CALLS:
-            attempt.sandbox.refuse(f"makes more than {MAX_CALLS} calls without returning")
-        sandbox, place = attempt.sandbox, place_of(frames[0]) if frames else ""
+            sandbox.refuse(f"makes more than {MAX_CALLS} calls without returning")
         return Call(
-            request, place, live, sandbox.used_random, sandbox.read_clock, self.memory.differs_from(attempt.memory)
+            request,
+            place,
+            used_random=sandbox.used_random,
+            read_clock=sandbox.read_clock,
+            writes_globals=self.memory.differs_from(attempt.start.memory),
+            advice=advice,
         )
 
-    def _constant_reply(self, attempt: _Attempt, request: Request) -> Response | None:
+    def _constant_reply(self, request: Request) -> Response | None:
         """The reply to discovery or a new Event. These are not steps: discovery is constant, and Events are dropped."""
         if request not in self._constant:
-            try:
-                self._constant[request] = constant_reply(self.server, request)
-            except NotModelledError as error:
-                attempt.failure = SpecError(f"{self._place()}: {error}")
-                self._unwind(attempt)
+            self._constant[request] = constant_reply(self.server, request)
         return self._constant[request]
+
+    def run_as_daemon(self, daemon: Daemon) -> None:
+        """From now on, the sleeps of the running code separate rounds."""
+        assert self._attempt is not None
+        self._attempt.daemon = daemon
+
+    def _pause(self) -> bool:
+        """End a round of a daemon at a sleep of its own code, or begin the next one if this one is a replay."""
+        attempt, here = self._attempt, sys._getframe()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+        if attempt is None or attempt.daemon is None or attempt.is_over:
+            return False
+        modules = (each.f_globals.get("__name__", "") for each, _ in walk_stack(here))
+        sleeper = next(
+            each for each in modules if not each.startswith(("clusterproof.", "kopf._cogs.aiokits.aioenums"))
+        )
+        frames, start = self.program.own_frames(here), attempt.start
+        if not (self.program.is_own(sleeper) and can_suspend(frames)):
+            return False
+        try:
+            if attempt.rounds:
+                self._wake(attempt, attempt.daemon, frames)
+                return True
+            point = suspension_at(frames, attempt.daemon, self.memory, start, tuple(attempt.replies))
+            self._end(attempt, RunResult(delayed=(DelayedTask(start.task._replace(suspended=point)),)))
+        except CannotFollowError as error:
+            attempt.failure = error
+        return self._unwind(attempt)
+
+    def _wake(self, attempt: _Attempt, daemon: Daemon, frames: Sequence[FrameType]) -> None:
+        del attempt.rounds[0]
+        start = attempt.rounds[0][0] if attempt.rounds else attempt.start
+        if self.memory.differs_from(start.memory):
+            for _, name, value in live_variables(frames, daemon):
+                if self.memory.holds_new(value):
+                    message = f"shares {name} with the handlers while it sleeps, which is not modelled"
+                    raise CannotFollowError(self.explain(message, f'without=["{start.task.timer}"]'))
+            self.memory.reset()
+            self.memory.restore(start.memory)
+        attempt.sandbox.restart(start.seed, start.now)
+        daemon.after_sleep(start.task)
 
     def _sleep(self, seconds: float) -> None:
         attempt = self._attempt
@@ -211,15 +326,13 @@ class Runner:
         if attempt is not None and attempt.sandbox.sleeps > FREE_SLEEPS:
             self.send(Sleep(round(seconds, 3)))
 
-    def _refused(self) -> None:
+    def _refused(self, advice: str) -> None:
         attempt = self._attempt
         if attempt is not None and not attempt.is_over:
-            attempt.failure = CannotFollowError(f"{self._place()} {attempt.sandbox.refused}, which is not modelled")
+            attempt.failure = CannotFollowError(
+                self.explain(f"{attempt.sandbox.refused}, which is not modelled", advice)
+            )
             attempt.is_over = True
-
-    def _place(self) -> str:
-        frames = self.program.own_frames(sys._getframe())  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
-        return place_of(frames[0]) if frames else "the operator"
 
     def _unwind(self, attempt: _Attempt) -> NoReturn:
         """Only the first new call counts, whatever a `finally` or a bare `except` does afterwards."""

@@ -3,19 +3,24 @@
 from __future__ import annotations
 
 import asyncio
+import builtins
 import concurrent.futures
+import gc
+import inspect
 import io
 import logging
 import os
 import random
+import signal
 import subprocess
 import sys
 import threading
 import time
 import warnings
-from collections.abc import Callable, Coroutine, Generator
+from collections import OrderedDict
+from collections.abc import Callable, Coroutine, Generator, Mapping
 from contextlib import contextmanager
-from functools import wraps
+from functools import partial, wraps
 from typing import Any, NoReturn, TypeVar
 
 import time_machine
@@ -58,7 +63,18 @@ class Sandbox:
     read_clock: bool = False
     refused: str = ""
     """The operation that stopped the code because the model cannot follow it; empty if none."""
-    on_refusal: Callable[[], None] = lambda: None
+    on_refusal: Callable[[str], None] = lambda _advice: None
+    """Called at the first refusal, with what to write in the scenario; empty for a stand-in of the calling function."""
+    on_pause: Callable[[], bool] = lambda: False
+    """Called before a sleep. Returns True if the sleep has separated two rounds of a daemon, and so is over."""
+    on_background: Callable[[Callable[[], object]], None] | None = None
+    """Gets the work of each thread and task that the code leaves running. None refuses them."""
+    on_lock: Callable[[object, str], None] = lambda _lock, _event: None
+    is_own: Callable[[str], bool] = lambda _module: False
+    programs: Mapping[str, Callable[..., object]] = field(factory=dict)
+    """The stand-ins for programs, by name."""
+    logged: list[tuple[str, BaseException]] = field(factory=list)
+    """The exceptions that were being handled when an error was logged, each with the module that caught it."""
     _thread: int = field(factory=threading.get_ident)
     _bytes: random.Random | None = None
     _seeded: object = None
@@ -73,13 +89,12 @@ class Sandbox:
     def entered(self) -> Generator[Sandbox]:
         """Run code in the sandbox. Its output, logs and warnings are dropped, because it runs many times."""
         outer = random.getstate(), sys.stdout, sys.stderr, [getattr(owner, name) for owner, name, _ in _STAND_INS]
-        random.seed(self.seed % 2**32)
-        self._seeded = random.getstate()
+        self.restart(self.seed, self.now)
         sys.stdout = sys.stderr = io.TextIOWrapper(io.BytesIO(), encoding="utf-8")
         _ENTERED.append(self)
         try:
-            for owner, name, stand_in in _STAND_INS:
-                setattr(owner, name, stand_in)
+            for owner, name, value in _STAND_INS:
+                setattr(owner, name, value)
             with warnings.catch_warnings(action="ignore"), time_machine.travel(self.now, tick=False) as traveller:
                 setattr(traveller, "time_ns", self._time_ns)  # noqa: B010  (every patched function asks it)
                 try:
@@ -93,6 +108,12 @@ class Sandbox:
             sys.stdout, sys.stderr = outer[1:3]
             for (owner, name, _), before in zip(_STAND_INS, outer[3], strict=True):
                 setattr(owner, name, before)
+
+    def restart(self, seed: int, now: int) -> None:
+        """Go on with other random numbers and another time, as if nothing had been used."""
+        random.seed(seed % 2**32)
+        self.seed, self._seeded, self._bytes = seed, random.getstate(), None
+        self.now, self.slept, self.sleeps, self.read_clock, self.logged = now, 0.0, 0, False, []
 
     def is_own_thread(self) -> bool:
         """Whether the calling thread is the one in the sandbox."""
@@ -126,11 +147,11 @@ class Sandbox:
         drawn = random.getrandbits(53) / 2**53
         return {LOWEST: 0.0, HIGHEST: 1 - 2**-53}.get(self.seed, drawn)
 
-    def refuse(self, what: str) -> NoReturn:
+    def refuse(self, what: str, advice: str = "") -> NoReturn:
         """Stop the code, because it does something that the model cannot follow."""
         if not self.refused:
             self.refused = what
-            self.on_refusal()
+            self.on_refusal(advice)
         raise Unwind
 
     def new_loop(self) -> VirtualLoop:
@@ -148,6 +169,29 @@ class VirtualLoop(asyncio.BaseEventLoop):
         self._selector = self
         self._clock_resolution = 1e-6
         self.set_exception_handler(lambda _loop, _context: None)
+        self.held_back: dict[asyncio.Future[None], Callable[[], object]] = {}
+        """The operator's tasks that begin only when something waits, each with a function that does its work."""
+
+    def create_task(self, coro: Any, **options: Any) -> asyncio.Task[Any]:  # type: ignore[override]
+        """Start a task. At the operator's start it is held back, because it may be meant to run in the background."""
+        frame = getattr(coro, "cr_frame", None)
+        is_own = frame is not None and self._sandbox.is_own(frame.f_globals.get("__name__", ""))
+        if not (is_own and self._sandbox.on_background and self.is_running()):
+            return super().create_task(coro, **options)
+        gate: asyncio.Future[None] = self.create_future()
+        self.held_back[gate] = _repeatable(coro)
+
+        async def later() -> object:
+            try:
+                await gate
+                return await coro
+            finally:
+                coro.close()
+
+        return super().create_task(later(), **options)
+
+    def add_signal_handler(self, *_arguments: Any, **_named: Any) -> None:  # type: ignore[override]
+        """No signal ever comes."""
 
     def time(self) -> float:
         """The seconds that the run has slept."""
@@ -155,9 +199,13 @@ class VirtualLoop(asyncio.BaseEventLoop):
 
     def select(self, timeout: float | None) -> list[object]:
         """Advance the clock. The base class calls this when no task is ready."""
-        if timeout is None:
+        if timeout != 0 and self.held_back:
+            for gate in (each for each in self.held_back if not each.done()):
+                gate.set_result(None)
+            self.held_back.clear()
+        elif timeout is None:
             self._sandbox.refuse("waits for something that no request brings")
-        if timeout > 0:
+        elif timeout > 0:
             self._sandbox.sleep(timeout)
         return []
 
@@ -192,6 +240,27 @@ class VirtualLoop(asyncio.BaseEventLoop):
             self.close()
 
 
+def _lacking(name: str) -> Callable[..., object]:
+    def refuse(_loop: object, *_arguments: object, **_named: object) -> object:
+        _ENTERED[-1].refuse(f"uses {name.strip('_')} of the event loop")
+
+    return refuse
+
+
+for _name, _method in inspect.getmembers(VirtualLoop, inspect.isfunction):
+    if _method.__code__.co_names == ("NotImplementedError",):
+        setattr(VirtualLoop, _name, _lacking(_name))
+
+
+def _repeatable(coroutine: Any) -> Callable[[], object]:
+    """The call that has made a coroutine, which has not begun."""
+    referents = gc.get_referents(coroutine)
+    function = next(each for each in referents if getattr(each, "__code__", None) is coroutine.cr_code)
+    given, signature = coroutine.cr_frame.f_locals, inspect.signature(function, follow_wrapped=False)
+    bound = inspect.BoundArguments(signature, OrderedDict((name, given[name]) for name in signature.parameters))
+    return partial(function, *bound.args, **bound.kwargs)
+
+
 def entered_sandbox() -> Sandbox:
     """The sandbox in which the code runs now."""
     return _ENTERED[-1]
@@ -210,27 +279,57 @@ def run_to_completion(coroutine: Coroutine[Any, Any, T]) -> T:
     for _ in range(_ROUNDS_TO_FINISH):  # an abandoned async generator is closed by a task
         if asyncio.all_tasks(loop):
             loop.run_until_complete(asyncio.sleep(0))
-    if asyncio.all_tasks(loop):
-        sandbox.refuse("leaves an asyncio task running")
+    background = [work for gate, work in loop.held_back.items() if not gate.cancelled()]
+    if len(left := asyncio.all_tasks(loop)) > len(background):
+        frames = [frame for each in left if (frame := getattr(each.get_coro(), "cr_frame", None))]
+        names = [f"{each.f_globals.get('__name__')}.{each.f_code.co_qualname}" for each in frames]
+        named = sorted(each for each in names if "<" not in each)
+        sandbox.refuse("leaves an asyncio task running", stand_in_advice(named[0]) if named else "")
+    for work in background:
+        _in_the_background(sandbox, work)
     return result
+
+
+def stand_in_advice(name: str, function: str = "lambda *args, **kwargs: None") -> str:
+    """The argument of `operator_system` that replaces a function, a program or a service."""
+    return f'outside={{"{name}": {function}}}'
 
 
 # ---------------------------------------------------------------- stand-ins for functions of the standard library
 
 _ENTERED: list[Sandbox] = []
+_STAND_INS: list[tuple[object, str, object]] = []
+
+STAND_IN_FOR: dict[int, object] = {}
+"""The stand-ins by the id of the real function, for modules that imported that function before the check."""
+
+_NAMESPACE_FILE = "/run/secrets/kubernetes.io/serviceaccount/namespace"
+_REAL_SLEEP, _REAL_OPEN, _REAL_STAT = asyncio.sleep, open, os.stat
 
 
-def _stand_in(owner: object, name: str, inside: Callable[..., object]) -> tuple[object, str, Callable[..., object]]:
-    """A function that differs only inside a sandbox, so code may keep it."""
+def stand_in(owner: object, name: str, inside: Callable[..., object]) -> None:
+    """Replace a function inside sandboxes. `inside` also gets the sandbox. Code may keep the replacement."""
     real = getattr(owner, name)
 
     @wraps(real)
-    def stand_in(*arguments: object, **named: object) -> object:
+    def either(*arguments: object, **named: object) -> object:
         if _ENTERED and _ENTERED[-1].is_own_thread():
             return inside(_ENTERED[-1], *arguments, **named)
         return real(*arguments, **named)
 
-    return owner, name, stand_in
+    put_in_sandboxes(owner, name, either)
+
+
+def put_in_sandboxes(owner: object, name: str, value: object) -> None:
+    """Give an attribute of a module or a class another value while a sandbox is entered."""
+    STAND_IN_FOR[id(getattr(owner, name))] = value
+    _STAND_INS.append((owner, name, value))
+
+
+def is_called_by_the_operator(depth: int) -> bool:
+    """Whether the function this many frames above the caller belongs to the operator in the entered sandbox."""
+    module = sys._getframe(depth + 1).f_globals.get("__name__", "")  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+    return bool(_ENTERED) and _ENTERED[-1].is_own_thread() and _ENTERED[-1].is_own(module)
 
 
 def _refusing(what: str) -> Callable[..., object]:
@@ -248,30 +347,94 @@ def _monotonic_ns(sandbox: Sandbox) -> int:
     return int(sandbox.seconds(depth=3) * 1000) * 10**6
 
 
-def _never(*_arguments: object) -> bool:
+def _drop_log(sandbox: Sandbox, _logger: object, level: int) -> bool:
+    """Tell a logger that its level is turned off. If it logs an error about an exception, keep that."""
+    error = sys.exception()
+    if level >= logging.ERROR and error is not None and error.__traceback__ is not None:
+        sandbox.logged.append((error.__traceback__.tb_frame.f_globals.get("__name__", ""), error))
     return False
 
 
-_STAND_INS = (
-    _stand_in(time, "sleep", Sandbox.sleep),
-    *(_stand_in(time, name, _monotonic) for name in ("monotonic", "perf_counter")),
-    *(_stand_in(time, name, _monotonic_ns) for name in ("monotonic_ns", "perf_counter_ns")),
-    _stand_in(os, "urandom", Sandbox.random_bytes),
-    _stand_in(random, "_urandom", Sandbox.random_bytes),
-    _stand_in(random, "random", Sandbox.fraction),
-    *(_stand_in(owner, "new_event_loop", Sandbox.new_loop) for owner in (asyncio, asyncio.events)),
-    _stand_in(logging.Logger, "isEnabledFor", _never),
-    _stand_in(threading.Thread, "start", _refusing("starts a thread")),
-    _stand_in(concurrent.futures.ThreadPoolExecutor, "submit", _refusing("starts a thread")),
-    _stand_in(subprocess.Popen, "_execute_child", _refusing("starts a program")),
-    *(
-        _stand_in(os, name, _refusing("starts a program"))
-        for name in ("system", "fork", "posix_spawn", "execv", "execve")
-        if hasattr(os, name)
-    ),
-    _stand_in(os, "_exit", _refusing("ends its process")),
-    _stand_in(os, "kill", _refusing("sends a signal")),
-)
+def _sleep(sandbox: Sandbox, seconds: float) -> None:
+    if not sandbox.on_pause():
+        sandbox.sleep(seconds)
 
-STAND_IN_FOR = {id(getattr(each, "__wrapped__", None)): each for _, _, each in _STAND_INS}
-"""The stand-ins by the id of the real function, for modules that imported that function before the check."""
+
+async def _async_sleep(sandbox: Sandbox, delay: float, result: object = None) -> object:
+    return result if delay > 0 and sandbox.on_pause() else await _REAL_SLEEP(delay, result)
+
+
+def _wait_for_event(sandbox: Sandbox, event: threading.Event, timeout: float | None = None) -> bool:
+    while not event.is_set() and sandbox.on_pause():
+        if timeout is not None:
+            return event.is_set()
+    return event.is_set() or _wait_in_vain(sandbox, event, timeout)
+
+
+def _wait_in_vain(sandbox: Sandbox, _condition: object, timeout: float | None = None) -> bool:
+    if timeout is None:
+        sandbox.refuse("waits for another thread")
+    sandbox.sleep(timeout)
+    return False
+
+
+def _in_the_background(sandbox: Sandbox, work: Callable[[], object]) -> None:
+    if sandbox.on_background is None:
+        sandbox.refuse("starts a thread")
+    sandbox.on_background(work)
+
+
+def _start_thread(sandbox: Sandbox, thread: Any) -> None:
+    target = vars(thread).get("_target") if type(thread).run is threading.Thread.run else None
+    _in_the_background(sandbox, partial(target, *thread._args, **thread._kwargs) if target else partial(thread.run))  # noqa: SLF001
+
+
+def _is_namespace_file(path: object) -> bool:
+    return isinstance(path, str | os.PathLike) and str(path).removeprefix("/var") == _NAMESPACE_FILE
+
+
+def _open(_sandbox: Sandbox, file: Any, mode: str = "r", *arguments: Any, **named: Any) -> object:
+    """Open a file. The operator runs in a pod in the namespace `default`."""
+    if _is_namespace_file(file):
+        return io.BytesIO(b"default") if "b" in mode else io.StringIO("default")
+    return _REAL_OPEN(file, mode, *arguments, **named)
+
+
+def _stat(_sandbox: Sandbox, path: Any, **named: Any) -> object:
+    return _REAL_STAT(__file__ if _is_namespace_file(path) else path, **named)
+
+
+def _install() -> None:
+    stand_ins: list[tuple[object, str, Callable[..., object]]] = [
+        (time, "sleep", _sleep),
+        (time, "monotonic perf_counter", _monotonic),
+        (time, "monotonic_ns perf_counter_ns", _monotonic_ns),
+        (os, "urandom", Sandbox.random_bytes),
+        (random, "_urandom", Sandbox.random_bytes),
+        (random, "random", Sandbox.fraction),
+        (builtins, "open", _open),
+        (io, "open", _open),
+        (os, "stat", _stat),
+        (asyncio, "sleep", _async_sleep),
+        (asyncio, "new_event_loop", Sandbox.new_loop),
+        (asyncio.events, "new_event_loop", Sandbox.new_loop),
+        # Each replay has a new loop, but the operator's locks and queues stay.
+        (sys.modules["asyncio.mixins"]._LoopBoundMixin, "_get_loop", lambda *_: asyncio.get_running_loop()),  # noqa: SLF001
+        (logging.Logger, "isEnabledFor", _drop_log),
+        (signal, "signal", lambda *_: signal.SIG_DFL),
+        (threading.Event, "wait", _wait_for_event),
+        (threading.Condition, "wait", _wait_in_vain),
+        (threading.Thread, "start", _start_thread),
+        (threading.Thread, "join", _refusing("waits for a thread")),
+        (concurrent.futures.ThreadPoolExecutor, "submit", _refusing("starts a thread")),
+        (subprocess.Popen, "_execute_child", _refusing("starts a program")),
+        (os, "fork posix_spawn posix_spawnp execv execve", _refusing("starts a program")),
+        (os, "_exit", _refusing("ends its process")),
+        (os, "kill", _refusing("sends a signal")),
+    ]
+    for owner, names, inside in stand_ins:
+        for name in filter(partial(hasattr, owner), names.split()):
+            stand_in(owner, name, inside)
+
+
+_install()

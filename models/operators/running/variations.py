@@ -103,7 +103,8 @@ def _requeues_alike(one: Progress, other: Progress) -> bool:
     """Whether both runs have ended and ask for the same retries and timers."""
     if one.ended is None or other.ended is None:
         return False
-    return [bool(each.error) for each in one.ended.delayed] == [bool(each.error) for each in other.ended.delayed]
+    asked = ([(bool(each.error), each.once) for each in ended.delayed] for ended in (one.ended, other.ended))
+    return next(asked) == next(asked)
 
 
 def _shape(call: Call) -> str:

@@ -22,10 +22,13 @@ class RefusedStepError(SpecError):
 
 
 def user_acts(m: Model, w: World) -> list[Move]:
-    """The user's next step. It waits until its object exists, or, for `apply`, until an old one is gone."""
-    if w.done == len(m.script):
-        return []
-    command, w = m.script[w.done], w._replace(done=w.done + 1, clock_jumps=0)
+    """The user's next step."""
+    return user_sends(m, w, m.script[w.done]) if w.done < len(m.script) else []
+
+
+def user_sends(m: Model, w: World, command: UserCommand) -> list[Move]:
+    """A step of the user. It waits until its object exists, or, for `apply`, until an old one is gone."""
+    w = w._replace(done=w.done + 1, clock_jumps=0)
     if command.kind is None:
         after = mark_changed(w._replace(clock=w.clock + command.body["seconds"]))
         return [Move(command_title(m, command), after, "user", f"{command.body['seconds']} seconds pass")]

@@ -6,18 +6,20 @@ import json
 import zlib
 
 from clusterproof.errors import SpecError
-from clusterproof.models.operators.api_server import Request, Response
+from clusterproof.models.operators.api_server import Key, Request, Response
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.running.outside import service_for
+from clusterproof.models.operators.running.programs import PROGRAM
 from clusterproof.models.operators.running.rerun import Progress
 from clusterproof.models.operators.steps.data_loss import with_losses
+from clusterproof.models.operators.steps.delayed import running_daemons, updated
 from clusterproof.models.operators.steps.environment import is_at_rest, is_environment_idle, is_idle
 from clusterproof.models.operators.steps.move import Exchange, Lost, Move
 from clusterproof.models.operators.steps.requests import mark_changed, read, request_title, send_request
 from clusterproof.models.operators.world import (
+    NO_OBJECT,
     Call,
     CannotFollowError,
-    DelayedTask,
     Run,
     RunInput,
     RunResult,
@@ -26,7 +28,6 @@ from clusterproof.models.operators.world import (
     Task,
     World,
     find_object,
-    without_times,
 )
 
 SEEDS, TICKS = 8, 3
@@ -37,7 +38,7 @@ MAX_QUEUED = 60
 _STATUS = {"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Failure", "code": 504, "reason": "Timeout"}
 TIMEOUT = Response(504, json.dumps(_STATUS | {"message": "Timeout: request did not complete within requested timeout"}))
 _EXCLUSIVE = ("startup", "index")
-_OVERLAP_MESSAGE = "reconciles that overlap change global variables; write workers=1"
+_OVERLAP_MESSAGE = "reconciles that overlap change global variables; to assume that none overlap, write workers=1"
 
 
 # ---------------------------------------------------------------- beginning
@@ -69,9 +70,7 @@ def begin(m: Model, w: World, task: Task) -> Move:
     """A worker takes a task."""
     if len(w.queue) > MAX_QUEUED:
         raise CannotFollowError(f"more than {MAX_QUEUED} events wait for the operator")
-    active = [each for each in w.runs if each.old_cache is None]
-    if any(m.runner.progress(each.start, each.replies).calls[-1].writes_globals for each in active):
-        raise CannotFollowError(_OVERLAP_MESSAGE)
+    is_writing = any(_next_call(m, each).writes_globals for each in w.runs if each.old_cache is None)
     if task in w.queue:
         at = w.queue.index(task)
         delayed = tuple(each._replace(noop=False, deadline=0) if each.task == task else each for each in w.delayed)
@@ -80,8 +79,11 @@ def begin(m: Model, w: World, task: Task) -> Move:
     kopf_state = b"" if task.timer else dict(w.kopf_state).get(task.key, b"")
     owner = find_object(w.cache if m.lag else w.objects, task.key)
     text = task.body or (owner.text if owner else "")
-    run = Run(RunInput(task, w.memory, kopf_state, seed, w.clock + w.tick), m.uid_in(text) if text else "")
+    daemons = () if task.timer else running_daemons(w.delayed, task.key)
+    run = Run(RunInput(task, w.memory, kopf_state, seed, w.clock + w.tick, daemons), m.uid_in(text) if text else "")
     w, ended = _until_next_call(m, w._replace(runs=(*w.runs, run)), len(w.runs))
+    if is_writing and not (ended and ended.is_bookkeeping):
+        raise CannotFollowError(_OVERLAP_MESSAGE)
     return Move(task_title(m, task), w, "operator", task=task, ended=ended)
 
 
@@ -89,7 +91,7 @@ def task_title(m: Model, task: Task) -> str:
     """A task in a few words."""
     if task.reason == "startup":
         return "startup"
-    return " ".join(filter(None, [task.reason.lower(), task.timer, m.title(task.key)]))
+    return " ".join(filter(None, [task.reason.lower(), task.timer, task.key != NO_OBJECT and m.title(task.key)]))
 
 
 def after_silent_tasks(m: Model, w: World) -> World:
@@ -98,7 +100,8 @@ def after_silent_tasks(m: Model, w: World) -> World:
         for task in startable(m, w):
             if task in w.queue and (task.reason == "index" or (m.reduces_orders and not m.writes_globals)):
                 move = begin(m, w, task)
-                if move.ended and not move.ended.error and (task.reason == "index" or move.world.memory == w.memory):
+                is_quiet = move.ended and not (move.ended.error or move.ended.mishaps)
+                if is_quiet and (task.reason == "index" or move.world.memory == w.memory):
                     w = move.world
                     break
         else:
@@ -112,8 +115,10 @@ def after_silent_tasks(m: Model, w: World) -> World:
 def call(m: Model, w: World, at: int, lost: Lost = "") -> list[Move]:
     """The run with this index in `runs` makes its next call."""
     run = w.runs[at]
-    asked = m.runner.progress(run.start, run.replies).calls[-1]
+    asked = _next_call(m, run)
     request = asked.request
+    if any(_holders(m, w, at, lock.name) >= lock.capacity for lock in asked.locks.taken):
+        return []
     if isinstance(request, Sleep):
         if lost or not is_environment_idle(m, w):
             return []
@@ -122,16 +127,39 @@ def call(m: Model, w: World, at: int, lost: Lost = "") -> list[Move]:
     try:
         after, answer = (w, None) if lost == "request" else _answer(m, w, at, asked)
     except SpecError as error:
-        raise SpecError(f"{asked.place or 'kopf'}: {error}") from None
+        advice = f"\n  write {asked.advice}" * bool(asked.advice and "\n" not in str(error))
+        raise SpecError(f"{asked.place or 'kopf'}: {error}{advice}") from None
     is_api = isinstance(request, Request) and "://" not in request.path
     exchanges = (Exchange(request, answer, is_cached(m, asked)),) if isinstance(request, Request) and is_api else ()
     if is_api and after.objects is not w.objects:
-        after = with_losses(m, w, after, run, asked)
+        after = _with_results(with_losses(m, w, after, run, asked), run.start.task.key, asked.results)
     reply = TIMEOUT if lost or answer is None else answer
     after, ended = _until_next_call(m, _with_reply(after, at, reply, is_lost=bool(lost)), at)
     actor = "operator" if run.old_cache is None else "old leader"
     label = call_title(m, asked)
     return [Move(label, after, actor, "", exchanges, run.start.task, asked, answer, lost, ended)]  # type: ignore[arg-type]
+
+
+def _next_call(m: Model, run: Run) -> Call:
+    return m.runner.progress(run.start, run.replies).calls[-1]
+
+
+def _holders(m: Model, w: World, at: int, lock: str) -> int:
+    """The number of other runs in the same process that hold a lock. A run takes a lock with its first call in it."""
+    is_old = w.runs[at].old_cache is not None
+    others = (each for number, each in enumerate(w.runs) if number != at and (each.old_cache is not None) == is_old)
+    return sum(held.name == lock for each in others for held in _next_call(m, each).locks.kept)
+
+
+def _with_results(w: World, key: Key, names: tuple[str, ...]) -> World:
+    """Record which fields of the statuses hold the results of handlers, after a write."""
+
+    def is_stored(result: tuple[Key, str]) -> bool:
+        stored = find_object(w.objects, result[0])
+        return stored is not None and result[1] in (stored.body().get("status") or ())
+
+    results = w.results.union((key, name) for name in names)
+    return w._replace(results=frozenset(filter(is_stored, results))) if results else w
 
 
 def _never_loses_reply(request: Request | ServiceCall) -> bool:
@@ -151,7 +179,12 @@ def call_title(m: Model, asked: Call) -> str:
     request = asked.request
     if isinstance(request, Sleep):
         return "sleep"
-    return f"{request.service}.{request.method}" if isinstance(request, ServiceCall) else request_title(m, request)
+    if isinstance(request, Request):
+        return request_title(m, request)
+    is_program = request.service.startswith(PROGRAM)
+    return request.service.removeprefix(PROGRAM) + f".{request.method}" * (
+        not is_program and request.method != "__call__"
+    )
 
 
 def is_cached(m: Model, asked: Call) -> bool:
@@ -217,6 +250,11 @@ def _until_next_call(m: Model, w: World, at: int) -> tuple[World, RunResult | No
 
     run = w.runs[at]
     result = m.runner.progress(run.start, run.replies, guess if m.reduces_orders else None)
+    probed = (result.ended or result.calls[-1]).locks.probed
+    if probed and len(w.runs) > 1:
+        raise CannotFollowError(
+            "reconciles that overlap test whether a lock is free; to assume that none overlap, write workers=1"
+        )
     return (w, None) if result.ended is None else (_finish_run(m, w, at, result, result.ended), result.ended)
 
 
@@ -242,42 +280,14 @@ def _finish_run(m: Model, w: World, at: int, result: Progress, ended: RunResult)
     deadline = (
         m.variations.deadline(start, run.replies, result) if is_noop and ended.delayed and ended.read_clock else 0
     )
-    w = w._replace(delayed=_update_delayed(w.delayed, task, ended, is_noop=is_noop, deadline=deadline))
+    w = w._replace(delayed=updated(w.delayed, task, ended, is_noop=is_noop, deadline=deadline))
+    if task.is_stopping and ended.delayed[0].once:  # the deletion of its object waits for that
+        w = mark_changed(w)
     if m.is_kopf and not task.timer:
         kopf_state = {**dict(w.kopf_state), task.key: ended.kopf_state}
         w = w._replace(kopf_state=tuple(sorted(each for each in kopf_state.items() if each[1])))
         w = w._replace(queue=_after_patch(m, w.queue, task, ended.version)) if ended.version else w
     return w
-
-
-def _update_delayed(
-    before: tuple[DelayedTask, ...], task: Task, ended: RunResult, *, is_noop: bool, deadline: int
-) -> tuple[DelayedTask, ...]:
-    """Replace the delayed tasks of an object by those that a run asks for. A timer replaces only itself."""
-    old = {(each.task.reason, each.task.timer): each for each in before if each.task.key == task.key}
-    new = dict(old) if task.timer else {}
-    for asked in ended.delayed:
-        slot = asked.task.reason, asked.task.timer
-        was = old.get(slot)
-        is_same_body = was is not None and without_times(was.task.body) == without_times(asked.task.body)
-        if task.timer:
-            if was is not None:
-                noop = is_noop and is_same_body
-                new[slot] = was._replace(error=asked.error, noop=noop, deadline=deadline * noop)
-                if was.once and not asked.error and _essence(was.task.body) == _essence(asked.task.body):
-                    new[slot] = was._replace(error="", noop=True, deadline=0)
-        elif asked.task == task:
-            new[slot] = asked._replace(noop=is_noop, deadline=deadline)
-        else:
-            is_unchanged = is_same_body or (was and was.once and _essence(was.task.body) == _essence(asked.task.body))
-            new[slot] = was._replace(task=asked.task) if was and is_unchanged else asked
-    return tuple(sorted([*(each for each in before if each.task.key != task.key), *new.values()]))
-
-
-def _essence(text: str) -> object:
-    """The part of an object in which kopf looks for changes, without the annotations."""
-    body = json.loads(text)
-    return body | {"metadata": body["metadata"].get("labels"), "status": None}
 
 
 def _after_patch(m: Model, queue: tuple[Task, ...], task: Task, version: str) -> tuple[Task, ...]:
@@ -292,7 +302,9 @@ def canonical(m: Model, w: World) -> World:
     """The canonical form of a world, which is the same for worlds that behave alike."""
     w = after_silent_tasks(m, w)
     if m.is_kopf and any(each.error and not each.noop for each in w.delayed):  # the next try reports the error again
-        w = w._replace(delayed=tuple(each if each.noop else each._replace(error="") for each in w.delayed))
+        w = w._replace(
+            delayed=tuple(each if each.noop or each.quiet_points else each._replace(error="") for each in w.delayed)
+        )
     elif not m.is_kopf:
         w = _with_retries_in_the_queue(w)
     if len(w.runs) > 1:

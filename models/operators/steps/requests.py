@@ -151,7 +151,9 @@ def mark_changed(w: World) -> World:
     if not (w.delayed or w.runs):
         return w
     delayed = tuple(
-        each._replace(noop=False, deadline=0) if each.noop and (each.error or not each.once) else each
+        each._replace(noop=False, deadline=0, quiet_points=frozenset())
+        if (each.noop or each.quiet_points) and (each.error or not each.once)
+        else each
         for each in w.delayed
     )
     return w._replace(delayed=delayed, runs=tuple(each._replace(disturbed=True) for each in w.runs))

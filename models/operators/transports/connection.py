@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import inspect
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Awaitable, Callable, Generator, Mapping
+from contextlib import contextmanager
 from functools import wraps
 from http import HTTPStatus
 from typing import Any, NoReturn
@@ -32,12 +34,14 @@ class Connection:
 
     send: Send
     outside: Send | None
+    explain: Callable[[str], str]
+    """Makes the message of a refusal, while the code that caused it is on the stack."""
     refused: NetworkError | None = None
     """The first refusal. It is kept because a bare `except` may catch it."""
 
     def refuse(self, what: str) -> NoReturn:
         """Raises NetworkError. what: the rest of a sentence about the operator."""
-        self.refused = self.refused or NetworkError(f"the operator {what}")
+        self.refused = self.refused or NetworkError(self.explain(what))
         raise self.refused
 
     def answer(self, method: str, url: str, headers: Mapping[str, str], body: bytes | str | None) -> Response:
@@ -78,9 +82,29 @@ def replace(owner: Any, name: str, replacement: Callable[..., object]) -> None:
 
     @wraps(original, updated=())
     def either(*arguments: Any, **options: Any) -> Any:
-        return replacement(original, *arguments, **options) if connections else original(*arguments, **options)
+        if not connections:
+            return original(*arguments, **options)
+        with _without_accidents(name):
+            result = replacement(original, *arguments, **options)
+        return _awaited(name, result) if inspect.iscoroutine(result) else result
 
     setattr(owner, name, classmethod(either) if isinstance(written, classmethod) else either)
+
+
+@contextmanager
+def _without_accidents(name: str) -> Generator[None]:
+    """Refuse if a replacement fails. On purpose it raises only the exceptions of a library, and none of Python's."""
+    try:
+        yield
+    except Exception as error:
+        if type(error).__module__ != "builtins":
+            raise
+        connections[-1].refuse(f"calls {name} in a way that is not modelled ({type(error).__name__}: {error})")
+
+
+async def _awaited(name: str, coroutine: Awaitable[object]) -> object:
+    with _without_accidents(name):
+        return await coroutine
 
 
 def reason_of(response: Response) -> str:

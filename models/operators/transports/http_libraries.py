@@ -136,7 +136,7 @@ def patch_aiohttp(aiohttp: Any) -> None:
         url = session._build_url(address).extend_query(options.get("params") or {})  # noqa: SLF001
         headers, body = {**session.headers, **(options.get("headers") or {})}, options.get("data")
         if options.get("json") is not None:
-            headers, body = HEADERS | headers, json.dumps(options["json"])
+            headers, body = HEADERS | headers, session._json_serialize(options["json"])  # noqa: SLF001
         elif isinstance(body, dict):
             headers, body = {"Content-Type": "application/x-www-form-urlencoded"} | headers, urlencode(body)
         response = _AiohttpResponse(method, url, connections[-1].answer(method, str(url), headers, _content(body)))

@@ -12,7 +12,13 @@ from types import ModuleType
 from typing import Any
 
 from clusterproof.models.operators.transports import http_libraries, kubernetes_clients, sockets
-from clusterproof.models.operators.transports.connection import Connection, Send, connections
+from clusterproof.models.operators.transports.connection import Connection, Send, connections, replace
+
+
+def _silence_loguru(module: Any) -> None:
+    """loguru keeps the real standard error if it was imported before the operator."""
+    replace(sys.modules[f"{module.__package__}._handler"].Handler, "emit", lambda *_, **__: None)
+
 
 _OFFICIAL_PATCHES = {
     "client.configuration": kubernetes_clients.patch_official_configuration,
@@ -25,6 +31,7 @@ _pending: dict[str, Callable[[Any], None]] = {
     "aiohttp": http_libraries.patch_aiohttp,
     "httpx": http_libraries.patch_httpx,
     "httpx2": http_libraries.patch_httpx,
+    "loguru._logger": _silence_loguru,
     "urllib.request": http_libraries.patch_urllib,
     "urllib3": http_libraries.patch_urllib3,
     "kr8s._async_utils": kubernetes_clients.patch_kr8s_thread,
@@ -76,13 +83,15 @@ _FINDER = _PatchingFinder()
 
 
 @contextmanager
-def intercepted(send: Send, outside: Send | None = None) -> Generator[None]:
+def intercepted(
+    send: Send, outside: Send | None = None, explain: Callable[[str], str] = "the operator {}".format
+) -> Generator[None]:
     """Give requests to the API server to `send`, and other HTTP requests to `outside`.
 
-    For `outside`, the path of a request begins with the scheme and the host. Both may raise any exception. Every other
+    For `outside`, the path of a request begins with the scheme and the host. Every other
     use of the network raises NetworkError, which is raised again at the end of the block if the operator has caught it.
     """
-    connection, kubeconfig = Connection(send, outside), os.environ.get("KUBECONFIG")
+    connection, kubeconfig = Connection(send, outside, explain), os.environ.get("KUBECONFIG")
     if not connections:
         sys.meta_path.insert(0, _FINDER)
     connections.append(connection)

@@ -7,7 +7,7 @@ from typing import Any
 
 from clusterproof.models.operators.transports.connection import connections, replace
 
-_ADVICE = "only HTTP is modelled, so replace the function that does this by a method of a class in `outside`"
+_ADVICE = "only HTTP is modelled"
 
 NATIVE_CLIENTS = {
     "grpc": ("insecure_channel", "secure_channel"),
@@ -35,7 +35,7 @@ def patch_socket(socket: Any) -> None:
         look_up(original, ":".join(map(str, address[:2])) if isinstance(address, tuple) else address)
 
     def listen(*_: Any) -> None:
-        connections[-1].refuse("listens on a port; start servers only under `if __name__ == '__main__'`")
+        connections[-1].refuse("listens on a port, which is not modelled")
 
     for name in ("getaddrinfo", "gethostbyaddr", "gethostbyname", "gethostbyname_ex", "getnameinfo"):
         replace(socket, name, look_up)

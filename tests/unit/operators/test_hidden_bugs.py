@@ -219,6 +219,55 @@ def test_scale_down_excuses_only_the_secrets_that_it_removes(keeps):
     assert [*answers(system_of(reconcile, user, faults={}))] == ["no-data-is-lost"] * (not keeps)
 
 
+@pytest.mark.parametrize(("value", "refuted"), [(str, []), (secrets.token_hex, ["no-data-is-lost"])])
+def test_secret_that_can_be_rebuilt_may_be_deleted(value, refuted):
+    """A Secret that holds only what the spec says is no data, but one with a password is."""
+
+    def reconcile(api, name):
+        thing, old = api.get("Thing", name), api.find("Secret", name)
+        labels = {"size": str(thing["spec"]["size"])}
+        if old and old["metadata"]["labels"] != labels:
+            old = api.delete("Secret", name)
+        if not old:
+            data = {"key": value(8 * thing["spec"]["size"])}
+            api.create(
+                {"kind": "Secret", "metadata": {"name": name, "labels": labels}, "stringData": data}, owner=thing
+            )
+
+    assert [*answers(system_of(reconcile, [new(), edit("Thing/x", spec={"size": 2})], faults={}))] == refuted
+
+
+@pytest.mark.parametrize("draw", [secrets.token_hex, secrets.token_urlsafe])
+def test_each_random_part_of_a_text_is_compared(draw):
+    """The password in a URL must be the server's, although the URL has a random user, too."""
+
+    def system(reads_back):
+        def reconcile(api, name):
+            password = draw()
+            if server := api.find("ConfigMap", "server"):
+                password = server["data"]["value"] if reads_back else password
+            else:
+                api.create(config_map("server", value=password))
+            if not api.find("ConfigMap", "client"):
+                api.create(config_map("client", value=f"db://{draw(6)}:{password}@{name}"))
+
+        return system_of(reconcile, [new()], faults=CRASH)
+
+    assert "differs from ConfigMap/client .data.value" in happened(system(reads_back=False), "same-end")
+    assert answers(system(reads_back=True)) == {}
+
+
+def test_label_is_left_behind():
+    """A label on another object counts like any entry."""
+
+    def reconcile(api, name):
+        if api.find("Thing", name):
+            api.patch("ConfigMap", "shared", {"metadata": {"labels": {name: "used"}}})
+
+    system = system_of(reconcile, [new(), delete("Thing/x")], existing=config_map("shared"), faults={})
+    assert "ConfigMap/shared .metadata.labels" in happened(system, "deletion-completes")
+
+
 def in_namespace(namespace):
     return apply({**Thing, "metadata": {"name": "x", "namespace": namespace}})
 

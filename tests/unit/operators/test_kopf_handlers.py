@@ -6,9 +6,10 @@ import pytest
 from support.operators.checking import answers, happened, new, system_of
 
 from clusterproof import SpecError
+from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.models.operators.history import operator_model
 from clusterproof.models.operators.oracle.oracle import Oracle
-from clusterproof.operators import delete, edit
+from clusterproof.operators import delete, edit, wait
 
 pytestmark = pytest.mark.slow
 
@@ -196,17 +197,246 @@ def test_timer_without_an_interval_repairs_nothing(kopf_system):
     assert (ends(""), ends("interval=60")) == (["x"], ["x", "x"])
 
 
-def test_daemons_must_be_left_out(kopf_system):
-    """A daemon is refused, and the verdict names it once it is left out."""
-    source = (
-        CORRECT["a heartbeat"]
-        + """
-        @kopf.daemon("things")
-        def watch(stopped, **_):
-            stopped.wait()
-    """
-    )
+def test_error_without_any_fault_is_on_the_first_screen(kopf_system):
+    """An exception that kopf ignores, or that the handler only logs, is named beside the verdict."""
+    source = """
+        @kopf.on.event("things")
+        def typo(spec, **_):
+            spec["szie"]
 
-    with pytest.raises(SpecError, match=r'without=\["watch"\]'):
+        @kopf.on.create("things")
+        def hides(name, logger, **_):
+            try:
+                ensure(name, size=1 / 0)
+            except Exception:
+                logger.exception("failed")
+    """
+    shown = [each for each in kopf_system(source, [new()]).assumptions if isinstance(each, SpecificAssumption)]
+
+    assert "typo raises KeyError: 'szie' at operator.py:" in shown[0]
+    assert "it logs ZeroDivisionError" in shown[1]
+
+
+def test_only_real_results_are_left_out_of_the_comparison(kopf_system):
+    """A field of the status that merely has the name of a handler is compared."""
+    source = """
+        @kopf.on.event("things")
+        def phase(name, patch, **_):
+            if name not in maps():
+                ensure(name)
+                patch.status["phase"] = "Ready"
+
+        @kopf.on.resume("things")
+        def resumed(**_):
+            return "again"
+    """
+    found = happened(kopf_system(source, [new()]), "same-end")
+
+    assert ".status.phase is missing" in found
+    assert "resumed" not in found
+
+
+@pytest.mark.parametrize(
+    ("lock", "between", "refuted"),
+    [
+        ("threading.Lock()", "pass", []),
+        ("threading.Lock()", "LOCKS['all'].release(); LOCKS['all'].acquire()", ["same-end"]),
+        ("threading.Semaphore(2)", "pass", ["same-end"]),
+    ],
+)
+def test_lock_excludes_only_what_it_holds(kopf_system, lock, between, refuted):
+    """A race stays if the lock admits two, or is released between the read and the write."""
+    source = f"""
+        import collections, threading
+        LOCKS = collections.defaultdict(lambda: {lock})
+
+        @kopf.on.create("things")
+        def number(name, **_):
+            with LOCKS["all"]:
+                count = len(maps())
+                {between}
+                ensure(name, number=count)
+    """
+
+    assert [*answers(kopf_system(source, [new("a"), new("b")], faults={}))] == refuted
+
+
+def test_deleted_input_is_no_fault_of_the_operator(kopf_system):
+    """The child of a living object stays, and a handler may wait until the user brings the input back."""
+    source = """
+        @kopf.on.create("things")
+        def copy(name, **_):
+            if "input" not in maps():
+                raise kopf.TemporaryError("no input")
+            ensure(name)
+    """
+    existing = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "input"}}
+
+    assert answers(kopf_system(source, [new(), delete("ConfigMap/input")], existing=existing)) == {}
+
+
+def test_expiry_is_no_history(kopf_system):
+    """What an operator deletes at a deadline stays deleted, although a short-lived object would not have done that."""
+    source = """
+        @kopf.timer("things", interval=60, idle=1)
+        def expire(meta, **_):
+            age = datetime.datetime.now(datetime.UTC) - datetime.datetime.fromisoformat(meta["creationTimestamp"])
+            if age.total_seconds() > 600 and maps():
+                pykube.ConfigMap.objects(api).get(name="leased").delete()
+    """
+    existing = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "leased"}}
+    system = kopf_system(source, [new(), wait(3600), delete("Thing/x")], existing=existing, faults={})
+
+    assert answers(system) == {}
+
+
+# ---------------------------------------------------------------- the start, daemons and background tasks
+
+DAEMON = """
+    @kopf.daemon("things")
+    def keep(name, spec, stopped, **_):
+        size = last = None
+        {before}
+        while not stopped:
+            {inside}
+            if size != last:
+                pykube.ConfigMap(api, {{"metadata": {{"name": "sizes"}}}}).patch({{"data": {{name: str(size)}}}})
+                last = size
+            stopped.wait(10)
+        {after}
+"""
+READ, CLEAN = (
+    'size = spec["size"]',
+    'pykube.ConfigMap(api, {"metadata": {"name": "sizes"}}).patch({"data": {name: None}})',
+)
+
+
+@pytest.mark.parametrize(
+    ("before", "inside", "after", "refuted"),
+    [("", READ, CLEAN, set()), (READ, "", CLEAN, {"history-does-not-matter"}), ("", READ, "", {"deletion-completes"})],
+)
+def test_daemon_keeps_its_variables_between_rounds(kopf_system, before, inside, after, refuted):
+    """What a daemon reads before its loop stays as it was, and the code after the loop runs when it is stopped."""
+    sizes = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "sizes"}, "data": {"other": "1"}}
+    system = kopf_system(DAEMON.format(before=before, inside=inside, after=after), LIFE, existing=sizes, faults={})
+
+    assert {*answers(system)} - {"same-end"} == refuted
+
+
+@pytest.mark.parametrize(("option", "refuted"), [("", ["deletion-completes"]), ("cancellation_timeout=1", [])])
+def test_daemon_that_never_stops_blocks_the_deletion(kopf_system, option, refuted):
+    """kopf keeps its finalizer while a daemon runs, and cancels it only if it has a timeout."""
+    source = f"""
+        import asyncio
+
+        @kopf.daemon("things", {option})
+        async def watch(**_):
+            while True:
+                maps()
+                await asyncio.sleep(5)
+                await asyncio.sleep(1)
+    """
+
+    assert [*answers(kopf_system(source, [new(), delete("Thing/x")], faults={}))] == refuted
+
+
+def test_daemon_that_counts_says_what_to_write(kopf_system):
+    """A variable that changes in every round is named, and the verdict names a daemon that is left out."""
+    source = """
+        @kopf.daemon("things")
+        def count(stopped, **_):
+            rounds = 0
+            while not stopped.wait(1):
+                rounds += 1
+    """ + CORRECT["a heartbeat"]
+
+    assert 'ignore=["rounds"]' in answers(kopf_system(source, [new()], faults={}))["same-end"].reason
+    assert answers(kopf_system(source, [new()], faults={}, ignore=["rounds"])) == {}
+    assert "these handlers are left out: count" in kopf_system(source, [new()], without=["count"]).assumptions
+
+
+@pytest.mark.parametrize(
+    "starts", ["asyncio.create_task(sweep_async(60))", "threading.Thread(target=sweep, args=[60]).start()"]
+)
+def test_background_task_does_periodic_work(kopf_system, starts):
+    """A task that the start-up leaves running removes what the handlers leave behind."""
+    source = f"""
+        import asyncio, threading, time
+        Things = pykube.object_factory(api, "example.com/v1", "Thing")
+
+        def once():
+            if maps() and not [*Things.objects(api)]:
+                pykube.ConfigMap.objects(api).get(name="x").delete()
+
+        def sweep(seconds):
+            while True:
+                once()
+                time.sleep(seconds)
+
+        async def sweep_async(seconds):
+            while True:
+                await asyncio.sleep(seconds)
+                once()
+
+        @kopf.on.startup()
+        async def start(**_):
+            {starts}
+
+        @kopf.on.create("things")
+        def make(name, **_):
+            pykube.ConfigMap(api, {{"metadata": {{"name": name}}}}).create()
+    """
+    user, name = [new(), delete("Thing/x")], "sweep_async" if "async" in starts else "sweep"
+
+    assert "deletion-completes" not in answers(kopf_system(source, user, faults={}))
+    assert "deletion-completes" in answers(kopf_system(source, user, faults={}, without=[name]))
+
+
+def test_exception_of_a_startup_handler_is_shown(kopf_system):
+    """kopf would retry it forever."""
+    source = """
+        import os
+
+        @kopf.on.startup()
+        def configure(**_):
+            os.environ["THING_ZONE"]
+    """ + CORRECT["a heartbeat"]
+
+    with pytest.raises(SpecError, match=r"a startup handler raises KeyError: 'THING_ZONE' at operator.py:\d+"):
         kopf_system(source, [new()])
-    assert "these handlers are left out: watch" in kopf_system(source, [new()], without=["watch"]).assumptions
+
+
+def test_operator_defines_its_kinds(kopf_system):
+    """A definition that the start-up writes replaces the made-up one, and a child of an unknown kind gets one."""
+    source = """
+        @kopf.on.startup()
+        def define(**_):
+            schema = {"type": "object", "properties": {"spec": {"type": "object"}}}
+            version = {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": schema}}
+            names = {"kind": "Thing", "plural": "things"}
+            spec = {"group": "example.com", "scope": "Namespaced", "names": names, "versions": [version]}
+            crd = {"metadata": {"name": "things.example.com"}, "spec": spec}
+            for _ in range(2):
+                url = "customresourcedefinitions/things.example.com"
+                api.put(version="apiextensions.k8s.io/v1", url=url, json=crd).raise_for_status()
+
+        @kopf.on.create("things")
+        def monitor(name, **_):
+            body = {"apiVersion": "other.example.org/v1", "kind": "Monitor", "metadata": {"name": name}}
+            api.post(version=body["apiVersion"], namespace="default", url="monitors", json=body).raise_for_status()
+    """
+    system = kopf_system(source, [new()], faults={})
+    assumed = "\n".join(system.assumptions)
+
+    assert answers(system) == {}
+    assert "does not set spec.size" in assumed
+    assert "monitors.other.example.org has a made-up CRD" in assumed
+
+
+@pytest.mark.parametrize("version", ["1.35.6", "1.46.0"])
+def test_other_versions_of_kopf_are_refused(kopf_system, monkeypatch, version):
+    """One line says which versions work."""
+    monkeypatch.setattr("importlib.metadata.version", lambda _name: version)
+
+    with pytest.raises(SpecError, match=rf"^kopf {version} is not supported, only 1.36 to 1.45: pip install .*$"):
+        kopf_system(CORRECT["a heartbeat"], [new()])

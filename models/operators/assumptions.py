@@ -1,0 +1,82 @@
+"""The assumptions of the verdicts about an operator. The first screen shows the specific ones."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.oracle.undisturbed import Undisturbed
+from clusterproof.models.operators.running.variations import HORIZON
+from clusterproof.models.operators.starting import Loader
+from clusterproof.models.operators.steps.reconciling import SEEDS
+from clusterproof.models.operators.steps.requests import send_request
+from clusterproof.models.operators.steps.workloads import BECOME_READY
+
+_INTENDED = "this error, which happens without any fault, is intended: "
+
+
+def errors_without_faults(run: Undisturbed) -> Iterator[str]:
+    """The errors of the reference run. The properties compare with that run, so they cannot see them."""
+    mishaps = dict.fromkeys(each for move in run.moves if move.ended for each in move.ended.mishaps)
+    return (SpecificAssumption(_INTENDED + each) for each in mishaps)
+
+
+def assumptions_of_the_start(loader: Loader) -> Iterator[str]:
+    """The assumptions about what the scenario leaves out or replaces, and about the operator's start."""
+    setup, services = loader.setup, {each.name for each in loader.setup.services if each.has_state}
+    yield from (SpecificAssumption(f"{_INTENDED}its start logs {each}") for each in dict.fromkeys(loader.logged))
+    if loader.without:
+        yield SpecificAssumption(f"these handlers are left out: {', '.join(loader.without)}")
+    if loader.left_out:
+        yield SpecificAssumption(
+            f"these threads of libraries are left out: {', '.join(dict.fromkeys(loader.left_out))}"
+        )
+    if stateless := [name for name in loader.outside if name not in services]:
+        yield SpecificAssumption(f"these have no effect, and answer as `outside` says: {', '.join(stateless)}")
+    for name in setup.definitions.made_up.values():
+        yield f"{name} has a made-up CRD with a status subresource; give the real one in crds="
+    if setup.requests:
+        yield "what the operator reads while it is imported does not change"
+
+
+def assumptions_of(m: Model, run: Undisturbed) -> Iterator[str]:
+    """The assumptions of the verdicts that apply to this operator."""
+    rest = max(run.rests.values(), key=lambda each: len(each.objects), default=m.start)
+    made = [m.title(each.key) for each in rest.objects if each.key not in rest.applied]
+    yield f"the undisturbed run is right, which makes {', '.join(made) or 'no objects'}"
+    asked = (each.request for move in run.moves if move.call for each in move.exchanges)
+    if unknown := [each.path for each in asked if m.target(each).kind is None]:
+        yield SpecificAssumption(f"the cluster has no CRD for {unknown[0]}; if it has, give it in crds=")
+    yield from map(SpecificAssumption, _dropped_fields(m, run))
+    yield from m.operator.assumptions
+    yield f"the operator works on {'one task' if m.workers == 1 else f'at most {m.workers} tasks'} at a time"
+    if not m.is_kopf:
+        behind = f"the cache of each watched kind is at most {m.lag} event{'s' * (m.lag > 1)} behind"
+        yield behind if m.lag else "reads go to the API server; with a cache, write cached=True"
+    used = [each for move in run.moves for each in (move.call, move.ended) if each]
+    if any(each.used_random for each in used):
+        yield f"random numbers are values and decide nothing; they repeat after {SEEDS} reconciles that store some"
+    if any(each.read_clock for each in used):
+        days = HORIZON // 86_400
+        yield f"time passes only by wait(), and to deadlines within {days} days if the operator asks to be called"
+    if any(each.resource in BECOME_READY for move in run.moves for each in move.world.objects):
+        yield "workloads become ready in one step, and stay so" + ("" if m.makes_pods else "; they have no pods")
+        yield "pods start even if a Secret, ConfigMap or claim is missing; no TTL or retention policy deletes anything"
+    yield "the operator keeps nothing in files or inside libraries; its sets and coroutines have one order"
+    yield "events and ready workloads come only where the operator can notice them, which changes no end"
+    yield "it has all permissions, and there are no webhooks and no other operators"
+    if m.ignored:
+        yield f"ignored: {', '.join(m.ignored)}"
+    yield from (each[0].lower() + each[1:].rstrip(".") for each in m.server.assumptions)
+
+
+def _dropped_fields(m: Model, run: Undisturbed) -> Iterator[str]:
+    """The user's steps with a field that the API server drops. After a typo, the scenario checks less than it seems."""
+    for before, move in run.steps():
+        for exchange in move.exchanges if move.actor == "user" else ():
+            strict = exchange.request._replace(query=(("fieldValidation", "Strict"),))
+            message = send_request(m, before, strict)[1].body().get("message", "")
+            if fields := re.findall(r'unknown field \\?"([^"\\]*)', str(message)):
+                yield f"the step `{move.label}` does not set {', '.join(fields)}: the schema has no such field"

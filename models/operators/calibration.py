@@ -1,0 +1,76 @@
+"""Takes the first run of an operator, to find out which parts of the model it needs, and whether the scenario works."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from attrs import evolve
+
+from clusterproof.errors import SpecError
+from clusterproof.models.operators.definitions import Definitions
+from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.oracle.ends import Ends
+from clusterproof.models.operators.oracle.undisturbed import Undisturbed
+from clusterproof.models.operators.steps.environment import RefusedStepError, command_title
+from clusterproof.models.operators.steps.workloads import CLAIMS, PODS, holds_back_pods
+
+
+def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | None) -> Model:
+    """The model with the kinds, pods and workers that the operator needs. Raises SpecError for a wrong scenario."""
+    is_watched = any(m.operator.watches(each.kind.resource) for each in m.script if each.kind)
+    if not is_watched and not m.operator.at_start(m.start.objects):
+        message = "the operator watches none of the user's objects.\n"
+        raise SpecError(message + "  compare their kinds with crds= and the handlers")
+    run = _first_run(m)
+    while any(definitions.make_up_for(each.request) for move in run.moves if move.call for each in move.exchanges):
+        m.runner.forget()
+        if kopf:
+            kopf.find_resources()
+        m = evolve(m)  # without its caches
+        run = _first_run(m)
+    if not m.makes_pods and _needs_pods(m, run):
+        m.makes_pods = True
+        run = _first_run(m)
+    m.writes_globals = any(move.world.memory or (move.call and move.call.writes_globals) for move in run.moves)
+    is_serial = (
+        kopf is None or kopf.is_serial or (m.writes_globals and not _may_race(m, run, (kopf.memos, kopf.indexers)))
+    )
+    m.workers = workers or (1 if is_serial else 2)
+    _refuse_idle_scenario(m, run)
+    return m
+
+
+def _first_run(m: Model) -> Undisturbed:
+    run = Ends(m).reference_run
+    run.rest_after(len(m.script))
+    return run
+
+
+def _needs_pods(m: Model, run: Undisturbed) -> bool:
+    asked = [m.target(each.request) for move in run.moves if move.call for each in move.exchanges]
+    looked_at = {each.kind.resource for each in asked if each.kind and each.verb != "create"}
+    seen = {each for w in (m.start, *(move.world for move in run.moves)) for each in w.objects}
+    return m.operator.watches(PODS) or bool(looked_at & {PODS, CLAIMS}) or any(map(holds_back_pods, seen))
+
+
+def _refuse_idle_scenario(m: Model, run: Undisturbed) -> None:
+    if isinstance(run.failure, RefusedStepError):
+        raise run.failure
+    if not (run.failure or run.is_endless or any(each.call or (each.ended and each.ended.error) for each in run.moves)):
+        message = "the operator makes no call in this scenario, so there is nothing to check.\n"
+        raise SpecError(message + "  compare the user's objects with its filters and its first conditions")
+    for done in run.missing:
+        if not any(each.error for each in run.rests[done].delayed):
+            command, titles = m.script[done], [m.title(each.key) for each in run.rests[done].objects]
+            if command.verb != "apply":
+                message = f"the user cannot {command_title(m, command)}, because there is no such object then.\n"
+                raise SpecError(message + f"  there are: {', '.join(titles) or 'none'}")
+
+
+def _may_race(m: Model, run: Undisturbed, kopf_containers: Sequence[object]) -> bool:
+    """Whether the handlers of several objects share variables. One worker would hide their races."""
+    objects = {move.task.key for move in run.moves if move.task and move.call and move.task.reason != "startup"}
+    memories = {move.world.memory for move in run.moves}
+    only_kopf_state = any(memories) and all(m.runner.memory.is_inside(each, kopf_containers) for each in memories)
+    return len(objects) > 1 and not only_kopf_state

@@ -1,0 +1,104 @@
+"""The custom kinds of a check: those in `crds`, those that the operator defines, and made-up ones for the rest."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from contextlib import suppress
+from typing import Any
+
+from attrs import field
+
+from clusterproof.data_classes import define
+from clusterproof.errors import SpecError
+from clusterproof.models.kubernetes.api.rest.values import Body
+from clusterproof.models.operators.api_server import ApiServer, CrdError, Request, Response
+
+DEFINITION = "CustomResourceDefinition"
+
+
+@define(eq=False)
+class Definitions:
+    """An API server whose kinds are completed before the search."""
+
+    server: ApiServer = field(factory=ApiServer)
+    made_up: dict[tuple[str, str], str] = field(factory=dict)
+    """The names of the made-up definitions, by group and kind."""
+
+    def read(self, given: Sequence[Body], objects: Sequence[Body]) -> None:
+        """Serve the given definitions, and make one up for each object of another group. Raises SpecError."""
+        for each in (*given, *objects):
+            if each["kind"] == DEFINITION:
+                self._define(each)
+        groups = {each.group for each in self.server.kinds}  # an unknown kind in one of these is a typo
+        for each in objects:
+            if _group_and_kind(each)[0] not in groups:
+                self._make_up(each, _plural(each["kind"]), is_namespaced=True)
+
+    def accept(self, request: Request) -> Response | None:
+        """If the operator writes a definition that was not given, serve that, and answer. Raises SpecError."""
+        body = _sent(request)
+        if "/customresourcedefinitions" not in request.path or "names" not in body.get("spec", ()):
+            return None
+        key = body["spec"].get("group"), body["spec"]["names"].get("kind")
+        if self._is_known(key) and not self.made_up.pop(key, ""):
+            return None
+        crd = {"apiVersion": "/".join(request.path.split("/")[2:4]), "kind": DEFINITION, **body}
+        self._define(crd)
+        return Response(201, json.dumps(crd))
+
+    def make_up_for(self, request: Request) -> bool:
+        """Make up a definition if a request creates an object of an unknown kind, and say whether it did."""
+        body, parts = _sent(request), request.path.strip("/").split("/")
+        if not (parts[0] == "apis" and len(parts) > 3 and body.get("kind") and body.get("apiVersion")):
+            return False
+        is_namespaced = parts[3] == "namespaces" and len(parts) > 5
+        return self._make_up(body, parts[5 if is_namespaced else 3], is_namespaced=is_namespaced)
+
+    def _is_known(self, key: tuple[str, str]) -> bool:
+        return any((each.group, each.kind) == key for each in self.server.kinds)
+
+    def _define(self, crd: Body) -> None:
+        try:
+            self.server.define(crd)
+        except CrdError as error:
+            raise SpecError(f"crds: {error}") from None
+
+    def _make_up(self, body: Body, plural: str, *, is_namespaced: bool) -> bool:
+        group, kind = key = _group_and_kind(body)
+        if (
+            "." not in group
+            or self._is_known(key)
+            or any(each.group == group and not each.is_custom for each in self.server.kinds)
+        ):
+            return False
+        schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+        version = {"name": body["apiVersion"].rpartition("/")[2], "served": True, "storage": True, "schema": schema}
+        spec = {
+            "group": group,
+            "scope": "Namespaced" if is_namespaced else "Cluster",
+            "names": {"kind": kind, "plural": plural},
+            "versions": [version | {"subresources": {"status": {}}}],
+        }
+        name = self.made_up[key] = f"{plural}.{group}"
+        self._define(
+            {"apiVersion": "apiextensions.k8s.io/v1", "kind": DEFINITION, "metadata": {"name": name}, "spec": spec}
+        )
+        return True
+
+
+def _sent(request: Request) -> Body:
+    body: Any = None
+    with suppress(ValueError):
+        body = json.loads(request.body)
+    return body if isinstance(body, dict) else {}
+
+
+def _group_and_kind(body: Body) -> tuple[str, str]:
+    return body["apiVersion"].rpartition("/")[0], body["kind"]
+
+
+def _plural(kind: str) -> str:
+    word = kind.lower()
+    ends_in_y = word.endswith("y") and word[-2:-1] not in "aeiou"
+    return f"{word[:-1]}ies" if ends_in_y else f"{word}es" if word.endswith(("s", "x", "ch", "sh")) else f"{word}s"

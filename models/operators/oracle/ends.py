@@ -1,0 +1,117 @@
+"""The undisturbed runs of a model, and the patterns of their ends. Both are computed on demand."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import combinations, islice
+from typing import NamedTuple
+
+from attrs import field
+
+from clusterproof.data_classes import define
+from clusterproof.errors import SpecError
+from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.oracle.comparable_state import comparable_state
+from clusterproof.models.operators.oracle.patterns import Difference, Pattern, differences, pattern_of
+from clusterproof.models.operators.oracle.undisturbed import Plan, Undisturbed, with_other_ids
+from clusterproof.models.operators.steps.faults import start_process
+from clusterproof.models.operators.world import World
+
+_TIME_SHIFT = 400 * 86_400 + 3_727
+"""An offset in seconds that changes every part of a date and of a time."""
+
+_MAX_PLANS = 64
+
+
+class End(NamedTuple):
+    """The expected end of a run, as patterns for the two parts of `comparable_state`."""
+
+    things: Pattern
+    statuses: Pattern
+
+
+@define(eq=False)
+class Ends:
+    """The ends that an operator may have."""
+
+    model: Model
+    _runs: dict[tuple[Plan, int, bool], Undisturbed] = field(factory=dict)
+    _ends: dict[tuple[Plan, int], End | None] = field(factory=dict)
+    _differing: dict[object, list[Difference]] = field(factory=dict)
+
+    @property
+    def reference_run(self) -> Undisturbed:
+        """The reference run: undisturbed, and the user waits for the operator after each step."""
+        return self.run(Plan())
+
+    def differences(self, w: World) -> list[Difference]:
+        """The differences of a world from the undisturbed runs; none if any of them ends like it."""
+        key = w.objects, w.outside, w.done, w.results
+        if key not in self._differing:
+            things, statuses = comparable_state(self.model, w)
+            self._differing[key] = [
+                *self._differences_from_runs(things, w.done, 0),
+                *self._differences_from_runs(statuses, w.done, 1),
+            ]
+        return self._differing[key]
+
+    def _differences_from_runs(self, actual: object, done: int, part: int) -> list[Difference]:
+        """No differences if any undisturbed run matches; otherwise those from the first run that comes to rest."""
+        first: list[Difference] | None = None
+        for plan in self._plans(done, restarts=part == 1):
+            end = self.end(plan, done)
+            differing = differences(end[part], actual) if end else None
+            if differing == []:
+                return []
+            first = first or differing
+        return first or []
+
+    def _plans(self, done: int, *, restarts: bool) -> Iterator[Plan]:
+        """The schedules to try. A slow operator sees several steps as one, and a restart may show in the status."""
+        pauses = range(1, done)
+        subsets = (frozenset(each) for size in range(done) for each in combinations(pauses, size))
+        for batched in [*islice(subsets, _MAX_PLANS - 1), frozenset(pauses)]:
+            yield Plan(batched)
+            if self.run(Plan(batched)).had_choice:
+                yield Plan(batched, backwards=True)
+            if restarts:
+                yield Plan(batched, restarts=True)
+
+    def run(self, plan: Plan, salt: int = 0, *, is_later: bool = False) -> Undisturbed:
+        """The run with a schedule. salt and is_later give it other random numbers and another time."""
+        if (plan, salt, is_later) not in self._runs:
+            m, w = self.model, self.model.start
+            if salt:
+                self.reference_run.rest_after(len(m.script))
+                w = with_other_ids(m, w, salt, self.reference_run.moves)
+            w = w._replace(objects=tuple(each for each in w.objects if each.key not in plan.absent))
+            w = w._replace(clock=w.clock + _TIME_SHIFT * is_later)
+            self._runs[plan, salt, is_later] = Undisturbed(m, plan, start_process(m, w))
+        return self._runs[plan, salt, is_later]
+
+    def required_end(self, plan: Plan, done: int, what: str) -> End | None:
+        """An end that a comparison needs. Raises SpecError if only the reference run has one."""
+        end = self.end(plan, done)
+        if end is None and self.reference_run.rest_after(done) is not None:
+            raise SpecError(f"there is nothing to compare with, because the operator does not come to rest for {what}")
+        return end
+
+    def end(self, plan: Plan, done: int) -> End | None:
+        """The end after some steps of the user; None if the run does not come to rest."""
+        if (plan, done) not in self._ends:
+            self._ends[plan, done] = self._new_end(plan, done)
+        return self._ends[plan, done]
+
+    def _new_end(self, plan: Plan, done: int) -> End | None:
+        run = self.run(plan)
+        rest = run.rest_after(done)
+        if rest is None:
+            return None
+        used = [each for move in run.moves for each in (move.call, move.ended) if each]
+        is_random = any(each.used_random for each in used) or bool(self.model.services)
+        uses_time = any(each.read_clock for each in used) or self.model.is_kopf
+        variants = [self.run(plan, salt).rest_after(done) for salt in ((1, 2) if is_random else (1,))]
+        shifted = self.run(plan, is_later=True).rest_after(done) if uses_time else None
+        samples = [comparable_state(self.model, each) for each in (rest, *variants) if each]
+        timed = [comparable_state(self.model, shifted)] if shifted else []
+        return End(*(pattern_of([each[part] for each in samples], *(each[part] for each in timed)) for part in (0, 1)))

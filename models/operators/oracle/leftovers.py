@@ -1,0 +1,111 @@
+"""Finds what deleted objects leave behind: all that exists only because of them, and was made for no living object."""
+
+from __future__ import annotations
+
+from collections import Counter
+from functools import cached_property
+
+from attrs import field
+
+from clusterproof.data_classes import define
+from clusterproof.models.operators.api_server import Key
+from clusterproof.models.operators.model import UserCommand
+from clusterproof.models.operators.oracle.comparable_state import comparable_state
+from clusterproof.models.operators.oracle.ends import Ends
+from clusterproof.models.operators.oracle.patterns import Difference, differences
+from clusterproof.models.operators.oracle.undisturbed import Plan
+from clusterproof.models.operators.steps.environment import target_of
+from clusterproof.models.operators.steps.requests import changes
+from clusterproof.models.operators.world import World
+
+CLAIM = "PersistentVolumeClaim/"
+
+
+@define(eq=False, slots=False)
+class Leftovers:
+    """Compares worlds at rest with runs in which the deleted objects never existed."""
+
+    ends: Ends
+    _found: dict[object, list[Difference]] = field(factory=dict)
+
+    def of(self, w: World) -> list[Difference]:
+        """The objects and entries that the deleted objects have left in a world."""
+        key = w.objects, w.outside, w.done
+        if key not in self._found:
+            plan = self._plan_without_deleted(w)
+            self._found[key] = self._extra(w, plan) if plan.skipped else []
+        return self._found[key]
+
+    @cached_property
+    def made_for(self) -> dict[str, str]:
+        """For each object that the operator creates in the reference run, the object whose task did that. By title."""
+        m, run = self.ends.model, self.ends.reference_run
+        run.rest_after(len(m.script))
+        return {
+            m.title(key): m.title(move.task.key)
+            for before, move in run.steps()
+            if move.task and move.task.key[0]
+            for key, old, _ in changes(before.objects, move.world.objects)
+            if old is None
+        }
+
+    def _plan_without_deleted(self, w: World) -> Plan:
+        """A run without the deleted objects. The operator cannot clean up after one whose kind it does not watch."""
+        m, skipped, absent = self.ends.model, set[int](), set[Key]()
+
+        def is_removed(key: Key, by: UserCommand) -> bool:
+            is_inside = by.key[0] == "namespaces" and key[1] == by.name
+            return m.operator.watches(key[0]) and (is_inside or by.targets(key))
+
+        for done, command in enumerate(m.script[: w.done]):
+            if command.verb != "delete" or command.body["propagationPolicy"] == "Orphan":
+                continue
+            is_recreated = any(each.verb == "apply" and each.targets(command.key) for each in m.script[done : w.done])
+            earlier = [at for at in range(done) if is_removed(m.script[at].key, command)]
+            existing = [each.key for each in m.start.objects if is_removed(each.key, command)]
+            is_the_users = existing or any(m.script[at].verb == "apply" for at in earlier)
+            if is_the_users and (is_recreated or target_of(w, command) is None):
+                skipped.update([*earlier, done])
+                absent.update(existing)
+        return Plan(skipped=frozenset(skipped), absent=frozenset(absent))
+
+    def _extra(self, w: World, plan: Plan) -> list[Difference]:
+        m = self.ends.model
+        end = self.ends.required_end(plan, w.done, "a cluster without the deleted objects")
+        differing = differences(end.things, comparable_state(m, w)[0]) if end else []
+        services = {each.title for each in m.services}
+        extra = [
+            each
+            for each in differing
+            if each.expected is None and (each.path[0] in services or each.path[1:2] != ("status",))
+        ]
+        kept = self._kept_objects(w, {each.path[0] for each in extra if len(each.path) == 1})
+        extra = [each for each in extra if each.path[0] not in kept]
+        # A living object's entry, such as a port, may have another name because the deleted object came first.
+        surplus = Counter(map(_siblings, extra)) - Counter(_siblings(e) for e in differing if e.actual is None)
+        return [each for each in extra if surplus[_siblings(each)]]
+
+    def _kept_objects(self, w: World, extra: set[str]) -> set[str]:
+        """The extra objects that belong to a living one, and the claims of StatefulSets, which outlive them."""
+        m = self.ends.model
+        present = {m.title(each.key): each for each in w.objects}
+        by_uid = {m.uid_in(each.text): title for title, each in present.items()}
+        by_the_operator = {m.title(key) for key, _ in w.implicit_owners}
+
+        def origins(title: str) -> list[str]:
+            if title in self.made_for:
+                return [self.made_for[title]]
+            return [
+                by_uid.get(each["uid"], "") for each in present[title].body()["metadata"].get("ownerReferences", ())
+            ]
+
+        deleted = [each for each in m.script[: w.done] if each.verb == "delete"]  # a namesake may exist again
+        living = {title for title, each in present.items() if not any(one.targets(each.key) for one in deleted)} - extra
+        while more := {each for each in (extra & {*present}) - living if living.intersection(origins(each))}:
+            living |= more
+        return (extra & living) | {each for each in extra - by_the_operator if each.startswith(CLAIM)}
+
+
+def _siblings(difference: Difference) -> tuple[str, ...]:
+    """The path that an entry shares with the others in its dict, or an object with the others of its kind."""
+    return difference.path[:-1] or (difference.path[0].partition("/")[0],)

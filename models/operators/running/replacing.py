@@ -1,0 +1,194 @@
+"""Reads the argument `outside`, and puts its stand-ins in the places that they name."""
+
+from __future__ import annotations
+
+import importlib.util
+import inspect
+import pkgutil
+import re
+import sys
+import tempfile
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial, wraps
+from types import ModuleType
+from typing import Any
+
+from attrs import field
+
+from clusterproof.data_classes import define
+from clusterproof.errors import SpecError
+from clusterproof.models.operators.api_server import Response
+from clusterproof.models.operators.running.loading import FILE_PREFIX, Program, is_installed
+from clusterproof.models.operators.running.outside import Service, StandIn
+from clusterproof.models.operators.running.programs import PROGRAM
+from clusterproof.models.operators.running.sandbox import entered_sandbox, is_called_by_the_operator
+from clusterproof.models.operators.world import ServiceCall
+
+Function = Callable[..., object]
+
+
+def services_in(outside: Mapping[str, Function]) -> tuple[Service, ...]:
+    """The entries of `outside` whose calls are steps: classes, and everything behind a URL. Raises SpecError."""
+    for name, value in outside.items():
+        if not callable(value):
+            raise SpecError(f"outside: {name} is {value!r}.\n  write a class, or a function")
+    return tuple(
+        Service(name, value)
+        if _makes_a_service(value)
+        else Service(name, type("Function", (), {"handle": staticmethod(value)}), has_state=False)
+        for name, value in outside.items()
+        if "://" in name or _makes_a_service(value)
+    )
+
+
+def _makes_a_service(value: Function) -> bool:
+    """Whether a value is a class, or a function without parameters that returns an instance."""
+    if isinstance(value, type):
+        return True
+    parameters = inspect.signature(value).parameters.values()
+    return all(each.default is not each.empty for each in parameters) and hasattr(value(), "__dict__")
+
+
+@define(eq=False)
+class Replacer:
+    """The stand-ins for the variables, functions and programs of an operator."""
+
+    program: Program
+    stand_ins: dict[str, Function] = field(factory=dict)
+    programs: dict[str, Function] = field(factory=dict)
+    _used: set[str] = field(factory=set)
+
+    def read(
+        self, outside: Mapping[str, Function], services: Sequence[Service], send: Callable[[ServiceCall], Response]
+    ) -> None:
+        """Make the stand-ins."""
+        for name, value in outside.items():
+            service = next((each for each in services if each.name == name), None)
+            if name.startswith(PROGRAM):
+                stand_in = _program_service(service, send) if service else partial(_with_known_arguments, name, value)
+                self.programs[name.removeprefix(PROGRAM)] = stand_in
+            elif "://" not in name:
+                self.stand_ins[name] = StandIn(service, send) if service else partial(_checked_call, name, value)
+
+    def replace_in_libraries(self) -> None:
+        """Replace the functions of libraries before the import, which may call them. Only the operator gets these."""
+        for name, stand_in in self.stand_ins.items():
+            package = name.partition(".")[0]
+            try:
+                found = importlib.util.find_spec(package) if "." in name and package != self.program.package else None
+                is_library = found is not None and (not found.has_location or is_installed(found.origin or ""))
+                real = pkgutil.resolve_name(name) if is_library else None
+            except (ImportError, AttributeError, ValueError):
+                continue
+            if inspect.isroutine(real):
+                modules = [
+                    vars(each) for key, each in [*sys.modules.items()] if key.partition(".")[0] == package and each
+                ]
+                owner = pkgutil.resolve_name(name.rpartition(".")[0])
+                self._replace(name, owner, modules, _only_for_the_operator(real, _like(real, stand_in), owner))
+
+    def replace_in_operator(self, modules: Sequence[dict[str, object]], parameters: Sequence[str]) -> None:
+        """Replace the operator's own functions and variables. Raises SpecError for a name that it does not have."""
+        for name, stand_in in self.stand_ins.items():
+            first, *inside = name.split(".")
+            if name in parameters or name in self._used:
+                continue
+            for owner, real in _own_attributes(name, modules):
+                if isinstance(owner, type) or (isinstance(owner, ModuleType) and self.program.is_own(owner.__name__)):
+                    replacement = _like(real, stand_in)
+                    self._replace(
+                        name, owner, modules, staticmethod(replacement) if isinstance(owner, type) else replacement
+                    )
+            for variables in [each for each in modules if first in each and name not in self._used]:
+                self.program.replacements.append(
+                    (variables, first, _with_attribute(variables[first], inside, stand_in))
+                )
+            if name not in self._used and not any(first in each for each in modules):
+                message = f"outside: the operator has no global variable or parameter {name}.\n"
+                raise SpecError(f'{message}  write MODULE.FUNCTION, "{PROGRAM}{name}", or the URL of a service')
+
+    def _replace(self, name: str, owner: object, modules: Sequence[dict[str, object]], value: object) -> None:
+        """Replace an attribute and, if it is a function, every other name that some modules have for it."""
+        attribute = name.rpartition(".")[2]
+        real = getattr(owner, attribute)
+        self._used.add(name)
+        if isinstance(owner, type):
+            self.program.replacements.append((next(c for c in owner.__mro__ if attribute in vars(c)), attribute, value))
+            return
+        self.program.replacements.append((vars(owner), attribute, value))
+        for variables in (*modules, *map(vars, self.program.modules())) if callable(real) else ():
+            self.program.replacements += [(variables, key, value) for key, each in variables.items() if each is real]
+
+
+def _own_attributes(name: str, modules: Sequence[dict[str, object]]) -> Iterator[tuple[object, object]]:
+    """What a dotted name means in the operator's modules, each with its owner. It may begin with a module's name."""
+    for variables in modules:
+        module = str(variables["__name__"])
+        parts = module.removeprefix(FILE_PREFIX).split(".")
+        prefixes = [".".join([*parts[at:], ""]) for at in range(len(parts))]
+        for path in [name.removeprefix(each) for each in prefixes if name.startswith(each)] + [name] * ("." in name):
+            owner, value = None, sys.modules.get(module)
+            for attribute in path.split("."):
+                owner, value = value, getattr(value, attribute, _own_attributes)
+            if value is not _own_attributes:
+                yield owner, value
+
+
+def _like(real: object, stand_in: Function) -> Function:
+    """A stand-in that can be awaited if the real function can."""
+
+    async def awaited(*arguments: object, **named: object) -> object:
+        result = stand_in(*arguments, **named)
+        return await result if inspect.iscoroutine(result) else result
+
+    return awaited if inspect.iscoroutinefunction(real) else stand_in
+
+
+def _only_for_the_operator(real: Any, stand_in: Function, owner: object) -> Function:
+    is_method = isinstance(owner, type) and inspect.isfunction(inspect.getattr_static(owner, real.__name__, None))
+
+    @wraps(real)
+    def either(*arguments: object, **named: object) -> object:
+        return stand_in(*arguments[is_method:], **named) if is_called_by_the_operator(1) else real(*arguments, **named)
+
+    return either if is_method or not isinstance(owner, type) else staticmethod(either)
+
+
+def _with_attribute(owner: object, path: Sequence[str], value: Function) -> object:
+    """A proxy for `owner` in which one attribute path is replaced, such as `client` of `boto3`."""
+    if not path:
+        return _like(owner, value)
+    proxy = ModuleType("stand-in")
+    vars(proxy).update({path[0]: _with_attribute(getattr(owner, path[0], None), path[1:], value)})
+    vars(proxy)["__getattr__"] = partial(getattr, owner)
+    return proxy
+
+
+def _checked_call(name: str, function: Function, /, *arguments: object, **named: object) -> object:
+    try:
+        inspect.signature(function).bind(*arguments, **named)
+    except TypeError as error:
+        entered_sandbox().refuse(f"calls {name} with arguments that its stand-in does not take ({error})")
+    return function(*arguments, **named)
+
+
+def _with_known_arguments(name: str, function: Function, /, **offered: object) -> object:
+    wanted = inspect.signature(function).parameters
+    return _checked_call(name, function, **{key: each for key, each in offered.items() if key in wanted})
+
+
+def _program_service(service: Service, send: Callable[[ServiceCall], Response]) -> Function:
+    method = getattr(service.make(), "run", None)
+    if method is None:
+        raise SpecError(f"outside: the class for {service.name} has no method run.\n  write def run(self, args)")
+    wanted, call = inspect.signature(method).parameters, StandIn(service, send).run
+    temporary = re.compile(re.escape(tempfile.gettempdir()) + r"/\S+")  # such a name differs in each replay
+
+    def run(args: list[str], input: str) -> object:  # noqa: A002
+        offered = {"args": [temporary.sub("<temporary file>", each) for each in args], "input": input}
+        try:
+            return call(**{name: each for name, each in offered.items() if name in wanted})  # type: ignore[operator]
+        except TimeoutError as error:
+            return 1, "", str(error)
+
+    return run

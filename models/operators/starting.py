@@ -1,0 +1,213 @@
+"""Imports an operator and runs its start-up, with the stand-ins of the scenario."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Generator, Mapping, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+from traceback import walk_tb
+from typing import Any
+
+from attrs import field
+
+from clusterproof.data_classes import define
+from clusterproof.errors import SpecError, UserCodeError
+from clusterproof.models.operators.api_server import Kind, Request, Response
+from clusterproof.models.operators.building import Setup, kind_named
+from clusterproof.models.operators.running.kopf_versions import kopf_version
+from clusterproof.models.operators.running.loading import Program
+from clusterproof.models.operators.running.memory import Memory
+from clusterproof.models.operators.running.operator import error_text, place_of_error
+from clusterproof.models.operators.running.plain_api import Api
+from clusterproof.models.operators.running.reconcile_function import ReconcileFunction
+from clusterproof.models.operators.running.replacing import Replacer
+from clusterproof.models.operators.running.rerun import Runner
+from clusterproof.models.operators.running.sandbox import Sandbox, Unwind, entered_sandbox
+from clusterproof.models.operators.transports import NetworkError, intercepted
+from clusterproof.models.operators.world import BEGINNING, ServiceCall
+
+_MAX_SLEEPS = 20
+_STARTUP = "a startup handler"
+
+
+@define(eq=False)
+class Loader:
+    """Loads one operator."""
+
+    setup: Setup
+    here: Path
+    outside: Mapping[str, Callable[..., object]]
+    without: Sequence[str]
+    program: Program = field(factory=Program)
+    runner: Runner = field(init=False)
+    registry: Any = None
+    """The registry of kopf handlers; None if the operator has none."""
+    random_variables: list[str] = field(factory=list)
+    """The global variables that got random values during the import."""
+    logged: list[str] = field(factory=list)
+    """The exceptions that the operator has caught and logged."""
+    left_out: list[str] = field(factory=list)
+    """The threads of libraries, which are not run."""
+    _tasks: dict[str, Callable[[], object]] = field(factory=dict)
+    _replacer: Replacer = field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self._replacer = Replacer(self.program)
+        self.runner = Runner(self.setup.server, self.program, Memory(self.program.is_own))
+        self.runner.answer_at_import, self.runner.programs = self._answer, self._replacer.programs
+        self._replacer.read(self.outside, self.setup.services, self.runner.send)
+
+    def load(self, source: object) -> None:
+        """Import the code. Raises SpecError or UserCodeError."""
+        is_new = isinstance(source, str | Path) and source not in sys.modules
+        with self._starting(str(source)) as sandbox, _own_kopf_registry(is_new) as registry:
+            sandbox.on_draw = lambda: self.random_variables.extend(filter(None, [self.program.variable_being_drawn()]))
+            self._replacer.replace_in_libraries()
+            self.program.load(source, self.here)
+            self.registry = None if self.program.function else registry()
+        if self.registry is None and self.program.function is None:
+            self.program.function = getattr(self.program.main, "reconcile", None)
+            if self.program.function is None:
+                message = f"{source} has no kopf handlers and no function reconcile.\n"
+                raise SpecError(message + '  name the function that reconciles one object: "FILE.py:FUNCTION"')
+
+    def use_function(self, kind: Kind, owned: Sequence[str], watched: Sequence[str]) -> None:
+        """Use the reconcile function as the operator."""
+        function, server = self.program.function, self.setup.server
+        assert function is not None
+
+        def offered(namespace: str) -> Mapping[str, object]:
+            return {"api": Api(server, self.runner.send, namespace or "default"), **self._replacer.stand_ins}
+
+        kinds = (tuple(kind_named(server, each) for each in names) for names in (owned, watched))
+        operator = self.runner.operator = ReconcileFunction(
+            self.program, function, kind, next(kinds), next(kinds), offered
+        )
+        self._track_variables([function], operator.parameters)
+        for name in self._wanted_tasks():
+            raise SpecError(f'the thread {name} is modelled only beside kopf handlers.\n  write without=["{name}"]')
+
+    def use_kopf(self) -> Any:
+        """Use the kopf handlers as the operator, and return it."""
+        kopf_version()
+        from clusterproof.models.operators.running import kopf_handlers  # noqa: PLC0415  (kopf is optional)
+
+        setup, memory = self.setup, self.runner.memory
+        registry = kopf_handlers.leave_out(self.registry, self.without)
+        operator = self.runner.operator = kopf_handlers.KopfHandlers(self.runner, registry)
+        self._track_variables(operator.roots, ())
+        objects, before = setup.objects, len(setup.requests)
+        with self.program.importable(), self._starting(_STARTUP, lambda: operator.startup_error) as sandbox:
+            operator.start_up(operator.settings)
+            operator.reruns_startup = len(setup.requests) > before or sandbox.used_random
+            operator.tasks = self._wanted_tasks()
+            if operator.reruns_startup:
+                self._refuse_shared_arguments(operator.tasks)
+                setup.objects = objects
+                del setup.requests[before:]
+                memory.reset()
+            memory.adopt_changes()
+            memory.track(operator.tasks.values())
+        known = [*kopf_handlers.handler_names(self.registry), *self._tasks]
+        for name in (each for each in self.without if each not in known):
+            raise SpecError(f"without: there is no handler {name}.\n  write some of {', '.join(dict.fromkeys(known))}")
+        operator.find_resources()
+        return operator
+
+    def _track_variables(self, roots: Sequence[object], parameters: Sequence[str]) -> None:
+        """Put the stand-ins into the operator's modules, and track its variables."""
+        program, finder = self.program, Memory(self.program.is_own)
+        finder.track([*roots, *program.modules()])
+        for variables in finder.modules():
+            program.prepare(variables, self.runner.caches.stand_in)
+        with program.importable():
+            self._replacer.replace_in_operator(finder.modules(), parameters)
+        with program.importable():
+            self.runner.memory.track([*roots, *program.modules()])
+
+    # ---------------------------------------------------------------- background tasks
+    def _note_task(self, work: Any) -> None:
+        function = work.func
+        name, module = getattr(function, "__name__", "thread"), getattr(function, "__module__", None) or ""
+        if not self.program.is_own(module):
+            self.left_out.append(f"{module}.{name}")
+            return
+        number = sum(each.partition("#")[0] == name for each in self._tasks)
+        self._tasks[f"{name}#{number + 1}" if number else name] = work
+
+    def _wanted_tasks(self) -> dict[str, Callable[[], object]]:
+        return {name: work for name, work in self._tasks.items() if name not in self.without}
+
+    def _refuse_shared_arguments(self, tasks: Mapping[str, Any]) -> None:
+        """A task keeps the arguments of the first start, while each later start puts new objects into the variables."""
+        for name, work in tasks.items():
+            arguments = (getattr(work.func, "__self__", None), *work.args, *work.keywords.values())
+            if any(map(self.runner.memory.holds_new, arguments)):
+                message = (
+                    f"the task {name} shares an object from the start-up with the handlers, which is not modelled."
+                )
+                raise SpecError(f'{message}\n  write without=["{name}"]')
+
+    # ---------------------------------------------------------------- the sandbox
+    def _answer(self, request: Request | ServiceCall) -> Response:
+        try:
+            return self.setup.send(request) if isinstance(request, Request) else self.setup.ask(request)
+        except Exception as error:  # noqa: BLE001  (the operator must not get it)
+            what, _, advice = str(error).partition("\n  write ")
+            entered_sandbox().refuse(f"makes a call that the model cannot answer ({what.rstrip('.')})", advice)
+
+    @contextmanager
+    def _starting(self, who: str, retried: Callable[[], BaseException | None] = lambda: None) -> Generator[Sandbox]:
+        """A sandbox whose refusals and exceptions become errors. retried: an exception that the code retries after."""
+        sandbox, refusals = self.runner.sandbox(0, BEGINNING), list[Exception]()
+
+        def stop_polling(_seconds: float) -> None:
+            if sandbox.sleeps > _MAX_SLEEPS:
+                refusals.extend(self._raised(who, each) for each in [retried()] if each is not None)
+                sandbox.refuse("waits in vain", "what it waits for into crds= or existing=")
+
+        def refused(advice: str) -> None:
+            what = f"{sandbox.refused} at the operator's start, which is not modelled"
+            refusals.append(SpecError(self.runner.explain(what, advice)))
+
+        sandbox.on_sleep, sandbox.on_refusal, sandbox.on_background = stop_polling, refused, self._note_task
+        try:
+            with intercepted(self._answer, self._answer, self.runner.explain), sandbox.entered():
+                yield sandbox
+        except (Unwind, NetworkError, SpecError) as error:
+            refusals.append(error if isinstance(error, SpecError) else SpecError(str(error)))
+        except (Exception, SystemExit) as error:  # noqa: BLE001
+            refusals.append(self._raised(who, retried() or error))
+        if refusals:  # also if the code has caught the exception
+            raise refusals[0] from None
+        self.logged += self.runner.logged(sandbox)
+
+    def _raised(self, who: str, error: BaseException) -> Exception:
+        modules = [frame.f_globals.get("__name__", "") for frame, _ in walk_tb(error.__traceback__)]
+        if "kopf" in modules:  # it may be too old to be imported
+            kopf_version()
+        is_variable = isinstance(error, KeyError) and modules[-1:] == ["os"]
+        advice = f'\n  write os.environ["{error.args[0]}"] = "..." before operator_system' if is_variable else ""
+        if who == _STARTUP:
+            return SpecError(f"{who} raises {error_text(error, self.program)}{advice}")
+        return UserCodeError(place_of_error(error, self.program) or who, error, advice)
+
+
+@contextmanager
+def _own_kopf_registry(is_private: bool) -> Generator[Callable[[], Any]]:
+    """Collect the handlers that are registered inside the block, even if the block is the first to import kopf."""
+    outer = sys.modules["kopf"].get_default_registry() if is_private and "kopf" in sys.modules else None
+    if outer is not None:
+        sys.modules["kopf"].set_default_registry(sys.modules["kopf"].OperatorRegistry())
+
+    def registry() -> Any:
+        found = sys.modules["kopf"].get_default_registry() if "kopf" in sys.modules else None
+        parts = [getattr(found, name, None) for name in ("_changing", "_watching", "_spawning")]
+        return found if any(each and each.get_all_handlers() for each in parts) else None
+
+    try:
+        yield registry
+    finally:
+        if is_private and "kopf" in sys.modules:
+            sys.modules["kopf"].set_default_registry(outer or sys.modules["kopf"].OperatorRegistry())

@@ -1,0 +1,121 @@
+"""Programs and functions that `outside` replaces, and the lines that the checker prints for them."""
+
+import re
+import textwrap
+
+import pytest
+from support.operators.checking import answers, happened, new, system_of
+
+from clusterproof import SpecError
+
+
+@pytest.fixture
+def system(tmp_path):
+    def made(source, **arguments):
+        (tmp_path / "tool.py").write_text("import asyncio, os, socket, subprocess\n" + textwrap.dedent(source))
+        return system_of(tmp_path / "tool.py", [new()], **{"faults": {}, **arguments})
+
+    return made
+
+
+def pasted(message):
+    """The arguments that a message tells the user to write."""
+    return eval(f"dict({re.search(r'write (outside=.*})', message)[1]})")
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        "assert subprocess.check_output(['/bin/helm', 'list'], text=True) == ''",
+        "subprocess.run('helm install -f -', shell=True, input=b'a: 1', capture_output=True, check=True)",
+        "assert os.system('helm list') == 0",
+        "await (await asyncio.create_subprocess_exec('helm', stdout=subprocess.PIPE)).communicate()",
+        "connect()",
+        "await serve()",
+    ],
+)
+def test_printed_line_gives_a_verdict(system, statement):
+    """No `except` hides what the model lacks, and the line in the message replaces it."""
+    source = f"""
+        def connect():
+            socket.create_connection(("127.0.0.1", 1))
+
+        async def serve():
+            asyncio.get_running_loop().add_reader(0, print)
+
+        async def reconcile(api, name):
+            try:
+                {statement}
+            except Exception:
+                return
+            api.apply({{"kind": "ConfigMap", "metadata": {{"name": name}}}})
+    """
+    reason = answers(system(source))["same-end"].reason
+    replaced = system(source, **pasted(reason))
+
+    assert re.match(r"tool.py:\d+ ", reason)
+    assert answers(replaced) == {}
+    assert any("makes ConfigMap/x" in each for each in replaced.assumptions)
+
+
+def test_library_function_is_replaced_during_the_import(system):
+    """A server that the module starts does not keep it from being checked."""
+    source = """
+        from socket import create_server
+        create_server(("127.0.0.1", 0))
+
+        def reconcile(api, name):
+            api.find("Thing", name)
+    """
+    with pytest.raises(SpecError, match=r"tool.py:4 listens on a port") as refusal:
+        system(source)
+
+    assert answers(system(source, **pasted(str(refusal.value)))) == {}
+
+
+class Helm:
+    """Refuses to install a release twice."""
+
+    def __init__(self):
+        self.releases = set()
+
+    def run(self, args):
+        if args[1] == "install" and args[2] in self.releases:
+            return 1, "", "cannot re-use a name"
+        self.releases.add(args[2])
+        return 0, ""
+
+
+def test_program_with_a_state_can_fail(system):
+    """Each run of a class for a program is a step, whose reply may be lost."""
+    source = """
+        def reconcile(api, name):
+            if "status" not in api.get("Thing", name):
+                subprocess.run(["helm", "{}", name], check=True)
+                api.patch_status("Thing", name, dict(installed=True))
+    """
+    arguments = {"outside": {"program:helm": Helm}, "faults": {"lose-reply": 1}}
+
+    assert "CalledProcessError" in happened(system(source.format("install"), **arguments), "comes-to-rest")
+    assert answers(system(source.format("apply"), **arguments)) == {}
+
+
+@pytest.mark.parametrize(
+    ("call", "says"),
+    [("Db().connect(1)", "its stand-in does not take"), ("api.get('Thng', name)", "unknown kind Thng")],
+)
+def test_mistake_in_a_stand_in_cannot_be_caught(system, call, says):
+    """An exception that the real function would not raise never reaches the operator."""
+    source = f"""
+        class Db:
+            def connect(self, port):
+                return port
+
+        def reconcile(api, name):
+            try:
+                {call}
+            except Exception:
+                api.find("Thing", name)
+    """
+
+    assert says in answers(system(source, outside={"tool.Db.connect": lambda: None}))["same-end"].reason
