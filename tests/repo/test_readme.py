@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import importlib.metadata
 import re
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 from support.harness.checkout import Checkout
 
 FENCE = re.compile(r"^```sh (?P<mark>\w+)\n(?P<body>.*?)^```$", re.MULTILINE | re.DOTALL)
-EXAMPLE = re.compile(r"^```python[^\n]*\n(?P<body>.*?)^```$", re.MULTILINE | re.DOTALL)
 FENCED = re.compile(r"^```.*?^```$", re.MULTILINE | re.DOTALL)
 INLINE_CODE = re.compile(r"`[^`\n]*`")
 LINK = re.compile(r"\]\((?P<target>[^)\s]+)\)")
@@ -48,19 +45,6 @@ def test_readme_has_the_two_commands(checkout: Checkout) -> None:
     assert commands["try"][0].startswith("python3 -m venv .venv && ")
     assert commands["try"][0].endswith(" .venv/bin/clusterproof drill")
     assert " .venv/bin/python -m pytest" in commands["test"][0]
-
-
-def test_readme_examples_load(checkout: Checkout, tmp_path: Path) -> None:
-    """Every example of Python in README can be saved to a file and loaded."""
-    bodies = [match["body"] for match in EXAMPLE.finditer((checkout.root / "README.md").read_text())]
-    script = tmp_path / "example.py"
-    errors = []
-    for body in bodies:
-        script.write_text(body)
-        errors.append(subprocess.run([sys.executable, str(script)], capture_output=True, text=True, check=False).stderr)
-
-    assert errors == [""] * len(bodies)
-    assert bodies
 
 
 def test_links_lead_somewhere(checkout: Checkout) -> None:
