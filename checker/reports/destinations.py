@@ -40,6 +40,9 @@ def check_destinations(options: argparse.Namespace, request: Request) -> None:
     for name, path in folders.items():
         if path == STANDARD_OUTPUT:
             raise UsageError(f"{_option(name)} -: these are several files, so write the name of a folder")
+    inside = (each for path in folders.values() for each in Path(path).glob("*"))
+    for each in (*map(Path, (*folders.values(), *destinations_of(options).values())), *inside):
+        _refuse_link(each)
     taken = {os.path.realpath(path): name for name, path in folders.items()}
     for name, path in destinations_of(options).items():
         place = path if path == STANDARD_OUTPUT else os.path.realpath(path)
@@ -50,6 +53,14 @@ def check_destinations(options: argparse.Namespace, request: Request) -> None:
         problem = "" if path == STANDARD_OUTPUT else next(_problems(path, inputs, folders.get("write_fixes")), "")
         if problem:
             raise UsageError(f"--{name} {path}: {problem}; write the name of another file")
+
+
+def _refuse_link(path: Path) -> None:
+    """Raise ManifestError if a repository has a link there, through which a result would replace another file."""
+    if Path(os.path.realpath(path)) != path.absolute():
+        from clusterproof.checker.inputs.repository.isolation.border import refuse_links_out
+
+        refuse_links_out(path)
 
 
 def _option(name: str) -> str:

@@ -23,9 +23,9 @@ def with_origin(result: CheckResult, request: Request, subject: Subject) -> Chec
 
     Traces that have a request keep it.
     """
-    fields: dict[str, Any] = (
-        {"manifests": recorded_fields(subject.applied)} if result.traces and subject.applied else {}
-    )
+    fields: dict[str, Any] = {}
+    if result.traces and subject.applied:
+        fields["manifests"] = recorded_fields(subject.applied, request.rendered.values())
 
     def with_requests(one: PropertyResult) -> PropertyResult:
         traces = (each if "request" in each.run else trace_with_request(each, request, fields) for each in one.traces)

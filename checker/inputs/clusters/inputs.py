@@ -184,6 +184,13 @@ def read_topology(request: Request, nodes: Sequence[Resource] = ()) -> Topology:
     return attrs.evolve(topology, kubernetes_version=version or topology.kubernetes_version)
 
 
+def given_version(request: Request) -> str:
+    """The version of Kubernetes according to the settings or the nodes; empty if the user gives neither."""
+    name = request.nodes or request.cluster
+    is_given = name in request.texts or name == STANDARD_INPUT or Path(name).is_file()  # a pipe can be read only once
+    return read_topology(request).kubernetes_version if is_given else _version(request)
+
+
 def _version(request: Request) -> str:
     """The requested version of Kubernetes; empty if there is none."""
     text = request.settings.get("kubernetes_version")

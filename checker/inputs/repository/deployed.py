@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.manifests.contents import Contents
 from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 
 
 @frozen(kw_only=True, eq=False)
@@ -41,6 +42,8 @@ class Deployed:
     """The units whose omissions make the run fail: declared sources, or the main part of a folder."""
     doubtful: Collection[Rendered] = ()
     """The units that may not be deployed at all."""
+    secrets: SecretValues = Factory(SecretValues)
+    """The values that no output may show."""
     is_repository: bool = True
     """False for a subfolder: the user has named it, so a mistake in a doubtful unit must not pass."""
 
@@ -64,6 +67,7 @@ class Deployed:
             omitted=[each for unit in self.units for each in unit.omitted],
             errors=[each for unit in self.units for each in unit.errors],
             warnings=self.warnings,
+            secrets=self.secrets,
             doubtful=_files(self.doubtful) - _files(each for each in self.units if each not in self.doubtful),
         )
 
@@ -71,6 +75,11 @@ class Deployed:
 def deployed_of(tree: UnitTree, warnings: Iterable[str] = (), **fields: Any) -> Deployed:
     """The units of a tree that is complete. fields: those of `Deployed` that the tree does not know."""
     units = [each for each in tree.parents if each.resources or each.omitted or each.errors]
+    workspace = tree.kustomizations.workspace
+    workspace.secrets.learn(each for unit in units for each in unit.resources)
+    for unit in units:
+        _mask(unit, workspace.secrets)
+    warnings = (*warnings, *workspace.renderers.warnings())
     reached = {path for each in units for path in each.folders}
     skipped = {
         unit: why
@@ -81,9 +90,17 @@ def deployed_of(tree: UnitTree, warnings: Iterable[str] = (), **fields: Any) -> 
         units=units,
         skipped=skipped,
         warnings=[*map(one_line, (*(line for each in units for line in each.warnings), *warnings))],
-        ran_programs=tree.kustomizations.workspace.ran_programs,
+        ran_programs=workspace.ran_programs,
+        secrets=workspace.secrets,
         **fields,
     )
+
+
+def _mask(unit: Rendered, secrets: SecretValues) -> None:
+    """Remove the values of Secrets from what went wrong with a unit, and from the host names that Flux filled in."""
+    unit.errors = [*map(secrets.masked_error, unit.errors)]
+    unit.omitted = [*map(secrets.masked_omission, unit.omitted)]
+    unit.resources = [*map(secrets.with_masked_hosts, unit.resources)]
 
 
 def _files(units: Iterable[Rendered]) -> set[str]:

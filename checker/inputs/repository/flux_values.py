@@ -40,7 +40,7 @@ def layers_of(inline: Resource, referred: Iterable[tuple[Resource, Resource]], s
             result = reduce(merged_values, (each.value() for each in parts), result)
             layers += parts
         for each in parts if reference.kind == "Secret" else ():
-            secrets.add_all(each)
+            secrets.inject(each)
     layers.append(inline)
     return [*layers, *_differences(merged_values(result, own), layers, targets)]
 

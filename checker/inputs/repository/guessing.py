@@ -19,6 +19,7 @@ from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.deployed import Deployed, deployed_of
 from clusterproof.checker.inputs.repository.environments import Environments, rank
 from clusterproof.checker.inputs.repository.gitops import UnitTree, rendered
+from clusterproof.checker.inputs.repository.isolation.border import repository_of
 from clusterproof.checker.inputs.repository.kustomizations import NAMES, Kustomizations, kustomization_in
 from clusterproof.checker.inputs.repository.kustomize import render_kustomization
 from clusterproof.checker.inputs.repository.other_tools import Tool, tool_of, unit_of
@@ -71,6 +72,7 @@ def read_kustomization(folder: Path, settings: Settings) -> Deployed:
         tree, file = _tree_of(workspace), kustomization_in(workspace.folder)
         if file is None:
             raise ManifestError(str(folder), 1, "file", f"has no kustomization.yaml; write -f {folder}")
+        workspace.admits_bases = repository_of(workspace.folder) is None
         built = Rendered(Unit(KUSTOMIZATION, str(folder), workspace.folder))
         render_kustomization(workspace, tree.kustomizations.of(file), built, always=True)
         return _alone(tree, built)
@@ -120,17 +122,29 @@ class Search:
 
     def guess(self) -> Deployed:
         """Search and render. Raises ManifestError if the folder cannot be searched."""
-        found = files_in(self.workspace.given_path, also=partial(tool_of, self.workspace))
+        found = files_in(self.workspace.given_path, partial(tool_of, self.workspace), self.workspace.border.holds)
         files = [each.parent.resolve() / each.name for each in found.files]
         tools = {each: tool for each in files if (tool := tool_of(self.workspace, each))}
         self.values.files = [each for each in files if each not in tools]
         self.candidates.search(self.values.files)
         self._read_all()
         self._name_tools(tools)
+        self._name_links(found.links)
         self.warnings += [f"{each.file}: not searched, because it cannot be read." for each in found.unreadable]
         if found.installed and not any(each.resources for each in self.tree.parents):
             self.warnings.append(f"{', '.join(map(str, found.installed))}: not searched.")
         return self._result()
+
+    def _name_links(self, links: Iterable[Path]) -> None:
+        """Add an omission for each link that leads out of the repository, unless it cannot be deployed."""
+        for link in (each.parent.resolve() / each.name for each in links):
+            is_read = any(each.unit.kind != FILES and each.unit.path in link.parents for each in self.read)
+            if not (is_read or self.candidates.is_fixture(link) or self.tree.environments.excludes(link)):
+                unit = Unit("link", self.workspace.shown(link))
+                self.tree.add(rendered(unit, Source(unit.name, 1), partial(self._follow, link)))
+
+    def _follow(self, link: Path, _: Rendered) -> None:
+        self.workspace.inside(link)
 
     def _read_all(self) -> None:
         """Read the units that deploy others first, because the rest may be their parts.

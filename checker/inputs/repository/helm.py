@@ -52,8 +52,6 @@ class Release:
     namespace: str = ""
     values: Sequence[Resource] = ()
     """The values, in rising precedence."""
-    examples: Sequence[Resource] = ()
-    """Example values from the chart itself, with a lower precedence than `values`."""
     defaults: Sequence[Resource] | None = None
     """The values that replace the chart's values.yaml."""
     options: Sequence[str] = ()
@@ -90,9 +88,7 @@ def render_release(workspace: Workspace, release: Release, into: Rendered) -> No
         raise NotRenderedError(Reason.FAILED, f"there is no {CHART_FILE} in {workspace.shown(folder)}")
     assembly = assembled(workspace, folder)
     values = (*(release.defaults or ()), *release.values)
-    templates = Templates(
-        workspace, assembly.folders, values, release.examples, release.declared, has_defaults=release.defaults is None
-    )
+    templates = Templates(workspace, assembly.folders, values, release.declared, has_defaults=release.defaults is None)
     missing = [each for each in assembly.missing if _is_enabled(each, templates)]
     try:
         text = workspace.run([*command, *_arguments(workspace, release, assembly)], assembly.copy.parent)
@@ -127,7 +123,7 @@ def _arguments(workspace: Workspace, release: Release, assembly: Assembly) -> It
     folder = assembly.copy.parent
     yield from ("--skip-tests", f"--namespace={release.namespace or 'default'}")
     yield f"--api-versions={','.join((*API_VERSIONS, *release.api_versions))}"
-    if version := release.kube_version or workspace.settings.kube_version:
+    if version := release.kube_version or workspace.settings.kube_version():
         yield f"--kube-version={version}"
     if may_load_more(assembly.copy):
         yield "--skip-schema-validation"
@@ -135,7 +131,7 @@ def _arguments(workspace: Workspace, release: Release, assembly: Assembly) -> It
         _write(
             reduce(merged_values, (each.value() or {} for each in release.defaults), {}), assembly.copy / "values.yaml"
         )
-    for number, values in enumerate(each for each in (*release.examples, *release.values) if each.keys()):
+    for number, values in enumerate(each for each in release.values if each.keys()):
         _write(values.value(), folder / f"values-{number}.yaml")
         yield f"--values=values-{number}.yaml"
     for number, (key, file) in enumerate(release.files.items()):

@@ -48,7 +48,6 @@ class Templates:
     workspace: Workspace
     folders: Mapping[Aliases, Path]
     values: Sequence[Resource]
-    examples: Sequence[Resource]
     declared: Source
     has_defaults: bool = True
     """Whether the top chart's values.yaml counts."""
@@ -94,7 +93,7 @@ class Templates:
     def _layers(self, aliases: Aliases, key: FieldPath) -> Iterator[tuple[Resource, FieldPath]]:
         """All values in falling precedence, each with the path that a chart's key has there."""
         inside = () if key[0] == "global" else aliases
-        yield from ((each, (*inside, *key)) for each in reversed((*self.examples, *self.values)) if each.keys())
+        yield from ((each, (*inside, *key)) for each in reversed(self.values) if each.keys())
         for depth in range(len(aliases) + 1):
             chart = aliases[:depth]
             if chart not in self._defaults and chart in self.folders:
@@ -106,7 +105,7 @@ class Templates:
 
     def _place(self, aliases: Aliases, key: FieldPath) -> Source:
         """The line at which to change a key. The user's values are preferred, because others may share the chart."""
-        layers = [each for each in self._layers(aliases, key) if each[0] not in self.examples]
+        layers = [*self._layers(aliases, key)]
         own = [each for each in layers if each[0] in self.values]
         if not own and (self.workspace.is_downloaded(self.folders[()]) or not self.declared.file.endswith(CHART_FILE)):
             return evolve(self.declared, key=".".join(layers[0][1]))

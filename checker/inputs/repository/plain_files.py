@@ -63,6 +63,7 @@ class PlainFiles:
 
     def _objects(self, file: Path, into: Rendered) -> list[Resource]:
         name = self.workspace.shown(file)
+        self.workspace.inside(file)
         text = _text_with_kind(Path(name))
         if text is None:
             self._skipped.append(name)

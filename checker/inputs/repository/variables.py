@@ -57,7 +57,7 @@ class Variables:
             with suppress(ManifestError):
                 found = with_lines_of(next(iter(parse_documents(text, "")), ScalarNode(None, "", 0)), None, node.line)
             if text in self.secrets.values:
-                self.secrets.add_all(Resource(found, ""))
+                self.secrets.inject(Resource(found, ""))
         return found
 
     def _expanded(self, text: str, position: int, special: re.Pattern[str]) -> tuple[str, int | None]:
@@ -87,7 +87,7 @@ class Variables:
         value = self.values.get(name, "")
         value = str(len(value.encode(errors="replace"))) if length else _applied(operator, value, argument)
         if name in self.confidential:
-            self.secrets.add(value)
+            self.secrets.inject(Resource(ScalarNode(value, value, 1), ""))
         return value, end
 
 

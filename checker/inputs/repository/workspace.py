@@ -55,8 +55,8 @@ class Settings:
     """The values files for charts."""
     namespace: str = ""
     """The namespace for charts."""
-    kube_version: str = ""
-    """The version of the cluster, for charts; empty if it is unknown."""
+    kube_version: Callable[[], str] = str
+    """Gives the version of the cluster, or nothing. Only charts need it, and the file of the nodes may be large."""
     components: Mapping[Path, Path] = Factory(dict)
     """The components to add to kustomizations, by the folder of the kustomization."""
     progress: Callable[[str], None] = lambda _: None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 MAX_LISTED = 4
@@ -16,17 +16,26 @@ Recorded = Mapping[str, Mapping[str, object]]
 """By object, the values of its fields; for text that may be secret, its hash."""
 
 
-def recorded_fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
-    """The fields of the objects in the manifests, for a later comparison. applied: as in `Subject`."""
+def recorded_fields(applied: Sequence[Any], folders: Iterable[Any] = ()) -> dict[str, dict[str, object]]:
+    """The fields of the objects in the manifests, for a later comparison, without the values of Secrets.
+
+    applied: as in `Subject`.
+    folders: those in `Request.rendered`.
+    """
+    from clusterproof.models.kubernetes.manifests.resources import Resource
+    from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
     from clusterproof.models.kubernetes.manifests.written import plain
 
+    secrets = SecretValues({value for each in folders for value in each.secrets.values})
+    secrets.learn(Resource(each.node, "") for manifests in applied for each in manifests.written)
     found: dict[str, dict[str, object]] = {}
     for number, manifests in enumerate(applied):
         for each in manifests.written:
             namespace = "" if each.metadata.namespace == "default" else each.metadata.namespace
             name = "/".join(filter(None, (each.kind, namespace, each.metadata.name)))
             name += " (applied later)" * (number > 0)
-            found[name] = {path: _recorded_value(value) for path, value in _leaves("", plain(each.node))}
+            leaves = _leaves("", secrets.masked_object(plain(each.node)))
+            found[name] = {path: _recorded_value(value) for path, value in leaves}
     return found
 
 

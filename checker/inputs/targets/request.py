@@ -186,6 +186,10 @@ class Request:
         del data["omitted"], data["warnings"], data["places"], data["check_file"], data["accept"], data["drill"]
         if not self.needs:
             del data["needs"]
+        if self.texts:
+            from clusterproof.checker.inputs.targets.masked_texts import masked_texts
+
+            data["texts"] = masked_texts(self.texts, (each.secrets for each in self.rendered.values()))
         return data
 
     @classmethod

@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import shlex
 from collections.abc import Sequence
+from functools import cache, partial
 from pathlib import Path
 
 import attrs
@@ -15,10 +16,10 @@ import attrs
 from clusterproof.checker.inputs.targets import builtins, startup
 from clusterproof.checker.inputs.targets.check_file import OWN_FILES, read_check_file
 from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
-from clusterproof.checker.inputs.targets.programs import refuse_unused_options, render, texts_of
+from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, refuse_unused_options, render, texts_of
 from clusterproof.checker.inputs.targets.python_targets import load_object, python_subject
 from clusterproof.checker.inputs.targets.ranges import refuse_ranges
-from clusterproof.checker.inputs.targets.request import Request, merged
+from clusterproof.checker.inputs.targets.request import Request, merged, paths_in
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 
 
@@ -31,6 +32,7 @@ def expanded(request: Request) -> Request:
         return request
     if request.rendering is None:
         return _rendered(_with_target(request), ())
+    _refuse_links(request)
     request = _with_folder_as_manifests(request)
     typed, request = [*request.manifests], _with_target(request)
     for name in tuple(typed):
@@ -40,6 +42,16 @@ def expanded(request: Request) -> Request:
                 request = attrs.evolve(request, manifests=tuple(each for each in request.manifests if each != name))
             request = merged(found, request)
     return _rendered(request, typed)
+
+
+def _refuse_links(request: Request) -> None:
+    """Raise ManifestError if a repository has turned a typed path into a link to another place."""
+    from clusterproof.checker.inputs.repository.isolation.border import refuse_links_out
+
+    assert request.rendering is not None
+    kinds = request.drill.kinds if request.drill else ()
+    for name in (request.target, *paths_in(request), *request.rendering.values, *kinds):
+        refuse_links_out(Path(name.removeprefix(KUSTOMIZE)))
 
 
 def _with_folder_as_manifests(request: Request) -> Request:
@@ -75,9 +87,11 @@ def _rendered(request: Request, typed: Sequence[str]) -> Request:
     """Render the declared sources, and the manifests that were typed. Those of check files start no program."""
     if request.rendering is None and not request.declarations:
         return request
+    from clusterproof.checker.inputs.clusters.inputs import given_version
     from clusterproof.checker.inputs.repository.workspace import Settings
 
-    settings = attrs.evolve(request.rendering or Settings(programs=True), namespace=request.namespace)
+    settings = request.rendering or Settings(programs=True)
+    settings = attrs.evolve(settings, namespace=request.namespace, kube_version=cache(partial(given_version, request)))
     declared = [each for each in request.declarations if each.sources]
     rendered = render(typed, declared, settings)
     refuse_unused_options(rendered, request.declarations, settings)

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
+from attrs import Factory
+
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 
 
 @frozen(kw_only=True)
@@ -19,5 +22,7 @@ class Contents:
     errors: Sequence[ManifestError] = ()
     """The errors of the files that cannot be read."""
     warnings: Sequence[str] = ()
+    secrets: SecretValues = Factory(SecretValues)
+    """The values that no error may show."""
     doubtful: Collection[str] = ()
     """The files that may not be deployed at all."""

@@ -52,6 +52,7 @@ from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
 from clusterproof.models.kubernetes.manifests.priorities import with_priorities
 from clusterproof.models.kubernetes.manifests.resources import Resource, with_text
 from clusterproof.models.kubernetes.manifests.routes import missing_backends
+from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 from clusterproof.models.kubernetes.manifests.setters import setter_of
 from clusterproof.models.kubernetes.manifests.status import StatusReader
 from clusterproof.models.kubernetes.manifests.stored import StoredObjects
@@ -135,6 +136,7 @@ class _Loader:
     custom: Readers
     namespace: str
     keep_going: bool = False
+    secrets: SecretValues = Factory(SecretValues)
     read: dict[Key, tuple[ModelledObject | OtherObject, WrittenObject]] = Factory(dict)
     stored: StoredObjects = Factory(StoredObjects)
     status: StatusReader = Factory(lambda self: StatusReader(self.namespace or "default"), takes_self=True)
@@ -153,6 +155,7 @@ class _Loader:
                 self.add(Resource(node, file))
 
     def add_contents(self, contents: Contents) -> None:
+        self.secrets.values |= contents.secrets.values
         self.warnings += contents.warnings
         self.omitted += contents.omitted
         self.doubtful.update(contents.doubtful)
@@ -170,6 +173,7 @@ class _Loader:
             if resource.kind in ("ConfigMap", "Secret") or resource.kind.startswith("ENC["):
                 return
             resource = evolve(resource, node=with_text(resource.node, ("sops",), None))
+        self.secrets.learn([resource])
         self.status.add(resource.node, resource.file)
         if (resource.group, resource.kind) == ("", "Node") and resource.keys("status"):
             self.nodes[resource.name] = resource
@@ -245,8 +249,9 @@ class _Loader:
 
     def _refuse(self, error: ManifestError, kind: str, name: str, file: str) -> None:
         """Raise the error, or record an omission. An unfilled placeholder is no refusal: Kubernetes never sees it."""
+        error = self.secrets.masked_error(error)
         if not self.keep_going:
-            raise error
+            raise error from None
         reason = Reason.DOUBTFUL if file in self.doubtful else Reason.REFUSED
         reason = Reason.VARIABLE if _VARIABLE.search(error.message) else reason
         source = Source(error.file, error.line)

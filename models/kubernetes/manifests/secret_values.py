@@ -9,18 +9,22 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from typing import Any, cast
 
-from attrs import Factory
+from attrs import Factory, evolve
 
 from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.kinds import READERS
-from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
+from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_scalars
+from clusterproof.models.kubernetes.manifests.yaml_tree import ScalarNode
 
 MASK = "***"
 MIN_LENGTH = 4
 """A shorter value cannot be told from the rest of a text."""
 MIN_LENGTH_IN_WORDS = 8
 """A shorter value is masked only where it is a whole word."""
+MAX_QUOTED = 150
+"""The most that a message keeps of a text that it shortens."""
 
 _DATA = ("data", "stringData")
 _FREE_TEXT = {"annotations", "args", "binaryData", "command", "data", "env", "httpHeaders"}
@@ -30,6 +34,9 @@ _MODELLED = {kind for _, kind in READERS}
 _LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _SETTING = re.compile(r"true|false|null|[\d.]{1,3}(m|s|[KMGT]i)", re.IGNORECASE)
 """The values that hide nothing, and that other fields need."""
+_PASSWORD_IN_URL = re.compile(r"(?<=://)[^/@\s]+@")
+_ROUTES = {"GRPCRoute", "Gateway", "HTTPRoute", "Ingress", "IngressRoute", "Route", "TLSRoute", "VirtualService"}
+_HOSTS = {"host", "hostname", "hostnames", "hosts"}
 _CUT = re.compile(r"\.\.\.")
 
 
@@ -45,6 +52,8 @@ class SecretValues:
     """The values that have been seen in Secrets."""
 
     values: set[str] = Factory(set)
+    injected: dict[str, None] = Factory(dict)
+    """The values that Flux has put into other objects, in order."""
 
     def add(self, text: str) -> None:
         """Remember a value, each of its lines, and the forms in which programs print them."""
@@ -52,6 +61,11 @@ class SecretValues:
             if len(line) >= MIN_LENGTH and not _SETTING.fullmatch(line):
                 encoded = base64.b64encode(line.encode(errors="replace")).decode()
                 self.values |= {line, " ".join(line.split()) or line, json.dumps(line)[1:-1], encoded}
+
+    def inject(self, document: Resource) -> None:
+        """Remember that the values in a document are put into other objects."""
+        self.add_all(document)
+        self.injected |= dict.fromkeys(each.text for _, each, _ in leaves(document.node) if each.text in self.values)
 
     def add_all(self, document: Resource) -> None:
         """Remember all values in a document."""
@@ -69,19 +83,38 @@ class SecretValues:
 
     def masked(self, text: str) -> str:
         """A message without the values, also where it has shortened one."""
-        for value in sorted((each for each in self.values if each in text), key=lambda each: (-len(each), each)):
-            edge = "" if len(value) >= MIN_LENGTH_IN_WORDS else "[^\\W_]"
-            text = re.sub(f"(?<!{edge}){re.escape(value)}(?!{edge})", MASK, text) if edge else text.replace(value, MASK)
+        text = self._without_values(text)
         for cut in reversed([*_CUT.finditer(text)]):
-            before = text[: cut.start()]
-            starts = (before.rfind(each[:MIN_LENGTH]) for each in self.values)
-            found = [n for n, each in zip(starts, self.values, strict=True) if n >= 0 and each.startswith(before[n:])]
-            text = text[: min(found)] + MASK + text[cut.start() :] if found else text
+            starts = range(max(cut.start() - MAX_QUOTED, 0), cut.start() - MIN_LENGTH + 1)
+            start = next((n for n in starts if any(e.startswith(text[n : cut.start()]) for e in self.values)), None)
+            text = text if start is None else text[:start] + MASK + text[cut.start() :]
         return text
 
     def masked_error(self, error: ManifestError) -> ManifestError:
         """An error without the values."""
         return ManifestError(error.file, error.line, self.masked(error.field), self.masked(error.message))
+
+    def masked_omission(self, omission: Omission) -> Omission:
+        """An omission without the values. An address stays, although Argo CD keeps those in Secrets, too."""
+        secrets = SecretValues({*self.injected}) if omission.reason is Reason.REMOTE else self
+        name, detail = (_PASSWORD_IN_URL.sub(f"{MASK}@", each) for each in (omission.name, omission.detail))
+        place = f"{omission.source}: " if detail.startswith(f"{omission.source}: ") else ""
+        return evolve(omission, name=name, detail=place + secrets.masked(detail.removeprefix(place)))
+
+    def with_masked_hosts(self, resource: Resource) -> Resource:
+        """A route with stand-ins for the injected parts of its host names, which reports show."""
+        if not self.injected or resource.kind not in _ROUTES:
+            return resource
+        hosts = {each.text for path, each, _ in leaves(resource.node) if _HOSTS.intersection(path[-1:])}
+        domains = [each for each in self.injected if "." in each]
+
+        def changed(scalar: ScalarNode) -> ScalarNode:
+            text = scalar.text
+            for number, domain in enumerate(domains if text in hosts else (), 1):
+                text = text.replace(domain, f"secret-{number}.invalid")
+            return scalar if text == scalar.text else ScalarNode(text, text, scalar.line)
+
+        return evolve(resource, node=with_scalars(resource.node, changed))
 
     def masked_object(self, value: Any) -> Any:
         """An object, as plain values, for a file that is shared. It means the same to the model.
@@ -96,6 +129,14 @@ class SecretValues:
             fields = {key: _only_keys(each) if key in _DATA else each for key, each in fields.items()}
         return self._masked_below(fields, is_free=not (isinstance(kind, str) and kind in _MODELLED))
 
+    def _without_values(self, text: str) -> str:
+        for value in sorted((each for each in self.values if each in text), key=lambda each: (-len(each), each)):
+            if len(value) >= MIN_LENGTH_IN_WORDS:
+                text = text.replace(value, MASK)
+            else:
+                text = re.sub(rf"(?<![^\W_]){re.escape(value)}(?![^\W_])", MASK, text)
+        return text
+
     def _masked_below(self, value: Any, *, is_free: bool, is_data: bool = False) -> Any:
         if isinstance(value, dict):
             return {
@@ -109,7 +150,7 @@ class SecretValues:
             return [self._masked_below(each, is_free=is_free) for each in cast("Sequence[Any]", value)]
         if is_free and isinstance(value, int) and str(value) in self.values:
             return 0
-        return self.masked(value) if is_free and isinstance(value, str) else value
+        return self._without_values(value) if is_free and isinstance(value, str) else value
 
 
 def _is_secret(resource: Resource) -> bool:

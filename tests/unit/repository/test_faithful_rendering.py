@@ -30,6 +30,7 @@ from unit.repository.repositories import (
     write,
 )
 
+from clusterproof.checker.cli import main
 from clusterproof.checker.drill.model.scripts.releases import recreated_by
 from clusterproof.checker.inputs.repository.helm_values import assignments, set_value
 
@@ -74,9 +75,15 @@ def test_a_chart_keeps_its_relative_links():
 
 
 @needs_helm
-def test_a_chart_gets_the_version_of_the_cluster():
+@pytest.mark.parametrize("words", [["--set", "kubernetes_version=1.31"], ["--cluster", "../kind.yaml"]])
+def test_a_chart_gets_the_version_of_the_cluster(words, capsys):
     """A chart for older clusters is rendered for such a cluster."""
-    assert replicas(read(chart(".", more="kubeVersion: <1.33\n"), kube_version="1.31")) == {"shop-shop": 1}
+    nodes = [{"role": role, "image": "kindest/node:v1.31.0"} for role in ("control-plane", "worker")]
+    cluster = json.dumps({"apiVersion": "kind.x-k8s.io/v1alpha4", "kind": "Cluster", "nodes": nodes})
+    write({**chart(".", more="kubeVersion: <1.33\n"), "../kind.yaml": cluster})
+    main(["drill", "-f", ".", "--list-units", *words])
+
+    assert capsys.readouterr().out.split()[-1] == "read"
 
 
 @needs_helm

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import os
+import subprocess
+from contextlib import suppress
 from pathlib import Path
 
 from attrs import Factory
@@ -21,6 +23,28 @@ class OutsideError(ManifestError):
 def repository_of(folder: Path) -> Path | None:
     """The root of the git repository that has a folder, if there is one."""
     return next((each for each in (folder, *folder.parents) if (each / GIT).exists()), None)
+
+
+def refuse_links_out(typed: Path) -> None:
+    """Raise OutsideError if a path that the user typed passes a link that leads out of the link's repository.
+
+    A pull request can replace any file or folder by such a link. One that git ignores is the user's own, such as the
+    results of Bazel and Nix.
+    """
+    for link in filter(os.path.islink, (*reversed(typed.absolute().parents), typed.absolute())):
+        folder = _without_links(link.parent)
+        root = repository_of(folder)
+        if root is not None and not Border(root).holds(link) and not _is_ignored(folder, link.name):
+            message = "passes a link to a place outside of the repository; name that place itself"
+            raise OutsideError(str(typed), 1, "file", message)
+
+
+def _is_ignored(folder: Path, name: str) -> bool:
+    """Whether git ignores a file. It never ignores a committed one."""
+    with suppress(OSError):
+        words = ["git", "-c", "core.fsmonitor=", "check-ignore", "--quiet", "--", f"./{name}"]
+        return subprocess.run(words, cwd=folder, capture_output=True, check=False).returncode == 0
+    return False
 
 
 @define(eq=False)

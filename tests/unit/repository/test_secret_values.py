@@ -1,0 +1,133 @@
+"""The values of Secrets appear in no output."""
+
+from __future__ import annotations
+
+import base64
+import json
+from pathlib import Path
+
+import pytest
+from unit.repository.repositories import (
+    HELM,
+    OWN,
+    chart,
+    custom,
+    flux,
+    needs_helm,
+    needs_kustomize,
+    workload,
+    write,
+)
+
+from clusterproof.checker.cli import main
+
+MARKER = "918273645"
+FILES = [word for name in ("json", "sarif", "junit", "html") for word in (f"--{name}", f"../out/report.{name}")]
+SUBSTITUTES = flux("a", "web", postBuild={"substituteFrom": [{"kind": "Secret", "name": "keys"}]})
+
+
+def secret(**data):
+    """Return the Secret `keys`."""
+    return custom("v1", "Secret", "keys").replace("spec: {}", f"stringData: {json.dumps(data)}")
+
+
+def release(**reference):
+    """Return a HelmRelease with values from the Secret."""
+    references = [{"kind": "Secret", "name": "keys", **reference}]
+    return custom(HELM, "HelmRelease", "a", chart={"spec": {"chart": "shop", "sourceRef": OWN}}, valuesFrom=references)
+
+
+def with_variable(value):
+    """Return a workload with an environment variable."""
+    return workload("web").replace(
+        "        image", f"        env:\n        - name: A\n          value: {value}\n        image"
+    )
+
+
+def outputs(capsys, *words):
+    """Run a command, and return the screen and all files in the folder `out`."""
+    main([*words, "--cores", "1"])
+    files = [each.read_text(errors="replace") for each in Path("../out").rglob("*") if each.is_file()]
+    return "\n".join((*capsys.readouterr(), *files))
+
+
+def assert_masked(text):
+    """Assert that a text has the marker neither plain nor in base64."""
+    assert MARKER[:6] not in text
+    assert base64.b64encode(MARKER[:6].encode()).decode() not in text
+
+
+@needs_helm
+@needs_kustomize
+@pytest.mark.parametrize(
+    ("files", "said"),
+    [
+        ({"a.yaml": secret(PIN=MARKER) + SUBSTITUTES, "web/a.yaml": with_variable("${PIN}")}, "not the number ***"),
+        ({"a.yaml": secret(PIN=f"x{MARKER}") + SUBSTITUTES, "web/a.yaml": with_variable("${PIN:1:7}")}, "number ***"),
+        ({"a.yaml": secret(A=f"x{MARKER}" * 9) + SUBSTITUTES, "web/a.yaml": workload("web", "${A}")}, "***..."),
+        (
+            {**chart("shop"), "a.yaml": secret(a=f"x,{MARKER}") + release(valuesKey="a", targetPath="a")},
+            "add literal: true",
+        ),
+        (
+            {
+                **chart("shop"),
+                "shop/templates/a.yaml": '{{ fail (.Values.a | printf "%s!" | b64enc) }}',
+                "a.yaml": secret(**{"values.yaml": f"a: '{MARKER}'"}) + release(),
+            },
+            "helm fails at templates/a.yaml:1",
+        ),
+        ({"web/kustomization.yaml": f"secretGenerator: [{{name: a, literals: ['a: {MARKER}']}}]"}, "literal"),
+        ({"a.yaml": secret(a="X").replace('"X"', f"*x{MARKER}")}, "put the value in quotes"),
+        ({**chart("shop"), "shop/templates/a.yaml": secret(a="X").replace('"X"', f"*x{MARKER}")}, "unknown anchor ***"),
+        ({"web/kustomization.yaml": f"resources: ['https://a:{MARKER}@127.0.0.1/a']"}, "https://***@"),
+    ],
+)
+def test_no_error_shows_a_value(capsys, files, said):
+    """The screen and all files say what is wrong, without the value."""
+    write({**files, "other/db.yaml": workload("db")})
+    text = outputs(capsys, "drill", "-f", ".", "--event", "container-crash", "-v", *FILES)
+
+    assert said in " ".join(text.split())
+    assert_masked(text)
+
+
+def test_a_host_from_a_secret_gets_a_stand_in(capsys):
+    """The route is drilled under another name."""
+    paths = [{"path": "/", "pathType": "Prefix", "backend": {"service": {"name": "web", "port": {"number": 8080}}}}]
+    route = custom(
+        "networking.k8s.io/v1", "Ingress", "web", rules=[{"host": "shop.${DOMAIN}", "http": {"paths": paths}}]
+    )
+    web = workload("web") + route.replace(', "namespace": "apps"', "")
+    write({"a.yaml": secret(DOMAIN=f"x{MARKER}.example") + SUBSTITUTES, "web/a.yaml": web})
+    text = outputs(capsys, "drill", "-f", ".", "--event", "container-crash", "-v", *FILES)
+
+    assert "shop.secret-1.invalid" in text
+    assert_masked(text)
+
+
+@needs_helm
+@pytest.mark.parametrize(
+    "words",
+    [
+        ["drill", "-f", ".", "--event", "container-crash"],
+        pytest.param(
+            ["check", "-f", ".", "--fault", "crash-container=1", "--property", "service-available"],
+            marks=pytest.mark.slow,
+        ),
+        pytest.param(
+            ["check", "-f", "templates/web.yaml", "--fault", "crash-container=1", "--property", "service-available"],
+            marks=pytest.mark.slow,
+        ),
+        ["drill", "-f", "-", "--event", "container-crash"],
+    ],
+)
+def test_traces_have_no_values_and_can_be_replayed(capsys, monkeypatch, words):
+    """Neither the Secret nor a copy of its value is in a trace."""
+    text = with_variable(f'"{MARKER}"') + secret(a=MARKER).replace(', "namespace": "apps"', "")
+    write({**chart("."), "templates/web.yaml": text, "templates/_a.tpl": "{{/* a chart */}}"})
+    monkeypatch.setattr("clusterproof.models.kubernetes.manifests.files._standard_input", text.encode)
+    assert_masked(outputs(capsys, *words, "--out", "../out"))
+
+    assert main(["replay", str(next(Path("../out").glob("*.json")))]) in (0, 1)
+    assert "have changed" not in "".join(capsys.readouterr())
