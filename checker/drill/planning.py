@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 import attrs
 
-from clusterproof.checker.drill.model.events import EVENTS, Event, with_zone_count
+from clusterproof.checker.drill.model.events import EVENTS, Event, with_place, with_zone_count
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling
 from clusterproof.checker.drill.outcomes.unsimulated import too_large, with_dead_ends
 from clusterproof.checker.drill.outcomes.wrong_selectors import never_answering
@@ -90,7 +90,7 @@ def planned_drill(request: Request) -> DrillPlan:
         dependencies=dependencies.edges,
         sampling=Sampling(seed=choice.seed or 0, placements=choice.placements),
         coverage=coverage,
-        events=with_zone_count(inputs.topology.nodes, events),
+        events=with_place(with_zone_count(inputs.topology.nodes, events), choice.node, choice.zone),
         accepted=accepted,
         facts=Facts(
             request=request,

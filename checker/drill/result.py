@@ -51,6 +51,8 @@ class DrillResult:
     coverage: Coverage = Factory(Coverage)
     dependencies: Sequence[Dependency] = ()
     """The Services that each workload needs, certainly or by a guess."""
+    only_nodes: frozenset[str] = frozenset()
+    """The workers to which the user has limited the events; empty for all."""
     is_strict: bool = False
     """Whether the run fails if something was not drilled."""
     played: Sequence[Event] = ()

@@ -12,6 +12,7 @@ from clusterproof.checker.drill.fixes.application_drill import (
     application_result,
 )
 from clusterproof.checker.drill.fixes.confirmation import confirmed
+from clusterproof.checker.drill.fixes.memory_trial import with_memory_requests
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
 from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.events import Event
@@ -111,7 +112,8 @@ class DrillPlan:
         if before_fixes is not None:
             before_fixes(result(self._without_fixes(rows)))
         tried = with_fixes(player, rows, plan.events, self.sampling, runner)
-        return result(confirmed(self.cluster, tried, plan.events, self.sampling, runner))
+        all_tried = with_memory_requests(self.cluster, tried, found.evictions, plan.events, self.sampling, runner)
+        return result(confirmed(self.cluster, all_tried, plan.events, self.sampling, runner))
 
     def _with_notes(self, result: DrillResult, evictions: Sequence[Eviction]) -> DrillResult:
         """Apply the rules to a result, and mark the notes that the user accepts."""
@@ -160,6 +162,7 @@ class DrillPlan:
             not_drilled=len(left),
             is_interrupted=runner.interrupted,
             drawn=found.drawn,
+            only_nodes=self.cluster.present.only_nodes,
             request=self.request,
             written=self.written,
             pauses=missing_pauses(self.cluster, drilled),

@@ -177,7 +177,31 @@ def test_pods_that_pile_up_are_evicted(tmp_path: Path) -> None:
     assert "n1 runs out of memory and evicts web" in found.said("memory-eviction")[0]
     assert [each["fix"] for each in found.data["warnings"] if each["rule"] == "memory-eviction"] == ["Request 6Gi."]
     assert mended.said("memory-eviction") == []
-    assert "n1, is at 63%" in found.said("memory-headroom")[0]
+    assert "n1 is 63% full" in found.said("memory-headroom")[0]
+
+
+def test_the_request_that_ends_an_outage_is_proposed(tmp_path: Path) -> None:
+    """A drained pod goes to a worker that only looks empty, whose kubelet then evicts a neighbour."""
+    nodes = [node("n1", memory="4Gi"), node("n2", "b", memory="4Gi"), node("n3", memory="4Gi")]
+    web = [*workload("web"), pod("web-a", "n1"), pod("web-b", "n3"), metrics("web-a", "2Gi"), metrics("web-b", "2Gi")]
+    cache = [*workload("cache", 1), pod("cache-a", "n2"), metrics("cache-a", "3Gi")]
+
+    found = drill(tmp_path, [*nodes, *web, *cache], "--node=n1", "--event=upgrade", f"--write-fixes={tmp_path}/fixes")
+
+    assert found.cell("cache", "upgrade").startswith("down")
+    assert [(each["workload"], each["kind"]) for each in found.data["changes"]] == [
+        ("Deployment/cache", "memory-request")
+    ]
+
+
+def test_a_stuck_drain_comes_with_its_commands(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """The answer names the node, and the time of the state."""
+    drill(tmp_path, [*NODES, *WEB, CRASHING, budget("web", BLOCKED, minAvailable=1)], "--node=n1", "--event=upgrade")
+
+    report = " ".join(capsys.readouterr().out.split())
+    assert "The worker drain never ends" in report
+    assert "nodes=n1 for node in $nodes; do kubectl --context staging drain $node" in report
+    assert f"The state is that of {ago(0)}" in report
 
 
 def test_a_use_above_the_limit_is_an_outage(tmp_path: Path) -> None:

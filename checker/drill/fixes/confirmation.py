@@ -87,17 +87,17 @@ def _after_fixes(
     """The rows with all fixes. In a large cluster of independent applications, only the fixed ones are drilled."""
     is_loose = not (before.is_coupled or after.is_coupled or after.needs) and are_independent(after.applications)
     if not (is_loose and is_large(before)):
-        return _drilled(after, events, sampling, runner)
+        return drilled_rows(after, events, sampling, runner)
     wanted = after.calls.around({row.name for one in results if one.fixes for row in one.all_rows})
     pairs = zip(after.applications, results, strict=True)
     fixed = after.with_applications(each for each, one in pairs if any(row.name in wanted for row in one.all_rows))
     fixed = attrs.evolve(fixed, topology=with_unlimited_room(fixed.topology, fixed.manifests))
-    rows = _drilled(fixed, events, attrs.evolve(sampling, reverses=False), runner)
+    rows = drilled_rows(fixed, events, attrs.evolve(sampling, reverses=False), runner)
     known = {row.name: row for one in results for row in one.all_rows}
     return None if rows is None else known | {name: row for name, row in rows.items() if name in wanted}
 
 
-def _drilled(cluster: DrilledCluster, events: Sequence[Event], sampling: Sampling, runner: Runner) -> Rows | None:
+def drilled_rows(cluster: DrilledCluster, events: Sequence[Event], sampling: Sampling, runner: Runner) -> Rows | None:
     """The rows of a cluster, or None after Ctrl-C.
 
     Random placements are skipped if room is ample, because the worst placements then find more.

@@ -7,6 +7,7 @@ from enum import Enum, auto
 
 from clusterproof.checker.drill.fixes.budget_fixes import one_at_a_time, one_budget
 from clusterproof.checker.drill.fixes.fix import Fix
+from clusterproof.checker.drill.fixes.memory_fixes import request_memory
 from clusterproof.checker.drill.fixes.node_fixes import LEAVE_EARLY, allow_more_nodes, leave_at_all, leave_early
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.probe_fixes import add_readiness_gate, add_readiness_probe, ask_earlier
@@ -103,6 +104,14 @@ FIX_RULES: Sequence[FixRule] = (
         what_to_do="add a readiness probe, with the port that the application listens on",
         helps=frozenset({Kind.BAD_RELEASE, Kind.ROLLOUT, Kind.DRAIN}),
         make=add_readiness_probe,
+    ),
+    FixRule(
+        name="memory-request",
+        reach=Reach.CAPACITY,
+        cause="The pods use more memory than they request, so a full worker evicts them",
+        what_to_do="request what they use, and a fifth more",
+        helps=frozenset(),  # memory_trial.py tries it, in the whole cluster
+        make=request_memory,
     ),
     FixRule(
         name="rolling-update",

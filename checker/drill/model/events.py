@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from enum import Enum, auto
-from typing import Literal
+from typing import Any, Literal
 
 import attrs
 
@@ -225,6 +225,19 @@ EVENTS: tuple[Event, ...] = (
 """Every event, in the order of the columns."""
 
 BY_NAME: Mapping[str, Event] = {event.name: event for event in EVENTS}
+
+
+def with_place(events: Sequence[Event], node: str, zone: str) -> Sequence[Event]:
+    """Name the one node or zone to which the user limits the events."""
+    worker = node or f"a worker of {zone}"
+    drained = f"{node} is drained and rebooted" if node else f"the workers of {zone} are drained and rebooted in turn"
+    changes: Mapping[str, Mapping[str, Any]] = {
+        "upgrade": {"says": drained, "heading": ("worker" if node else "zone", "drain")},
+        "worker-reboot": {"says": f"{worker} reboots"},
+        "worker-lost": {"says": f"{worker} is lost"},
+        "zone-lost": {"says": f"{zone} is lost"},
+    }
+    return [attrs.evolve(each, **changes.get(each.name, {})) for each in events] if node or zone else events
 
 
 def with_zone_count(nodes: Sequence[NodeSpec], events: Sequence[Event]) -> tuple[Event, ...]:

@@ -17,6 +17,7 @@ from clusterproof.checker.drill.plan.leaders import failover_seconds
 from clusterproof.checker.drill.plan.load_generators import is_load_generator
 from clusterproof.checker.drill.plan.quorums import Quorum, group_of, quorum_of, shared_quorum
 from clusterproof.checker.drill.plan.quotas import RemainingQuotas, remaining_quotas, tight_quotas
+from clusterproof.checker.drill.plan.real_workloads import container_uses
 from clusterproof.checker.drill.plan.related_objects import RelatedObjects, claims_of
 from clusterproof.checker.drill.plan.scalers import scalers
 from clusterproof.checker.drill.plan.selecting import (
@@ -74,6 +75,8 @@ class Application:
     """The names of all PodDisruptionBudgets of the cluster, with their namespaces."""
     job_labels: Mapping[str, Sequence[Mapping[str, str]]] = Factory(dict)
     """The labels of the pods of each Job and CronJob of the cluster, by namespace."""
+    memory_uses: Mapping[str, Mapping[str, int]] = Factory(dict)
+    """The most bytes that a dump shows for each container, by workload."""
     documents: Documents = Factory(Documents)
     """The objects of the cluster, with the patches of the fixes that were applied to this application."""
 
@@ -157,8 +160,9 @@ def applications(
     shared = frozenset(name for name, count in users.items() if count > 1)
     taken = frozenset(map(name_of, written.pod_disruption_budgets))
     plain = (cluster.application(*group) for group in groups.values())
+    uses = container_uses(index.workloads, manifests.status)
     jobs, documents = job_labels(manifests), Documents.of(manifests, kinds or table_of())
-    known = (attrs.evolve(each, job_labels=jobs, documents=documents) for each in plain)
+    known = (attrs.evolve(each, job_labels=jobs, memory_uses=uses, documents=documents) for each in plain)
     named = (attrs.evolve(each, shared_namespaces=shared, budget_names=taken) for each in known)
     return [attrs.evolve(each, makers=makers, scalers=scaled, only_once=once, may_run_twice=allowed) for each in named]
 

@@ -48,6 +48,15 @@ def pods_by_workload(workloads: Sequence[Workload], status: ClusterStatus) -> di
     return found
 
 
+def container_uses(workloads: Sequence[Workload], status: ClusterStatus) -> dict[str, Counter[str]]:
+    """The largest use of memory of each container, by workload."""
+    found: dict[str, Counter[str]] = {}
+    for name, pods in pods_by_workload(workloads, status).items() if status.memory else ():
+        for pod in pods:
+            found[name] = found.get(name, Counter()) | Counter(status.memory.get((pod.namespace, pod.name), {}))
+    return found
+
+
 @frozen(kw_only=True)
 class Observer:
     """Reads the workloads of one dump."""

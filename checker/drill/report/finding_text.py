@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
+from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.plan.second_pods import Twice
 from clusterproof.checker.drill.report.findings import Finding, Harm, Problem
 from clusterproof.checker.drill.report.needs import NEEDED_FOR
@@ -57,6 +58,8 @@ class Wording:
         if harm.fix is not None:
             cause = harm.fix.cause
             return f"{who} {_HAS[harm.fix.rule]}" if harm.fix.rule in _HAS else f"{who}: {cause[0].lower()}{cause[1:]}"
+        if harm.row.broken is not None and harm.row.broken.kind is Why.FAILING_NOW:
+            return f"{who} is down now"
         words = {
             Problem.BROKEN: "never answers" if harm.row.takes_requests else "never runs",
             Problem.LACKS_PODS: "may never answer" if harm.row.is_address else "has too few pods",

@@ -128,6 +128,7 @@ class _Finder:
             if (
                 why
                 and why.kind not in (Why.NEEDS_BROKEN, Why.PROXY_BROKEN)
+                and (row.broken or why.kind is not Why.FAILING_NOW)  # a note says so above the headline
                 and not any(r.broken or r.lacks for r in behind)
             ):
                 cells = [(row, event, row.outcomes[event]) for event in self._events]

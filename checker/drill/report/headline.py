@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.report.notes import warns
 from clusterproof.checker.drill.report.story import action_text
@@ -24,7 +25,11 @@ def first_sentences(result: DrillResult) -> str:
     if result.is_interrupted:
         found.append(f"Interrupted: {'answers are' if result.not_drilled else 'outages and fixes may be'} missing.")
     if broken := [names[row.name] for row in rows if row.broken is not None]:
-        found.append(f"{some_names(broken)} never answer{'s' * (len(broken) == 1)}.")
+        is_now = any(note.rule == "down-now" for note in result.notes)
+        words = ("do not answer", "does not answer") if is_now else ("never answer", "never answers")
+        found.append(f"{some_names(broken)} {words[len(broken) == 1]}.")
+    if any(note.rule == "certificate-expired" and note.severity is Severity.ERROR for note in result.notes):
+        found.append("The rest assumes valid certificates.")
     if len(broken) < len(rows):
         found.append(headline(rows, result.events, names, is_partial=result.coverage.is_partial or warns(result.notes)))
     return " ".join(found)

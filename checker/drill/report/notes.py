@@ -3,11 +3,10 @@
 | in a template | gives |
 |---|---|
 | `{0}`, `{1}` | the name of the subject, of the second object; `{0}` lists the subjects of joined notes |
-| `{key}` | a value of `Note.data`; a tuple gives its first items and the number of the others |
+| `{key}` | a value of `Note.data`; a tuple gives its first items and the number of the others; an event, its clause |
 | `{0:kind}` | the name with its kind, such as `Service/web` |
 | `{key:duration}` | seconds, such as `2m10` |
-| `{key:age}`, `{key:date}`, `{key:bytes}` | seconds, such as `3d`; a time, such as `2026-01-31`; `512Mi` |
-| `{key:event}` | the name of an event, as a clause after "when" |
+| `{key:age}`, `{key:date}`, `{key:time}`, `{key:bytes}` | seconds, such as `3d`; `2026-01-31`; with the hour; `512Mi` |
 | `{key:#pod}` | a number with its noun, such as `2 pods` |
 | `{0:is|are}` | the first word for one item or the number 1, else the second |
 | `[[, and {key}]]` | nothing if one of its fields is empty or missing |
@@ -20,11 +19,11 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from math import inf
 from typing import Any
 
-from clusterproof.checker.drill.model.events import BY_NAME
+from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.report.table import some_names
-from clusterproof.checker.drill.report.words import age, amount, date, duration
+from clusterproof.checker.drill.report.words import age, amount, date, duration, moment
 from clusterproof.checker.drill.rules.rule import Wording
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.render.escape import printable
@@ -34,7 +33,13 @@ from clusterproof.checker.reports.words import counted
 
 _FIELD = re.compile(r"\{(\w+)(?::([^{}]*))?\}")
 _OPTIONAL = re.compile(r"\[\[(.*?)\]\]")
-_FORMS: Mapping[str, Callable[[Any], str]] = {"duration": duration, "age": age, "date": date, "bytes": amount}
+_FORMS: Mapping[str, Callable[[Any], str]] = {
+    "duration": duration,
+    "age": age,
+    "date": date,
+    "time": moment,
+    "bytes": amount,
+}
 _STATES: Mapping[Severity, State] = {
     Severity.ERROR: "finding",
     Severity.MISTAKE: "warning",
@@ -103,8 +108,8 @@ def _shown(value: Any, form: str) -> str:
         return some_names([*dict.fromkeys(_shown(each, form) for each in value)])
     if isinstance(value, Ref):
         return f"{value.kind}/{value.name}" if form == "kind" and value.kind != ADDRESS else value.name
-    if form == "event":
-        return BY_NAME[value].says
+    if isinstance(value, Event):
+        return value.says
     if form in _FORMS:
         return _FORMS[form](value)
     return counted(value, form[1:]) if form.startswith("#") else str(value)

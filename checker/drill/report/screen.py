@@ -8,6 +8,7 @@ from textwrap import wrap
 
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.report.commands import commands_for
 from clusterproof.checker.drill.report.finding_text import Wording, acceptance, general_advice
 from clusterproof.checker.drill.report.findings import Finding, Harm, findings_of
 from clusterproof.checker.drill.report.headline import first_sentences
@@ -31,6 +32,8 @@ MAX_LINES = 40
 SMALL = 4
 """Up to this number of Services, the default report tells stories and shows YAML."""
 INDENT = 3
+ALWAYS_SHOWN = ("defaults", "date", "memory-headroom")
+"""The rules whose assumptions the default report has, too."""
 
 
 @frozen(kw_only=True)
@@ -149,9 +152,8 @@ class Screen:
             yield from self._paragraph(first_sentences(result))
             is_own = result.request is not None and result.request.manifests
             drilled, *read = coverage.first_lines(verbose=self._is_full) if is_own else ("",)
-            assumed = (
-                f"Assumed: {says(note)}" for note in result.notes if note.rule == "defaults" and not self._is_full
-            )
+            always = [says(note).strip() for rule in ALWAYS_SHOWN for note in result.notes if note.rule == rule]
+            assumed = ["Assumed:", *always] if always and not self._is_full else []
             yield from self._list([" ".join([drilled, *assumed]).strip(), *read], extra=2)
         yield from self._list(map(self._note, self._notes(Severity.ERROR, Severity.MISTAKE)))
 
@@ -201,8 +203,17 @@ class Screen:
                 yield from self._paragraph(f"Tried: {wording.tried(finding)}.", indent=INDENT)
             elif not harm.expected and harm.outcome.is_outage and harm.row.broken is None:
                 yield from self._paragraph(f"If this is fine, pass {acceptance(harm)}.", indent=INDENT)
+        yield from self._commands(number, harm)
         if others := wording.others(finding, with_places=self._is_full):
             yield from self._paragraph(f"The same holds for {others}.", indent=INDENT)
+
+    def _commands(self, number: int, harm: Harm) -> Iterator[str]:
+        """How to repeat a rollout or a drain, once for each row. The default report says so only for a real cluster."""
+        result, is_new = self._result, all(each[0].row != harm.row for each in self._shown[: number - 1])
+        is_real = any(note.rule == "date" for note in result.notes) and number <= (self._detail.stories or 0)
+        lines = [*commands_for(harm.row, result.only_nodes)] if is_new and (self._is_full or is_real) else []
+        if code := self._code("\n".join(lines)):
+            yield from (*self._paragraph("To repeat it on staging:", indent=INDENT), *code)
 
     def _code(self, yaml: str) -> list[str]:
         """YAML cannot be broken into lines, so the default report leaves it out if it is too wide."""

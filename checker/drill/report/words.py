@@ -36,7 +36,12 @@ def age(seconds: int) -> str:
 
 def date(time: int) -> str:
     """Format seconds since 1970 as a day in UTC."""
-    return (datetime.fromtimestamp(0, UTC) + timedelta(seconds=time)).date().isoformat()
+    return moment(time).partition("T")[0]
+
+
+def moment(time: int) -> str:
+    """Format seconds since 1970 as `--now` takes them."""
+    return (datetime.fromtimestamp(0, UTC) + timedelta(seconds=time)).isoformat().replace("+00:00", "Z")
 
 
 def amount(size: int) -> str:

@@ -27,6 +27,8 @@ from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM
     {
         "": "{workers:#worker}[[ in {zones:#zone}]] (--nodes), a start in {startup:duration} (--startup).",
         "nodes": "A start in {startup:duration} (--startup), on your {workers:#worker}[[ in {zones:#zone}]].",
+        "seen": "Starts as long as those of your pods, or else {startup:duration}, "
+        "on {workers:#worker}[[ in {zones:#zone}]].",
     },
     "A reboot takes {reboot:duration}.",
 )
@@ -34,7 +36,9 @@ def defaults(facts: Facts) -> Iterator[Note]:
     """Every report prints these, so findings that depend on them are no questions."""
     size = {"workers": len(workers_of(facts.nodes)), "zones": len(zones_of(facts.nodes))}
     times = {"startup": facts.setting.startup_seconds, "reboot": REBOOT_SECONDS}
-    yield Note(data=size | times, case="nodes" if facts.setting.labels_known else "", origin=Basis.ASSUMED)
+    is_seen = facts.present.is_exact and any(each.startup_seconds for each in facts.present.workloads.values())
+    case = "seen" if is_seen else "nodes" if facts.setting.labels_known else ""
+    yield Note(data=size | times, case=case, origin=Basis.ASSUMED)
 
 
 @rule(

@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterator
 from math import ceil
 
+from clusterproof.checker.drill.fixes.memory_fixes import MEBIBYTE, request_for
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
 from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.present import memory_use_of
@@ -16,16 +17,9 @@ from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, 
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.manifests.written import at, items_of
 
-MEBIBYTE = 2**20
 _JAVA = re.compile(r"(?<![\w-])(?:-Xmx|-XX:MaxHeapSize=)(\d{1,15})([kmgt]?)\b", re.IGNORECASE)
 _NODE = re.compile(r"(?<![\w-])--max[-_]old[-_]space[-_]size[= ](\d{1,9})\b")
 _UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30, "t": 2**40}
-
-
-def request_for(use: int, limit: int | None) -> int:
-    """A request that covers a use with a fifth to spare, in steps of 16Mi, and never above the limit."""
-    step = 16 * MEBIBYTE
-    return min(ceil(use * 1.2 / step) * step, limit or 2**63)
 
 
 @rule(
@@ -33,9 +27,9 @@ def request_for(use: int, limit: int | None) -> int:
     Severity.WARNING,
     "A worker runs out of memory after an event",
     {
-        "": "When {event:event}, {node} runs out of memory and evicts {0}[[ {times:#time}]], whatever its budget says: "
+        "": "When {event}, {node} runs out of memory and evicts {0}[[ {times:#time}]], whatever its budget says: "
         "a pod uses {use:bytes} and requests {request:bytes}.",
-        "covered": "When {event:event}, {node} runs out of memory and evicts {0}, whatever its budget says: "
+        "covered": "When {event}, {node} runs out of memory and evicts {0}, whatever its budget says: "
         "other pods use more than they request.",
     },
     {"": "Request {enough:bytes}."},
@@ -52,7 +46,7 @@ def evictions(facts: Facts) -> Iterator[Note]:
             yield note_on(
                 workload,
                 case="" if use > request else "covered",
-                event=found.event,
+                event=facts.events[order.index(found.event)],
                 node=found.node,
                 times=found.times > 1 and found.times,
                 use=use,
@@ -116,11 +110,11 @@ def _heaps(text: str) -> Iterator[tuple[str, int]]:
     "memory-headroom",
     Severity.ASSUMPTION,
     "The use of memory is one sample",
-    "The use of memory is one sample, not a peak.[[ The fullest worker, {node}, is at {full}%.]]"
-    "[[ Closest to its limit is {closest}, at {percent}%.]]",
+    "The use of memory is one sample, no peak[[; {node} is {full}% full]]"
+    "[[; {closest} is at {percent}% of its limit]].",
 )
 def headroom(facts: Facts) -> Iterator[Note]:
-    """How much the use may grow before something is evicted or killed. It includes caches, so neither need follow."""
+    """The fullest worker, and the container that is closest to its limit. The use includes caches."""
     present, used = facts.present, Counter[str]()
     if not (present.is_exact and present.status.memory):
         return

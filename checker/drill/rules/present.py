@@ -283,6 +283,20 @@ def damaged_status(facts: Facts) -> Iterator[Note]:
 
 
 @rule(
+    "date",
+    Severity.ASSUMPTION,
+    "The date that the answers assume",
+    "[[The state is that of {taken:time}.]][[ Certificates are judged on {today:date} (--now).]]",
+)
+def dates(facts: Facts) -> Iterator[Note]:
+    """Ages count up to the time of the state."""
+    present, status = facts.present, facts.present.status
+    taken = present.taken if present.is_exact and status.latest_time is not None else 0
+    if taken or status.certificates:
+        yield Note(data={"taken": taken, "today": present.date if status.certificates else 0})
+
+
+@rule(
     "observed-startup",
     Severity.ASSUMPTION,
     "A start-up time comes from real pods",

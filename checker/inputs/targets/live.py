@@ -43,6 +43,7 @@ OPTIONAL_KINDS = {
     "LimitRange": "limitranges",
     "Ingress": "ingresses.networking.k8s.io",
     "IngressClass": "ingressclasses.networking.k8s.io",
+    "NetworkPolicy": "networkpolicies.networking.k8s.io",
     "PersistentVolumeClaim": "persistentvolumeclaims",
     "PersistentVolume": "persistentvolumes",
     "StorageClass": "storageclasses.storage.k8s.io",
@@ -60,6 +61,13 @@ EXTENSIONS = {
     "route.openshift.io": ("Route",),
 }
 """The kinds of other API groups that are read with their spec. Kinds that only make pods need just their names."""
+
+PLUGIN_POLICIES = {
+    "cilium.io": ("CiliumNetworkPolicy", "CiliumClusterwideNetworkPolicy"),
+    "crd.projectcalico.org": ("NetworkPolicy", "GlobalNetworkPolicy"),
+    "policy.networking.k8s.io": ("AdminNetworkPolicy", "BaselineAdminNetworkPolicy"),
+}
+"""They may allow what a NetworkPolicy seems to block, so it matters whether there are any."""
 
 CONFIG_MAP_KEYS = (
     "{{range .items}}{{.metadata.namespace}} {{.metadata.name}}{{range $key, $value := .data}} {{$key}}{{end}}"
@@ -185,6 +193,9 @@ def _extras(kubectl: Kubectl, groups: Collection[str], namespace: str) -> Iterat
         return [live_objects.secret_with_certificate(*words) for words in lines if len(words) == 3]
 
     yield secrets
+    for group in (each for each in PLUGIN_POLICIES if each in groups):
+        for kind in PLUGIN_POLICIES[group]:
+            yield partial(kubectl.objects, f"{kind}.{group}", live_objects.name_only)
     if namespace:
         yield other_pods
     if "metrics.k8s.io" in groups:

@@ -26,22 +26,20 @@ def _runs_on(p: PodId, c: Cluster, n: NodeId) -> bool:
 
 
 def running_pods(c: Cluster, n: NodeId) -> tuple[list[RunningPod], list[RunningPod]]:
-    """The pods on a node whose use of memory is known, and the others."""
+    """The pods on a node whose use of memory is known, and the others. A pod reaches its use when it is ready."""
     known: list[RunningPod] = []
     unknown: list[RunningPod] = []
     for p in c.containers.matching(_runs_on, c, n):
         spec = c.scope.template(p, c.pods[p].owner).spec
-        use = 0 if spec.memory_use is None else spec.memory_use.on(n)
-        pod = RunningPod(name=p, use=use, request=pod_requests(spec).get("memory", 0), priority=spec.priority)
-        (unknown if spec.memory_use is None else known).append(pod)
+        use = spec.memory_use.on(n) if spec.memory_use is not None and c.containers[p].ready else None
+        pod = RunningPod(name=p, use=use or 0, request=pod_requests(spec).get("memory", 0), priority=spec.priority)
+        (unknown if use is None else known).append(pod)
     return known, unknown
 
 
 def _is_short(c: Cluster, n: NodeId) -> bool:
-    """Whether the pods whose use is known do not fit. A pod has reached its use when it is ready."""
-    available = c.scope.nodes[n].memory_for_pods
-    started = (each for each in running_pods(c, n)[0] if c.containers[PodId(each.name)].ready)
-    return available is not None and decisions.is_short_of_memory(sum(each.use for each in started), available)
+    available, use = c.scope.nodes[n].memory_for_pods, sum(each.use for each in running_pods(c, n)[0])
+    return available is not None and decisions.is_short_of_memory(use, available)
 
 
 def can_act(c: Cluster, n: NodeId) -> bool:

@@ -25,6 +25,7 @@ STATUS_PARTS: Parts = {
     "conditions": _CONDITIONS,
 }
 """The status fields that are read, of all kinds but pods."""
+_IDENTITY: Mapping[str, Parts] = {"apiVersion": True, "kind": True, "metadata": {"name": True, "namespace": True}}
 _POD_METADATA: Parts = dict.fromkeys(
     ("creationTimestamp", "deletionTimestamp", "labels", "name", "namespace", "ownerReferences"), True
 )
@@ -91,10 +92,14 @@ def secret_with_certificate(namespace: str, name: str, certificate: str) -> Obje
     return _status_only(secret, {}) | {"data": {CERTIFICATE_KEY: certificate}}
 
 
+def name_only(item: Object) -> Object:
+    """An object of which it only matters that it exists."""
+    kept: Object = _only(item, {**_IDENTITY, "metadata": dict.fromkeys(("name", "namespace", "uid"), True)})
+    return kept
+
+
 def _status_only(item: Object, parts: Mapping[str, Parts]) -> Object:
-    kept: Object = _only(
-        item, {"apiVersion": True, "kind": True, "metadata": {"name": True, "namespace": True}, **parts}
-    )
+    kept: Object = _only(item, {**_IDENTITY, **parts})
     kept.setdefault("metadata", {})["annotations"] = {STATUS_ONLY: "true"}
     return kept
 

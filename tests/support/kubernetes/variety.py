@@ -86,6 +86,9 @@ SYSTEMS: Mapping[str, Callable[[], System[Any]]] = {
         deployment(container="resources: {limits: {memory: 1Gi}}"),
         faults={"exhaust-memory": 1, "exceed-memory-limit": 1},
     ),
+    "a pod does not fit into memory": _system(
+        pod(), start="apply", faults={"exhaust-memory": 1}, settings={"pod/bare.memory": "1Ti"}
+    ),
     "node left out of load balancers": _system(
         deployment(), targets={"exclude_from_balancers": (WORKER,)}, actions={"exclude-from-balancers": 1}
     ),

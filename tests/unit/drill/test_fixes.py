@@ -215,7 +215,7 @@ def test_kustomize_makes_what_was_tried(name: str, tmp_path: Path) -> None:
 
 def test_every_kind_of_change_is_tried() -> None:
     """Each kind has a manifest that it helps and one that it does not; some have tests or scenarios of their own."""
-    elsewhere = ("readiness-gate", "more-instances", "no-hook", "parallel-start", "pull-policy")
+    elsewhere = ("readiness-gate", "more-instances", "no-hook", "parallel-start", "pull-policy", "memory-request")
 
     assert list(HELPED) == list(NOT_HELPED) == [each.name for each in FIX_RULES if each.name not in elsewhere]
 

@@ -1,0 +1,31 @@
+"""The kubectl commands that repeat a rollout or a drain. They name a context, so they cannot hit production."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from shlex import quote
+
+from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.model.references import Ref
+
+KUBECTL = "kubectl --context staging"
+WORKERS = f"$({KUBECTL} get nodes -o name -l '!node-role.kubernetes.io/control-plane')"
+RESTARTABLE = ("Deployment", "StatefulSet", "DaemonSet")
+
+
+def commands_for(row: ServiceResult, only_nodes: Collection[str]) -> Iterator[str]:
+    """The lines of shell that repeat the outages of a row; none if it has none in a rollout or a drain.
+
+    only_nodes: the workers that were drained; empty for all.
+    """
+    failing = {name for name, outcome in row.own.outcomes.items() if outcome.is_outage and row.broken is None}
+    for workload in map(Ref.named, row.workloads if "rollout" in failing else ()):
+        if workload.kind in RESTARTABLE:
+            place = "" if workload.namespace == "default" else f" -n {quote(workload.namespace)}"
+            yield f"{KUBECTL}{place} rollout restart {quote(f'{workload.kind.lower()}/{workload.name}')}"
+    if "upgrade" in failing:
+        yield f"nodes={quote(' '.join(sorted(only_nodes))) if only_nodes else WORKERS}"
+        yield "for node in $nodes; do"
+        yield f"  {KUBECTL} drain $node --ignore-daemonsets --delete-emptydir-data || break"
+        yield f"  {KUBECTL} uncordon $node"
+        yield "done"
