@@ -167,14 +167,11 @@ def test_pods_that_pile_up_are_evicted(tmp_path: Path) -> None:
 
     def dump(**requests: str) -> list[Object]:
         pods = [pod("web-a", "n1", **requests), pod("web-b", "n2", **requests)]
-        return [*NODES[:2], *workload("web", **requests), *pods, metrics("web-a", "5Gi"), metrics("web-b", "1Gi")]
+        return [*NODES[:2], *workload("web", **requests), *pods, metrics("web-a", "5Gi"), metrics("web-b", "3500Mi")]
 
-    small = drill(tmp_path, dump(), "--node=n1")
-    found = drill(tmp_path, dump(), "--node=n2")
-    mended = drill(tmp_path, dump(memory="6Gi"), "--node=n2")
+    found, mended = (drill(tmp_path, each, "--node=n1") for each in (dump(), dump(memory="6Gi")))
 
-    assert small.said() == []  # n2 has the smaller pod
-    assert "n1 runs out of memory and evicts web" in found.said("memory-eviction")[0]
+    assert "n2 runs out of memory and evicts web" in found.said("memory-eviction")[0]
     assert [each["fix"] for each in found.data["warnings"] if each["rule"] == "memory-eviction"] == ["Request 6Gi."]
     assert mended.said("memory-eviction") == []
     assert "n1 is 63% full" in found.said("memory-headroom")[0]

@@ -145,6 +145,7 @@ class Why(Enum):
     RESTORE_ACCESS = auto()
     REPAIR_SERVICE = auto()
     REPAIR_PODS = auto()
+    ADD_MEMORY = auto()
     INVESTIGATE = auto()
 
 

@@ -128,9 +128,8 @@ def with_present_nodes(topology: objects.Topology, present: Present) -> objects.
         if pod.is_active and (pod.namespace, pod.name) not in own:
             others.setdefault(pod.node, []).append(pod)
     in_use = Counter[str]()
-    for each in present.workloads.values():
-        for node in each.nodes:
-            in_use[node] += each.memory_use.measured.get(node, 0) if each.memory_use else 0
+    for use in filter(None, (each.memory_use for each in present.workloads.values())):
+        in_use.update({node: sum(amounts) for node, amounts in use.measured.items()})
 
     def changed(node: objects.NodeSpec) -> objects.NodeSpec:
         there, taken = others.get(node.name, []), Counter[str]()

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
-from statistics import mean, median_high
+from statistics import median_high
 from typing import Literal
 
 from clusterproof.checker.drill.model.present import RealWorkload
@@ -90,7 +90,7 @@ class Observer:
             + self._refused(workload, wanted - existing),
             cannot_start=self._cannot_start(workload, healthy, others),
             startup_seconds=startup,
-            memory_use=spec.memory_use or self._memory_use(healthy),
+            memory_use=spec.memory_use or self._memory_use(full_name(workload), healthy[: replicas_of(workload)]),
             injected=_injected(spec, healthy),
         )
 
@@ -146,14 +146,14 @@ class Observer:
             return "released" if isinstance(workload, objects.Deployment) else "all"
         return ""
 
-    def _memory_use(self, pods: Sequence[PodStatus]) -> MemoryUse | None:
+    def _memory_use(self, name: str, pods: Sequence[PodStatus]) -> MemoryUse | None:
         """The use on each node as it was measured. A pod elsewhere uses as much as the largest one."""
         on: dict[str, list[int]] = {}
         for pod in pods:
             if (use := self.status.memory.get((pod.namespace, pod.name))) is not None:
                 on.setdefault(pod.node, []).append(sum(use.values()))
-        measured = {node: int(mean(uses)) for node, uses in on.items()}
-        return MemoryUse(anywhere=max(map(max, on.values())), measured=measured) if on else None
+        measured = {node: tuple(uses) for node, uses in on.items()}
+        return MemoryUse(anywhere=max(map(max, on.values())), workload=name, measured=measured) if on else None
 
 
 def _startup_seconds(spec: objects.PodSpec, pods: Sequence[PodStatus]) -> int | None:

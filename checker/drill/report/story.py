@@ -116,6 +116,7 @@ REASONS: Mapping[Why, str] = {
     Why.CORRECT_SELECTOR: "correct its selector",
     Why.RESTORE_ACCESS: "let it reach {0}",
     Why.REPAIR_SERVICE: "repair {0}",
+    Why.ADD_MEMORY: "add a worker, because the others run out of memory",
     Why.REPAIR_PODS: "repair what keeps its pods from starting now",
     Why.INVESTIGATE: "find out why its pods do not answer",
 }

@@ -49,6 +49,8 @@ def remedy_for(event: Event, c: Cluster) -> Reason:
         return Reason(Why.DELETE_WEBHOOK)
     if any(_never_starts(c, p) for p in c.pods):
         return Reason(Why.REPAIR_PODS)
+    if any(memory.pressure.armed for memory in c.memory.values()):
+        return Reason(Why.ADD_MEMORY)
     if kind := _remedy_for_lost_workers(c, lost):
         return Reason(kind)
     others = chain(drains_blocked(c), pods_without_node(c), pods_refused(c), _not_mounted(c))

@@ -98,12 +98,14 @@ class MemoryUse:
     """The bytes that a pod uses once it has started. No manifest says this."""
 
     anywhere: int
-    measured: Mapping[str, int] = Factory(dict)
-    """By the nodes on which pods of the same workload run now."""
+    workload: str = ""
+    measured: Mapping[str, tuple[int, ...]] = Factory(dict)
+    """The use of each pod of that workload, by the node on which it runs now."""
 
-    def on(self, node: str) -> int:
-        """The use of a pod on a node."""
-        return self.measured.get(node, self.anywhere)
+    def on(self, node: str, earlier: int) -> int:
+        """The use of a pod on a node, beside some earlier ones of its workload. One more than now is a newcomer."""
+        measured = self.measured.get(node, ())
+        return measured[earlier] if earlier < len(measured) else self.anywhere
 
 
 @frozen(kw_only=True)

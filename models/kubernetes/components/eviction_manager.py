@@ -6,6 +6,10 @@ once. The manager acts only while it reaches the API server. Source: pkg/kubelet
 
 from __future__ import annotations
 
+from collections import Counter
+
+import attrs
+
 from clusterproof import Component, Timer, require, weak
 from clusterproof.models.kubernetes.components import apiserver, container_runtime
 from clusterproof.models.kubernetes.decisions import memory as decisions
@@ -29,11 +33,15 @@ def running_pods(c: Cluster, n: NodeId) -> tuple[list[RunningPod], list[RunningP
     """The pods on a node whose use of memory is known, and the others. A pod reaches its use when it is ready."""
     known: list[RunningPod] = []
     unknown: list[RunningPod] = []
+    seen = Counter[str]()
     for p in c.containers.matching(_runs_on, c, n):
         spec = c.scope.template(p, c.pods[p].owner).spec
-        use = spec.memory_use.on(n) if spec.memory_use is not None and c.containers[p].ready else None
-        pod = RunningPod(name=p, use=use or 0, request=pod_requests(spec).get("memory", 0), priority=spec.priority)
-        (unknown if use is None else known).append(pod)
+        pod = RunningPod(name=p, use=0, request=pod_requests(spec).get("memory", 0), priority=spec.priority)
+        if spec.memory_use is None or not c.containers[p].ready:
+            unknown.append(pod)
+        else:
+            known.append(attrs.evolve(pod, use=spec.memory_use.on(n, seen[spec.memory_use.workload])))
+            seen[spec.memory_use.workload] += 1
     return known, unknown
 
 
