@@ -22,6 +22,7 @@ from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Sampling, drill_cluster, with_scenes
 from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
+from clusterproof.checker.drill.outcomes.feared import with_feared
 from clusterproof.checker.drill.outcomes.merging import INTERRUPTED
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.coverage import Coverage
@@ -99,6 +100,7 @@ class DrillPlan:
         runner, player, simulated = runner or Runner(cores=cores()), Player(self.cluster), self.cluster.applications
         found = drill_cluster(player, self.events, self.sampling, runner) if simulated else ClusterResult(rows={})
         by_name = with_scenes(player, found.rows, runner) if has_scenes else found.rows
+        by_name = with_feared(self.cluster, by_name, self.events, self.sampling, runner)
         complete = {row.name: row for row in self.cluster.unsimulated} | dict(by_name)
         plan, with_all_cells = self._with_shown_events(complete)
         rows = [with_only((by_name[s.name] for s in subjects_of(each)), plan.events) for each in simulated]
@@ -154,7 +156,11 @@ class DrillPlan:
         """The answers, from the results of the applications that were simulated."""
         known, drilled = dict(zip(self.cluster.applications, results, strict=True)), [*self._unsimulated(), *results]
         answers = list(drill_answers(drilled, self.events, self.written))
-        left = [each for each, result in known.items() if any(INTERRUPTED in r.outcomes.values() for r in result.rows)]
+        missing = {
+            each: [o == INTERRUPTED for r in one.rows for o in r.outcomes.values()] for each, one in known.items()
+        }
+        left = [each for each, cells in missing.items() if any(cells)]
+        untouched = [each for each in left if all(missing[each])]
         return DrillResult(
             drilled=drilled,
             events=self.events,
@@ -167,5 +173,5 @@ class DrillPlan:
             written=self.written,
             pauses=missing_pauses(self.cluster, drilled),
             dependencies=self.dependencies,
-            coverage=self.coverage.without(left),
+            coverage=self.coverage.interrupted(untouched, [each for each in left if each not in untouched]),
         )

@@ -11,6 +11,7 @@ from support.kubernetes.clusters import webhook
 from support.kubernetes.dependencies import app, env
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.drill.rules.table import RULES
 
 LONG = "a-very-long-name-that-goes-on-and-on-and-on-until-it-ends"
 
@@ -104,3 +105,66 @@ def test_a_rule_has_one_name_everywhere(drill) -> None:
     ]
     assert (code, result["ruleId"], result["level"]) == (0, "tiny-limit", "warning")
     assert "The pods of web are killed" in text
+
+
+def test_an_outage_that_rests_on_an_assumed_access_mode_is_a_question(drill) -> None:
+    """Its cell is marked, but it makes no headline, no exit code 1 and no fix until the claim is in the manifests."""
+    web = app("web", pod={"volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}]})
+    spec = "{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}"
+    claim = f"{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {{name: data}}, spec: {spec}}}"
+
+    code, text = drill([web], "--event=rollout", "--json=j")
+
+    data = json.loads(Path("j").read_text())
+    cell = data["services"][0]["events"]["rollout"]
+    assert (code, cell["outcome"], cell["feared"]["outcome"], data["changes"]) == (0, "some", "unfinished", [])
+    assert text.startswith("No outage is certain")
+    assert "STUCK?" in text
+    assert "Can only one node at a time mount the claim data?" in text
+    assert drill([web, claim], "--event=rollout")[0] == 1
+
+
+def test_an_outage_that_rests_on_invented_labels_is_a_question(drill) -> None:
+    """Three values on four assumed workers leave one worker for the preferred value, which nobody has said."""
+
+    def term(*values: str) -> dict[str, object]:
+        return {"matchExpressions": [{"key": "pool", "operator": "In", "values": values}]}
+
+    affinity = {
+        "requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term("a", "b", "c")]},
+        "preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": term("b")}],
+    }
+
+    code, text = drill([app("web", pod={"affinity": {"nodeAffinity": affinity}}, replicas=2)], "--event=worker-lost")
+
+    assert code == 0
+    assert "Do few workers have the label pool that web asks for?" in text
+
+
+def test_a_port_beside_the_variable_is_a_question(drill) -> None:
+    """An injected sidecar may listen there, so the Service is not said to be dead."""
+    code, text = drill([app("web", env(PORT="7000"), replicas=2)], "--event=container-crash")
+
+    assert code == 0
+    assert "Does anything in web listen on port 80?" in text
+
+
+def test_a_selector_for_the_pods_of_an_operator_is_a_question(drill) -> None:
+    """The operator may set a label that its entry in the table does not list."""
+    database = "{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: {name: db}, spec: {instances: 3}}"
+    spec = "{selector: {cnpg.io/cluster: db, tier: own}, ports: [{port: 5432}]}"
+
+    _, text = drill(
+        [database, f"{{apiVersion: v1, kind: Service, metadata: {{name: db}}, spec: {spec}}}"], "--event=rollout"
+    )
+
+    assert "never answers." not in text.partition("Question")[0]
+    assert "not known to have the labels tier=own" in " ".join(text.split())
+
+
+def test_every_rule_is_in_the_manual() -> None:
+    """Each rule is named in the first column of a table in the documentation."""
+    pages = "".join(path.read_text() for path in (Path(__file__).parents[2] / "docs").glob("*.md"))
+    names = "".join(re.findall(r"(?m)^\|[^|]*\|", pages))
+
+    assert [name for name in RULES if f"`{name}`" not in names] == []

@@ -11,14 +11,14 @@ from clusterproof.checker.drill.fixes.fix import Fix, object_fix, pod_fix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.plan.sidecars import application_containers
-from clusterproof.checker.drill.plan.undeclared_ports import is_side_port, undeclared_ports
+from clusterproof.checker.drill.plan.undeclared_ports import is_side_port
 from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
     template_of,
-    workloads_of,
 )
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.traffic import SENDERS
+from clusterproof.models.kubernetes.decisions.ports import listening_port
 from clusterproof.models.kubernetes.explain.catalogue import tcp_probe
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
@@ -50,9 +50,8 @@ def add_readiness_probe(application: Application, workload: Workload) -> Fix | N
     found = pod_fix(workload, {"containers": [{"name": name, **tcp_probe(port)} for name, port in ports.items()]})
     as_written = template_of(application.written(workload)).spec.containers
     declared = {port.container_port for container in as_written for port in container.ports}
-    files = application.as_written
-    foreign = any(undeclared_ports(files.services, application.written(workload), [*workloads_of(files)]))
-    doubtful = [port for port in ports.values() if (declared or foreign) and port not in declared]
+    declared |= {number for each in as_written if (number := listening_port(each, ()))}
+    doubtful = [port for port in ports.values() if port not in declared]
     return attrs.evolve(found, question=f"does it listen on port {doubtful[0]}?" if doubtful else "")
 
 

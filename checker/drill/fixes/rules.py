@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from enum import Enum, auto
 
+import attrs
+
 from clusterproof.checker.drill.fixes.budget_fixes import one_at_a_time, one_budget
 from clusterproof.checker.drill.fixes.fix import Fix
 from clusterproof.checker.drill.fixes.memory_fixes import request_memory
@@ -25,6 +27,7 @@ from clusterproof.checker.drill.fixes.start_fixes import keep_in_releases, pull_
 from clusterproof.checker.drill.fixes.webhook_fixes import leave_out_own_namespace
 from clusterproof.checker.drill.model.events import Kind
 from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.invented import Invented, missing_claims
 from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
 )
@@ -281,6 +284,11 @@ def applied(application: Application, rule: FixRule, name: str) -> tuple[Fix, Ap
     """
     workload = application.workload(name)
     fix = rule.make(application, workload)
+    if (
+        fix and not fix.question and rule.reach is not Reach.NONE
+    ):  # it is tried as if all nodes could mount a missing claim
+        for claim in Invented(claims=missing_claims(application.manifests)).of(workload)[:1]:
+            fix = attrs.evolve(fix, question=f"can several nodes mount the claim {claim.name} at a time?")
     try:
         return fix and (fix, patched(application, workload, fix))
     except ManifestError:

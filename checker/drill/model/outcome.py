@@ -102,6 +102,13 @@ class Outcome:
     """The Services that are down, and that it is only guessed to need. They do not change the grade."""
     excuse: Reason | None = None
     """The reason why the outcome does not count as an outage."""
+    feared: Outcome | None = None
+    """A worse outcome that depends on a fact which the drill invented for this input. It is only a question."""
+
+    @property
+    def shown(self) -> Outcome:
+        """The outcome that its cell shows."""
+        return self.feared or self
 
     @property
     def grade(self) -> Grade:

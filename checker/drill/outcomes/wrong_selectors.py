@@ -10,6 +10,7 @@ from clusterproof.checker.drill.plan.selecting import services_by_workload, serv
 from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
     full_name,
+    kind_of,
     replicas_of,
     selector_of,
     template_of,
@@ -27,10 +28,15 @@ def wrong_selectors(manifests: objects.Manifests) -> Iterator[tuple[objects.Serv
     """The Services that select no workload by mistake, each with the workload of the same name.
 
     It counts as a mistake if that workload has no Service, or has another value for a label of the selector. Other
-    Services without a workload may lead to pods that something else makes.
+    Services without a workload may lead to pods that something else makes, and an operator may set more
+    labels than are known.
     """
     idle, services = set(services_without_workload(manifests)), services_by_workload(manifests)
-    workloads = {name_of(workload): workload for workload in workloads_of(manifests)}
+    workloads = {
+        name_of(workload): workload
+        for workload in workloads_of(manifests)
+        if (kind_of(workload), workload.metadata.namespace, workload.metadata.name) not in manifests.made
+    }
     for service in manifests.services:
         workload = workloads.get(name_of(service))
         if workload is None or f"Service/{name_of(service)}" not in idle or selects_a_leader(service.selector or ()):

@@ -40,6 +40,8 @@ class Coverage:
 
     drilled: int = 0
     """The number of drilled workloads."""
+    in_part: int = 0
+    """The number of those that lack some answers after an interruption."""
     omitted: Sequence[Omission] = ()
     """The objects that should have been drilled."""
     unknown_kinds: Sequence[str] = ()
@@ -83,16 +85,20 @@ class Coverage:
         """Whether there may be pods or outages that the answers say nothing about."""
         return bool(self.omitted or self.unknown_kinds or self.jobs or self.idle)
 
-    def without(self, left: Sequence[Application]) -> Coverage:
-        """The coverage if an interruption left some applications without answers."""
+    def interrupted(self, left: Sequence[Application], begun: Sequence[Application]) -> Coverage:
+        """The coverage if an interruption left some applications without any answer, and others with only some."""
         workloads = [each for application in left for each in application.workloads]
         missing = [Omission(kind="workload", name=each.metadata.name, reason=Reason.INTERRUPTED) for each in workloads]
-        return attrs.evolve(self, drilled=self.drilled - len(missing), omitted=(*self.omitted, *missing))
+        in_part = sum(len(each.workloads) for each in begun)
+        return attrs.evolve(
+            self, drilled=self.drilled - len(missing), in_part=in_part, omitted=(*self.omitted, *missing)
+        )
 
     @property
     def text(self) -> str:
         """The numbers, in a few sentences."""
-        parts = [f"Drilled {self.drilled} of {counted(self.workloads, 'workload')}."]
+        in_part = f", {self.in_part} of them only in part" * bool(self.in_part)
+        parts = [f"Drilled {self.drilled} of {counted(self.workloads, 'workload')}{in_part}."]
         parts += [f"Not drilled: {summary(self.omitted)}."] if self.omitted else []
         parts += [f"Objects of unknown kinds may make pods, too: {listed(self.unknown_kinds)}."] * bool(
             self.unknown_kinds
@@ -127,12 +133,12 @@ class Coverage:
         yield from fixtures(self.folders)
 
     def to_json(self) -> dict[str, Any]:
-        """Plain values; docs/drill-rules.md has the schema."""
+        """Plain values; docs/drill-json.md has the schema."""
         return {
             "text": self.text,
             "drilled": self.drilled,
             "workloads": self.workloads,
-            "complete": not self.omitted,
+            "complete": not (self.omitted or self.in_part),
             "guessed": any(each.guessed_in is not None for each in self.folders),
             "not_drilled": [
                 {

@@ -12,7 +12,6 @@ from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.decisions.pod_security_admission import ENFORCE
-from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.state.names import qualified
 
@@ -23,7 +22,8 @@ DEFAULT_GRACE_SECONDS = 30
 class Simplifier:
     """Takes images and settings out of the workloads of some manifests.
 
-    Settings stay where they say which port a container listens on, or where a key is missing that a container needs.
+    Settings stay where a key is missing that a container needs. The variable PORT goes, so that containers listen on
+    every port: it does not show that nothing else listens, such as an injected sidecar.
     """
 
     manifests: objects.Manifests
@@ -49,7 +49,7 @@ class Simplifier:
             changes["security"] = ()
         for name in ("containers", "init_containers"):
             written = getattr(template.spec, name)
-            changes[name] = tuple(_simple(each, keeps_settings=keeps_settings) for each in written)
+            changes[name] = tuple(map(_simple, written))
         spec = attrs.evolve(
             template.spec,
             required_objects=(),
@@ -64,31 +64,27 @@ class Simplifier:
         return with_template(workload, attrs.evolve(template, annotations={}, spec=spec))
 
     def needs_settings(self, workload: Workload) -> bool:
-        """Whether ConfigMaps and Secrets decide if or where the containers of a workload listen."""
+        """Whether ConfigMaps and Secrets decide whether the containers of a workload start."""
         namespace, spec = workload.metadata.namespace, template_of(workload).spec
         for ref in spec.required_keys:
             keys = self._keys.get((ref.kind, qualified(namespace, ref.name)))
             if keys is not None and ref.key not in keys:
                 return True
-        containers = (*spec.containers, *spec.init_containers)
-        sources = (qualified(namespace, name) for container in containers for name in container.config_map_env_from)
-        named = (ref.variable for container in containers for ref in container.config_map_key_refs)
-        return PORT_VARIABLE in named or any(
-            PORT_VARIABLE in self._keys.get(("ConfigMap", name), ()) for name in sources
-        )
+        return False
 
 
-def _simple(container: objects.Container, *, keeps_settings: bool) -> objects.Container:
-    bare = attrs.evolve(
+def _simple(container: objects.Container) -> objects.Container:
+    return attrs.evolve(
         container,
         image="",
         is_server=False,
-        environment={name: value for name, value in container.environment.items() if name == PORT_VARIABLE},
+        environment={},
+        config_map_key_refs=(),
+        config_map_env_from=(),
         readiness_probe=_simple_probe(container.readiness_probe),
         liveness_probe=_simple_probe(container.liveness_probe),
         startup_probe=_simple_probe(container.startup_probe),
     )
-    return bare if keeps_settings else attrs.evolve(bare, config_map_key_refs=(), config_map_env_from=())
 
 
 def _simple_probe(probe: objects.Probe | None) -> objects.Probe | None:

@@ -58,7 +58,7 @@ def undeclared_ports(
         elif is_reached:
             guess = PortGuess.FURTHER_PORT
         elif _has_port_variable(spec):
-            continue  # the model knows where it listens
+            continue  # the variable says more than the declaration
         else:
             guess = PortGuess.MISMATCH
         missing = (port for port in ports if isinstance(port, int) and port not in known)

@@ -78,6 +78,8 @@ class Wording:
         else:
             shown = self._names[harm.row.name]
             first = f"{title}. {self._outage(harm, 'it' if bare_name(shown) == bare_name(harm.workload) else shown)}"
+        if harm.row.needed > 1 and harm.outcome.seconds:
+            first += f" It is taken to need a quorum: {harm.row.needed} of its {harm.row.pods} pods."
         return " ".join([first, *self._reach(harm)]) if harm.problem is not Problem.LACKS_PODS else first
 
     def _outage(self, harm: Harm, who: str) -> str:

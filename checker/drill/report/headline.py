@@ -75,6 +75,8 @@ def _addresses_stay_up(addresses: Sequence[ServiceResult], public: str) -> str:
     """The clause about addresses that stay up despite an outage behind them. public: their name or number."""
     if any(outcome.grade is Grade.NO_ANSWER for row in addresses for outcome in row.outcomes.values()):
         return f"Some answers for {public} are missing, and"
+    if any(outcome.feared for row in addresses for outcome in row.outcomes.values()):
+        return f"No outage of {public} is certain, but"
     return f"{public} {'keeps' if len(addresses) == 1 else 'keep'} answering, but"
 
 
@@ -125,6 +127,8 @@ def _no_outage(rows: Sequence[ServiceResult], events: Sequence[Event], other: st
     stuck = next((event for event in events if Grade.UNFINISHED in grades[event]), None)
     if stuck is not None:
         return f"The {' '.join(stuck.heading)} never ends; {well}."
+    if any(outcome.feared for row in rows for outcome in row.outcomes.values()):
+        return f"No {other}outage is certain{scope}, but there may be some: see the questions."
     if any(outcome.may_fail_with for row in rows for outcome in row.outcomes.values()):
         return f"No {other}outage is certain{scope}, but {well}."
     return f"No {other}outage{scope}: {well}."

@@ -61,7 +61,7 @@ def drill_document(result: DrillResult) -> Document:
     return Document(
         title="clusterproof drill",
         command=command_of(asked, "drill"),
-        headline=first_sentences(result),
+        headline=f"{result.coverage.headline} {first_sentences(result)}".lstrip(),
         grade="bad" if is_bad else "waiting" if result.exit_code == NO_ANSWER else "good",
         table=_table(result, names, stories, accepted),
         map=service_map(result),

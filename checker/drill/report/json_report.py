@@ -1,4 +1,4 @@
-"""The answers of a drill as JSON; docs/drill-rules.md has the schema."""
+"""The answers of a drill as JSON; docs/drill-json.md has the schema."""
 
 from __future__ import annotations
 
@@ -112,6 +112,7 @@ def _outcome(outcome: Outcome) -> dict[str, Any]:
     """The JSON of a cell. `seconds` is null for an outage that does not end by itself."""
     return {
         "outcome": outcome.grade.value,
+        "feared": outcome.feared and _outcome(outcome.feared),
         "seconds": _seconds(outcome.seconds),
         "partly_seconds": _seconds(outcome.partly_seconds),
         "action": action_text(outcome),

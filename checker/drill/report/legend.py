@@ -17,7 +17,7 @@ _DOWN = {True: "every request fails", False: "no pod runs"}
 
 def legend(rows: Sequence[ServiceResult], shown: Sequence[Outcome], drawn: int, *, verbose: bool) -> str:
     """The meaning of the words that occur in some cells. drawn: the number of random placements."""
-    grades = {"blip" if fact.is_blip else fact.grade for each in shown for fact in each.facts}
+    grades = {"blip" if fact.is_blip else fact.grade for each in shown for fact in each.shown.facts}
     means = ", or ".join(_DOWN[served] for served in sorted({row.takes_requests for row in rows}, reverse=True))
     unknown = [*dict.fromkeys(reason_text(each.unknown).rstrip(".") for each in shown if each.unknown)]
     words = {
@@ -31,7 +31,15 @@ def legend(rows: Sequence[ServiceResult], shown: Sequence[Outcome], drawn: int, 
     guessed = ["*: may fail with a Service that it seems to need."] * any(
         o.may_fail_with and not o.is_outage for o in shown
     )
-    return " ".join([*(words[grade] for grade in words if grade in grades), *guessed, *likelihoods(shown, drawn)])
+    feared = ["An outage with ? depends on a guess: see the questions."] * any(each.feared for each in shown)
+    return " ".join(
+        [
+            *(words[grade] for grade in words if grade in grades),
+            *guessed,
+            *feared,
+            *likelihoods((each.shown for each in shown), drawn),
+        ]
+    )
 
 
 def likelihoods(outcomes: Iterable[Outcome], drawn: int) -> Iterator[str]:

@@ -147,11 +147,13 @@ class Screen:
     def _opening(self) -> Iterator[str]:
         """What is wrong now, the worst outage, what was drilled, and the mistakes that may explain the table."""
         result, coverage = self._result, self._result.coverage
+        yield from self._paragraph(coverage.headline)
         yield from self._list((self._note(group) for group in self._notes(first=True)), extra=2)
         if not self._about:
             yield from self._paragraph(first_sentences(result))
             is_own = result.request is not None and result.request.manifests
-            drilled, *read = coverage.first_lines(verbose=self._is_full) if is_own else ("",)
+            lines = coverage.first_lines(verbose=self._is_full) if is_own else ("",)
+            drilled, *read = [*lines][bool(coverage.headline) :]
             always = [says(note).strip() for rule in ALWAYS_SHOWN for note in result.notes if note.rule == rule]
             assumed = ["Assumed:", *always] if always and not self._is_full else []
             yield from self._list([" ".join([drilled, *assumed]).strip(), *read], extra=2)

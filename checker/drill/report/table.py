@@ -45,7 +45,8 @@ def harmful(rows: Sequence[ServiceResult], events: Sequence[Event]) -> list[Even
 
 
 def _is_harm(outcome: Outcome | None) -> bool:
-    return outcome is not None and outcome.grade not in (Grade.OK, Grade.NOT_POSSIBLE) and not outcome.is_blip
+    shown = outcome and outcome.shown
+    return shown is not None and shown.grade not in (Grade.OK, Grade.NOT_POSSIBLE) and not shown.is_blip
 
 
 def _fitting(rows: Sequence[ServiceResult], events: Sequence[Event], names: Mapping[str, str]) -> list[Event]:
@@ -136,7 +137,7 @@ def _cells(row: ServiceResult, events: Sequence[Event]) -> tuple[str, ...]:
 
 
 def _badness(outcome: Outcome) -> tuple[object, ...]:
-    return outcome.badness, bool(outcome.may_fail_with), outcome.is_possible
+    return outcome.badness, outcome.shown.badness, bool(outcome.may_fail_with), outcome.is_possible
 
 
 def _label(

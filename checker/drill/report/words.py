@@ -81,6 +81,8 @@ def mark(likelihood: Likelihood) -> str:
 
 def cell(outcome: Outcome) -> str:
     """The cell for a Service and an event."""
+    if outcome.feared is not None:
+        return f"{cell(outcome.feared)}?"
     marks = "" if outcome.likelihood is None else mark(outcome.likelihood)
     marks += "*" if outcome.may_fail_with and not outcome.is_outage else ""
     partly = "always" if outcome.partly_seconds == inf else duration(outcome.partly_seconds)

@@ -8,14 +8,13 @@ from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_o
 from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.scripts.nodes import REBOOT_SECONDS
 from clusterproof.checker.drill.plan import quorums
+from clusterproof.checker.drill.plan.invented import missing_claims
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.drill.simulate.failover import SWITCHOVER_SECONDS
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.checker.inputs.clusters.workloads import (
     full_name,
-    template_of,
-    workloads_of,
 )
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM
 
@@ -57,20 +56,14 @@ def node_labels(facts: Facts) -> Iterator[Note]:
 
 
 @rule(
-    "access-mode",
+    "missing-claim",
     Severity.ASSUMPTION,
-    "The access mode of a claim that is in no manifest",
-    "One node at a time can use {0:kind} (ReadWriteOnce), because no manifest says more.",
+    "A claim is in no manifest",
+    "{0:kind} {0:exists|exist}, although no manifest has {0:it|them}.",
 )
-def access_modes(facts: Facts) -> Iterator[Note]:
-    """The claims that pods use and the manifests lack."""
-    there = {Ref.to(each) for each in facts.manifests.persistent_volume_claims}
-    used = (
-        Ref("PersistentVolumeClaim", claim, workload.metadata.namespace)
-        for workload in workloads_of(facts.manifests)
-        for claim in template_of(workload).spec.claims
-    )
-    return (Note(objects=(claim,), origin=Basis.ASSUMED) for claim in dict.fromkeys(used) if claim not in there)
+def assumed_claims(facts: Facts) -> Iterator[Note]:
+    """The rule `access-mode` asks where more depends on it."""
+    return (Note(objects=(claim,), origin=Basis.ASSUMED) for claim in missing_claims(facts.manifests))
 
 
 @rule(

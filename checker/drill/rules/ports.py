@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
-from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.model.references import PART, Ref
 from clusterproof.checker.drill.plan.selecting import selected, services_by_workload
 from clusterproof.checker.drill.plan.sidecars import probed_sidecars
 from clusterproof.checker.drill.plan.undeclared_ports import (
@@ -23,6 +23,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     workloads_of,
 )
 from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.decisions.ports import listening_port, listens_on
 from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
 
 
@@ -67,6 +68,34 @@ def other_ports(facts: Facts) -> Iterator[Note]:
         yield note_on(
             each.service, Ref.to(workload), origin=Basis.ASSUMED, port=each.port, declared=_declared(workload)
         )
+
+
+@rule(
+    "port-variable",
+    Severity.QUESTION,
+    "A port differs from the variable PORT",
+    "Does anything in {0} listen on port {port}? A probe or a Service asks it, but PORT is {own}.",
+    "If nothing does, not even an injected sidecar, every request fails until you correct one of them.",
+)
+def port_variables(facts: Facts) -> Iterator[Note]:
+    """By convention, a container with this variable listens there, and on its declared ports."""
+    services = services_by_workload(facts.manifests)
+    for workload in workloads_of(facts.manifests):
+        containers = template_of(workload).spec.containers
+        settings = [
+            each for each in facts.manifests.config_maps if each.metadata.namespace == workload.metadata.namespace
+        ]
+        own = [listening_port(each, settings) for each in containers]
+        asked = [port.target_port or port.port for each in services[full_name(workload)] for port in each.ports]
+        asked += (
+            probe.port
+            for each in containers
+            for probe in (each.readiness_probe, each.liveness_probe, each.startup_probe)
+            if probe and probe.port
+        )
+        for port in dict.fromkeys(each for each in asked if isinstance(each, int)):
+            if not any(listens_on(each, port, number) for each, number in zip(containers, own, strict=True)):
+                yield note_on(workload, Ref(PART, str(port)), origin=Basis.ASSUMED, port=port, own=tuple(own))
 
 
 @rule(

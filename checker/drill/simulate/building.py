@@ -10,6 +10,7 @@ import attrs
 from clusterproof.checker.drill.model.present import Present
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.invented import invented_facts
 from clusterproof.checker.drill.plan.load_generators import is_load_generator
 from clusterproof.checker.drill.plan.present import with_present_nodes
 from clusterproof.checker.drill.plan.simplifying import Simplifier
@@ -51,6 +52,7 @@ def drilled_cluster(
     if not labels_known:
         cluster = attrs.evolve(cluster, unknown_labels=contested_labels(cluster.manifests))
         cluster = attrs.evolve(cluster, topology=with_wanted_labels(cluster.topology, cluster.manifests))
+    cluster = attrs.evolve(cluster, invented=invented_facts(manifests, topology, cluster.topology))
     pairs = zip(applications, cluster.simulated, strict=True)
     cluster = cluster.with_applications(each for each, simulated in pairs if _pods(simulated) <= MAX_PODS)
     if len(topology.nodes) > MAX_NODES and cluster.has_ample_room and not (present.has_placement or present.only_nodes):

@@ -22,6 +22,7 @@ from clusterproof.checker.drill.plan.failing_starts import failing_starts
 from clusterproof.checker.drill.plan.fewer_pods import with_fewer_pods
 from clusterproof.checker.drill.plan.finished_jobs import selected_jobs
 from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.invented import Invented
 from clusterproof.checker.drill.plan.present import with_present_pods
 from clusterproof.checker.drill.plan.quotas import counted_namespaces
 from clusterproof.checker.drill.plan.related_objects import disk_users
@@ -81,6 +82,8 @@ class DrilledCluster:
     """The state of the real cluster; empty unless a dump shows it."""
     unknown_labels: frozenset[str] = frozenset()
     """The node labels whose values are unknown. Every worker is assumed to have the value that a pod asks for."""
+    invented: Invented = Factory(Invented)
+    """The facts that get their most harmless value."""
     needs: Mapping[str, tuple[Need, ...]] = Factory(dict)
     """The needs of each workload's probes and start. A Service that is not in the cluster is assumed to answer."""
     traffic: Traffic | None = None
@@ -251,7 +254,9 @@ class DrilledCluster:
         found["webhook_configurations"] = _joined(found["webhook_configurations"])
         if self.rest.resource_quotas:
             found["resource_quotas"] = tuple(_raised(quota, applications) for quota in self.rest.resource_quotas)
-        return without_labels(with_present_pods(objects.Manifests(**found), self.present), self.unknown_labels)
+        found["persistent_volume_claims"] += self.invented.shared_claims
+        merged = with_present_pods(objects.Manifests(**found), self.present)
+        return without_labels(merged, self.unknown_labels | self.invented.labels)
 
 
 def _has_cycle(needs: Mapping[str, tuple[Need, ...]], applications: Sequence[Application]) -> bool:

@@ -32,7 +32,9 @@ def with_wanted_labels(topology: objects.Topology, manifests: objects.Manifests)
             name = key.rpartition("/")[2]
             wanted[key] = dict.fromkeys(f"{name}-{number}" for number in range(1, min(domains, len(workers)) + 1))
     labelled = tuple(workers)
-    for key, found in wanted.items():
+    for key, found in sorted(wanted.items(), key=lambda each: each[0] not in (HOSTNAME, ZONE)):
+        if key not in (HOSTNAME, ZONE):  # values are dealt out in turn, so each one then reaches every zone
+            labelled = tuple(sorted(labelled, key=lambda node: node.labels.get(ZONE, "")))
         labelled = _with_label(labelled, key, list(found))
     changed = {node.name: node for node in labelled}
     return attrs.evolve(topology, nodes=tuple(changed.get(node.name, node) for node in topology.nodes))
@@ -47,8 +49,14 @@ def contested_labels(manifests: objects.Manifests) -> frozenset[str]:
     return frozenset(key for key, found in wanted.items() if len(found) > 1 and key not in (HOSTNAME, ZONE))
 
 
+def asked_keys(spec: objects.PodSpec) -> set[str]:
+    """The keys of the node labels that a pod requires or prefers."""
+    terms = (*(spec.required_node_affinity or ()), *(each.preference for each in spec.preferred_node_affinity))
+    return {*spec.node_selector, *(each.key for term in terms for each in term.match_expressions)}
+
+
 def without_labels(manifests: objects.Manifests, keys: Collection[str]) -> objects.Manifests:
-    """Remove the requirements on these node labels from all workloads."""
+    """Remove the requirements and preferences on these node labels from all workloads."""
 
     def term_without(term: objects.NodeSelectorTerm) -> objects.NodeSelectorTerm:
         return attrs.evolve(term, match_expressions=tuple(e for e in term.match_expressions if e.key not in keys))
@@ -60,7 +68,12 @@ def without_labels(manifests: objects.Manifests, keys: Collection[str]) -> objec
         if terms != before and not all(each.match_expressions or each.match_fields for each in terms or ()):
             terms = None  # a term that asked for nothing else is met by every node
         selector = {key: value for key, value in template.spec.node_selector.items() if key not in keys}
-        spec = attrs.evolve(template.spec, node_selector=selector, required_node_affinity=terms)
+        preferred = tuple(
+            e for e in template.spec.preferred_node_affinity if term_without(e.preference) == e.preference
+        )
+        spec = attrs.evolve(
+            template.spec, node_selector=selector, required_node_affinity=terms, preferred_node_affinity=preferred
+        )
         return with_template(workload, attrs.evolve(template, spec=spec))
 
     changed: dict[str, Any] = {name: tuple(map(indifferent, getattr(manifests, name))) for name in FIELDS if keys}

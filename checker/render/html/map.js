@@ -1,9 +1,17 @@
 // The map of dependencies. An event colours the boxes that go down, and a chosen box shows those that fail with it.
 
-const MOST_OPEN = 60, MOST_PARTS = 14, LEAST_ZOOM = 0.72, MOST_LISTED = 8, NARROW = 620, WORST = -1, NONE = -1;
+const MOST_OPEN = 60, MOST_PARTS = 14, LEAST_ZOOM = 0.72, MOST_LISTED = 8, MOST_FILLED = 10, NARROW = 620, WORST = -1, NONE = -1;
 const COUNTED = { down: "down", stuck: "stuck", unknown: "without an answer", accepted: "tolerated", maybe: "may fail", some: "failing in part" };
 const FATE_LEVELS = { fails: "down", "fails in part": "some", "may fail": "maybe", "cannot start": "stuck", "may not start": "maybe" };
 const plural = (count, one, many) => `${count} ${count === 1 ? one : many}`;
+
+/** A label as [head, tail]. If it is too long, the head is cut, so the tail begins where it differs from all others. */
+function divisible(label, labels) {
+  const shared = (other) => [...label].findIndex((letter, n) => letter !== other[n]);
+  const common = Math.max(0, ...labels.filter((other) => other !== label).map(shared));
+  const start = Math.max(label.lastIndexOf("/", common), label.lastIndexOf(".", common), label.lastIndexOf("-", common));
+  return start > 12 ? [label.slice(0, start), label.slice(start)] : ["", label];
+}
 
 /** A part of the map that can be folded. Its heading has a square for each box. */
 function folded(part, body, open) {
@@ -20,6 +28,9 @@ class MapView {
       type: "button", title: box.label, onclick: () => this.choose(number === this.chosen ? NONE : number),
       onpointerenter: () => this.trace(number), onfocus: () => this.trace(number), onpointerleave: () => this.trace(NONE), onblur: () => this.trace(NONE),
     }));
+    const labels = this.boxes.map((box) => box.label);
+    this.labels = labels.map((label) => divisible(label, labels));
+    this.ranked = this.byReach();
     this.parts = this.divided();
     this.area = element("div", { class: "parts" }, this.parts.filter((part) => !part.within).map((part) => part.view));
     this.side = element("aside", { class: "side", "aria-live": "polite", "aria-label": "Details" });
@@ -163,15 +174,24 @@ class MapView {
     return [box.single_point && "◆", box.pods + (box.role === "proxy" ? ", proxy" : box.callers ? ", needed" : ""), box.callers && `${box.role === "proxy" ? "for" : "by"} ${box.callers}`].filter(Boolean).join(" ");
   }
 
+  /** If most boxes of a large map are down, red says nothing. Then only those that take most with them stay filled. */
+  muted() {
+    const down = this.ranked.filter((n) => this.statusOf(n).level === "down");
+    const isCrowded = this.chosen === NONE && down.length > Math.max(2 * MOST_FILLED, this.boxes.length / 2);
+    const filled = down.filter((n) => this.reach(this.boxes[n]).some(Boolean)).slice(0, MOST_FILLED);
+    return new Set(isCrowded ? down.filter((n) => !filled.includes(n)) : []);
+  }
+
   paint() {
     for (const input of this.choices.querySelectorAll("input")) input.checked = this.chosen === NONE && Number(input.value) === this.event;
+    const muted = this.muted();
     this.boxes.forEach((box, number) => {
       const { level, text, seconds } = this.lookOf(number), button = this.buttons[number], bar = element("i");
       bar.style.width = `${seconds === null ? 100 : Math.min(100, (100 * Math.log1p(seconds / 5)) / Math.log1p(720))}%`;
-      button.className = `box ${box.role} level-${level}${box.single_point ? " single" : ""}`;
+      button.className = `box ${box.role} level-${level}${box.single_point ? " single" : ""}${muted.has(number) ? " muted" : ""}`;
       button.setAttribute("aria-pressed", number === this.chosen);
       button.setAttribute("aria-label", [box.label, box.role, box.pods, box.single_point && "single point of failure", text].filter(Boolean).join(", "));
-      button.replaceChildren(element("strong", null, box.label), element("span", null, element("b", null, text), element("small", null, this.about(box))), level === "ok" ? "" : bar);
+      button.replaceChildren(element("strong", null, this.labels[number].map((text) => element("em", null, text))), element("span", null, element("b", null, text), element("small", null, this.about(box))), level === "ok" ? "" : bar);
     });
     for (const { boxes, dots, sum } of this.parts.filter((part) => part.dots)) {
       const falling = boxes.filter((n) => this.fates.has(n)).length;
@@ -229,6 +249,12 @@ class MapView {
     return [count(/^fails/, true), count(/^may fail/, true), count(/^fails/, false), count(/^may fail/, false)];
   }
 
+  /** The boxes in the order of the findings: by the addresses and then the Services that they take down. A guess counts half. */
+  byReach() {
+    const weights = this.boxes.map((box) => this.reach(box)).map(([a, maybeA, s, maybeS]) => [a + maybeA / 2, s + maybeS / 2]);
+    return [...this.boxes.keys()].sort((a, b) => weights[b][0] - weights[a][0] || weights[b][1] - weights[a][1]);
+  }
+
   reachText(box) {
     const [addresses, maybeAddresses, services, maybeServices] = this.reach(box);
     const both = (a, s) => [a && plural(a, "address", "addresses"), s && plural(s, "Service", "Services")].filter(Boolean).join(" and ");
@@ -237,11 +263,11 @@ class MapView {
   }
 
   overview() {
-    const all = [...this.boxes.keys()], reach = this.boxes.map((box) => this.reach(box));
-    const single = all.filter((n) => this.boxes[n].single_point).sort((a, b) => reach[b].map((count, at) => count - reach[a][at]).find(Boolean) || 0);
+    const all = [...this.boxes.keys()], single = this.ranked.filter((n) => this.boxes[n].single_point);
     return [
       element("h3", null, this.event === WORST ? `The worst of ${this.events.length} events` : `When ${this.events[this.event].says}`),
       element("p", null, `${all.length} on the map: ${this.tally(all, this.event)}.`),
+      this.muted().size > 0 && element("p", null, "The filled boxes take most with them."),
       this.listed("◆ Single points of failure", single.map((n) => [n, this.reachText(this.boxes[n]) || this.boxes[n].single_point])),
       element("p", { class: "note" }, "Choose a box to see what falls with it."),
     ];

@@ -128,7 +128,7 @@ def _cloud_sender(route: WrittenObject, route_class: RouteClass, service: object
     is_open = not route_class.controller and not any(route_class.matches(name) for name, _ in PRODUCTS.values())
     if route_class.matches(r"(^|[/-])alb($|-)") or (is_open and _has_annotation(route.metadata, AWS_INGRESS)):
         key = f"{AWS_INGRESS}target-type"
-        target = service.metadata.annotations.get(key) or route.metadata.annotations.get(key)
+        target = route_class.target_type or service.metadata.annotations.get(key) or route.metadata.annotations.get(key)
         # Nodes can be the targets only if the Service has a node port.
         is_default = service.type == "ClusterIP" or route_class.controller.startswith("eks.amazonaws.com/")
         return traffic.ALB_IP if target == "ip" or (not target and is_default) else traffic.ALB_INSTANCE

@@ -46,6 +46,8 @@ class RouteClass:
 
     name: str = ""
     controller: str = ""
+    target_type: str = ""
+    """From the IngressClassParams of AWS, where it overrides the annotation: `ip` or `instance`."""
 
     def matches(self, pattern: str) -> bool:
         """Whether the controller matches a pattern. The name is used if the controller is unknown."""
@@ -81,7 +83,9 @@ class Proxies:
         self._manifests = manifests
         self._workloads = workloads_of(manifests)
         self._written = {each.key: each for each in manifests.written}
-        self._classes = {(o.kind, o.metadata.name): o for o in manifests.written if o.kind.endswith("Class")}
+        self._classes = {
+            (o.kind, o.metadata.name): o for o in manifests.written if o.kind.endswith(("Class", "IngressClassParams"))
+        }
         self._known: dict[tuple[Key | None, RouteClass, bool], Proxy | None] = {}
 
     def class_of(self, route: WrittenObject) -> RouteClass:
@@ -105,7 +109,11 @@ class Proxies:
             return RouteClass()
         written = self._classes.get((kind, name))
         controller = written.value(field) if written else None
-        return RouteClass(name=name, controller=controller if isinstance(controller, str) else "")
+        parameters = written and self._classes.get(("IngressClassParams", str(written.value("spec.parameters.name"))))
+        target = parameters.value("spec.targetType") if parameters else None
+        return RouteClass(
+            name=name, controller=controller if isinstance(controller, str) else "", target_type=str(target or "")
+        )
 
     def proxy_of(self, route: WrittenObject) -> Proxy | None:
         """The proxy of a route; None if it is not in the manifests, or is ambiguous."""

@@ -52,7 +52,7 @@ def labels(key: str, more: str, volume: str = "") -> list[str | None]:
     ("key", "more", "expected"),
     [
         ("pool", "nodeSelector: {pool: web}", ["web"] * 4),
-        ("gpu", AFFINITY.format("gpu", "a100, h100"), ["a100", "h100"] * 2),
+        ("gpu", AFFINITY.format("gpu", "a100, h100"), ["a100", "a100", "h100", "h100"]),
         ("cores", AFFINITY.format("cores", '"4"').replace("In", "Gt"), ["5"] * 4),
         (ZONE, AFFINITY.format(ZONE, "eu-1a"), ["eu-1a", "zone-1"] * 2),
         ("kubernetes.io/os", "nodeSelector: {kubernetes.io/os: linux}", ["linux"] * 4),
@@ -60,7 +60,7 @@ def labels(key: str, more: str, volume: str = "") -> list[str | None]:
     ids=["a new label", "several values", "a larger number", "a zone", "a label that is there"],
 )
 def test_labels_that_a_pod_asks_for(key: str, more: str, expected: list[str]) -> None:
-    """Every assumed node gets the labels that a pod needs, but zones stay different."""
+    """Every assumed node gets the labels that a pod needs, zones stay different, and each value is in each zone."""
     assert labels(key, more) == expected
 
 

@@ -73,7 +73,7 @@ def test_the_cause_behind_an_address_comes_first(drill) -> None:
 
 def test_a_probe_is_not_blamed_for_the_room_of_second_pods(drill) -> None:
     """Only the fixes that add pods become questions."""
-    unprobed = workload("a", cpu=1).replace("readinessProbe", "livenessProbe")
+    unprobed = workload("a", cpu=1).replace("readinessProbe", "ports: [{containerPort: 80}], livenessProbe")
     text = unprobed + workload("b", cpu=1) + workload("db", cpu=1, image="redis")
     more = "--workers", "3", "--zones", "1", "--set", "node_cpu=2", "--placements", "0"
     _, data = drill(text, *more, "--event", "worker-lost", "--event", "bad-release")

@@ -191,7 +191,7 @@ spec:
   selector: {{matchLabels: {{app: web, version: {0}}}}}
   template:
     metadata: {{labels: {{app: web, version: {0}}}}}
-    spec: {{containers: [{{name: web, image: web}}]}}
+    spec: {{containers: [{{name: web, image: web, ports: [{{containerPort: 80}}]}}]}}
 ---
 """
 """One of several Deployments behind the same Service."""

@@ -112,7 +112,8 @@ def test_an_application_beyond_the_limits_is_left_out():
 
 def test_an_application_gets_only_its_own_settings_and_volumes():
     """Of the ConfigMaps and bound volumes of a cluster, an application has those that it uses."""
-    container = {"name": "web", "image": "web", "envFrom": [{"configMapRef": {"name": "map-7"}}]}
+    missing_key = {"configMapKeyRef": {"name": "map-7", "key": "A"}}
+    container = {"name": "web", "image": "web", "env": [{"name": "A", "valueFrom": missing_key}]}
     claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
     more = {"replicas": 2, "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": claim}]}
     disk = {"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/data"}}

@@ -57,9 +57,9 @@ def test_only_pods_of_operators(tmp_path, capsys: pytest.CaptureFixture[str]) ->
 
 
 def test_claims_that_are_not_in_the_manifests() -> None:
-    """How many nodes can use a volume is assumed only if its claim is in no manifest."""
-    assert "PersistentVolumeClaim/files (ReadWriteOnce)" in noted("access-mode", POD)
-    assert not noted("access-mode", POD, CLAIM)
+    """A claim is assumed only if it is in no manifest."""
+    assert "PersistentVolumeClaim/files exists" in noted("missing-claim", POD)
+    assert not noted("missing-claim", POD, CLAIM)
 
 
 @pytest.mark.parametrize(("zones", "told"), [(2, True), (3, False)])

@@ -1,0 +1,70 @@
+"""The facts that the drill invents for one input: the access mode of a missing claim, and the labels of assumed nodes.
+
+A drill gives each of them its most harmless value, so that no finding depends on one. `outcomes/feared.py` then tries
+the likely value, and what gets worse becomes a question.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.inputs.clusters.assumed_labels import asked_keys
+from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, workloads_of
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.setup.constants.storage import claims_given
+from clusterproof.models.kubernetes.state.names import ClaimId, qualified
+
+CLAIM, LABEL = "PersistentVolumeClaim", "label"
+
+
+@frozen(kw_only=True)
+class Invented:
+    """The invented facts of a cluster."""
+
+    claims: Collection[Ref] = ()
+    """The claims that pods use and no manifest has."""
+    labels: frozenset[str] = frozenset()
+    """The keys of the invented node labels that differ between the workers."""
+
+    def of(self, workload: Workload) -> list[Ref]:
+        """The claims and labels among them that a workload uses."""
+        labels = sorted(self.labels & asked_keys(template_of(workload).spec))
+        return [*(each for each in _claims(workload) if each in self.claims), *(Ref(LABEL, key) for key in labels)]
+
+    @property
+    def shared_claims(self) -> tuple[PersistentVolumeClaim, ...]:
+        """Manifests for the claims, which let any number of nodes mount them."""
+        return tuple(
+            PersistentVolumeClaim(
+                metadata=objects.ObjectMeta(name=each.name, namespace=each.namespace),
+                access_modes=("ReadWriteMany",),
+                source=objects.Source(file="", line=0),
+            )
+            for each in self.claims
+        )
+
+
+def missing_claims(manifests: objects.Manifests) -> list[Ref]:
+    """The claims that pods use, and that neither a manifest nor a StatefulSet creates."""
+    used = {ClaimId(qualified(c.namespace, c.name)): c for each in workloads_of(manifests) for c in _claims(each)}
+    given = claims_given([manifests], used)
+    return [claim for name, claim in used.items() if name not in given]
+
+
+def invented_facts(manifests: objects.Manifests, given: objects.Topology, labelled: objects.Topology) -> Invented:
+    """The facts that were invented for some manifests. labelled: the given nodes, with the labels that pods ask for."""
+    pairs = {pair for node in labelled.nodes for pair in node.labels.items()}
+    pairs -= {pair for node in given.nodes for pair in node.labels.items()}
+    keys = [key for key, _ in pairs if key not in (HOSTNAME, ZONE)]
+    can_share = given.default_storage != ("local disk",)
+    return Invented(
+        claims=missing_claims(manifests) if can_share else (), labels=frozenset(k for k in keys if keys.count(k) > 1)
+    )
+
+
+def _claims(workload: Workload) -> Iterator[Ref]:
+    return (Ref(CLAIM, name, workload.metadata.namespace) for name in template_of(workload).spec.claims)
