@@ -12,6 +12,7 @@ from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, Rea
 from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
 from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
+from clusterproof.checker.drill.model.placement import WITH_SIZES
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster, is_large
 from clusterproof.checker.drill.plan.grouping import Application
@@ -86,7 +87,7 @@ def _after_fixes(
 ) -> Rows | None:
     """The rows with all fixes. In a large cluster of independent applications, only the fixed ones are drilled."""
     is_loose = not (before.is_coupled or after.is_coupled or after.needs) and are_independent(after.applications)
-    if not (is_loose and is_large(before)):
+    if not (is_loose and is_large(before)) or _sizes_may_matter(before, results):
         return drilled_rows(after, events, sampling, runner)
     wanted = after.calls.around({row.name for one in results if one.fixes for row in one.all_rows})
     pairs = zip(after.applications, results, strict=True)
@@ -95,6 +96,13 @@ def _after_fixes(
     rows = drilled_rows(fixed, events, attrs.evolve(sampling, reverses=False), runner)
     known = {row.name: row for one in results for row in one.all_rows}
     return None if rows is None else known | {name: row for name, row in rows.items() if name in wanted}
+
+
+def _sizes_may_matter(cluster: DrilledCluster, results: Sequence[ApplicationResult]) -> bool:
+    """Whether the workers differ in size, or some cell is worst where they have their size."""
+    sizes = {frozenset(node.allocatable.items()) for node in cluster.topology.nodes if node.role == "worker"}
+    origins = (each.origin for one in results for row in one.all_rows for each in row.outcomes.values())
+    return len(sizes) > 1 or any(each and each.placement == WITH_SIZES for each in origins)
 
 
 def drilled_rows(cluster: DrilledCluster, events: Sequence[Event], sampling: Sampling, runner: Runner) -> Rows | None:

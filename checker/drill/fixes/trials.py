@@ -243,7 +243,7 @@ class _SmallCluster:
             self._around, applications=(application,), rest=objects.Manifests(), dependencies=(), unsimulated=()
         )
         if self._known is not None:
-            topology = with_unlimited_room(fewer_nodes(small.manifests, small.topology), small.manifests)
+            topology = fewer_nodes(small.manifests, with_unlimited_room(small.topology, small.manifests))
             small = attrs.evolve(small, topology=topology, present=small.present.without_nodes())
         return Player(small)
 

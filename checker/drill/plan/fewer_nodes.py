@@ -27,7 +27,7 @@ MIN_PER_KIND = 2
 def fewer_nodes(
     manifests: objects.Manifests, topology: objects.Topology, wanted: int = FEW_WORKERS
 ) -> objects.Topology:
-    """Shrink a cluster to about `wanted` workers, as far as that changes nothing for pods that have room anywhere."""
+    """Shrink a cluster to about `wanted` workers, as far as that changes nothing for pods that fit anywhere."""
     workloads = list(workloads_of(manifests))
     if len(topology.nodes) <= wanted or (manifests.resource_quotas and manifests.daemon_sets):
         return topology
@@ -90,7 +90,8 @@ class WorkerKinds:
             each for each in node.labels.items() if each[0] not in (HOSTNAME, ZONE) and self._is_used(each[0])
         )
         is_named = repr(node.name) in self._text or repr(node.labels.get(HOSTNAME, node.name)) in self._text
-        return labels, tuple(filter(self._matters, node.taints)), node.unschedulable, is_named and node.name
+        taints, size = tuple(filter(self._matters, node.taints)), frozenset(node.allocatable.items())
+        return labels, taints, size, node.unschedulable, is_named and node.name
 
     def _as_domain(self, node: objects.NodeSpec) -> Hashable:
         """The properties of an unusable worker that matter to spread constraints, which count it as an empty place."""

@@ -23,7 +23,7 @@ from clusterproof.models.kubernetes import api as objects
 MAX_PODS = 500
 """An application gets no answer if it still has more pods after `with_fewer_pods`."""
 MAX_NODES = 300
-"""A larger cluster with ample room is simulated with about this many nodes."""
+"""A larger cluster is simulated with about this many nodes, if these have ample capacity."""
 
 
 def drilled_cluster(
@@ -56,8 +56,8 @@ def drilled_cluster(
     pairs = zip(applications, cluster.simulated, strict=True)
     cluster = cluster.with_applications(each for each, simulated in pairs if _pods(simulated) <= MAX_PODS)
     if len(topology.nodes) > MAX_NODES and cluster.has_ample_room and not (present.has_placement or present.only_nodes):
-        smaller = fewer_nodes(cluster.manifests, cluster.topology, MAX_NODES)
-        cluster = attrs.evolve(cluster, topology=with_unlimited_room(smaller, cluster.manifests))
+        smaller = attrs.evolve(cluster, topology=fewer_nodes(cluster.manifests, cluster.topology, MAX_NODES))
+        return smaller if smaller.has_ample_room else cluster
     return cluster
 
 
