@@ -17,9 +17,9 @@ from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster, is_large
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.independence import are_independent
+from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.room import with_unlimited_room
 from clusterproof.checker.inputs.clusters.workloads import bare_name
 
 MAX_ROUNDS = 5
@@ -92,7 +92,7 @@ def _after_fixes(
     wanted = after.calls.around({row.name for one in results if one.fixes for row in one.all_rows})
     pairs = zip(after.applications, results, strict=True)
     fixed = after.with_applications(each for each, one in pairs if any(row.name in wanted for row in one.all_rows))
-    fixed = attrs.evolve(fixed, topology=with_unlimited_room(fixed.topology, fixed.manifests))
+    fixed = attrs.evolve(fixed, topology=with_unlimited_capacity(fixed.topology, fixed.manifests))
     rows = drilled_rows(fixed, events, attrs.evolve(sampling, reverses=False), runner)
     known = {row.name: row for one in results for row in one.all_rows}
     return None if rows is None else known | {name: row for name, row in rows.items() if name in wanted}
@@ -110,7 +110,9 @@ def drilled_rows(cluster: DrilledCluster, events: Sequence[Event], sampling: Sam
 
     Random placements are skipped if room is ample, because the worst placements then find more.
     """
-    sampling = sampling if cluster.competes_for_room else attrs.evolve(sampling, placements=sampling.placements or 0)
+    sampling = (
+        sampling if cluster.competes_for_capacity else attrs.evolve(sampling, placements=sampling.placements or 0)
+    )
     try:
         rows = None if runner.interrupted else drill_cluster(cluster, events, sampling, runner).rows
     except KeyboardInterrupt:
@@ -169,7 +171,7 @@ def _suspects(
         return {number: fixes for number, fixes in found if fixes and worse}
 
     return (
-        chosen(lambda _, fix: changed.competes_for_room and fix.rule in adding)
+        chosen(lambda _, fix: changed.competes_for_capacity and fix.rule in adding)
         or chosen(lambda number, _: number in worse)
         or chosen(lambda _, fix: fix.rule in moving)
     )

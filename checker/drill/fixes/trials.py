@@ -22,9 +22,9 @@ from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application, parts_of
 from clusterproof.checker.drill.plan.shape import shape_of
+from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.room import with_unlimited_room
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of
 from clusterproof.checker.search.simulator import LimitError
@@ -64,7 +64,7 @@ def with_fixes(
 ) -> list[ApplicationResult]:
     """The result for each application of a cluster, given its rows. After Ctrl-C some have no fixes."""
     applications = player.cluster.applications
-    left_out = _SIZES if player.cluster.has_ample_room else ()
+    left_out = _SIZES if player.cluster.has_ample_capacity else ()
     alike: dict[object, list[_Part]] = {}
     for number, (application, own) in enumerate(zip(applications, rows, strict=True)):
         for part in _parts(number, application, tuple(row.own for row in own)):
@@ -159,7 +159,7 @@ class _Search:
         """The fixes of a part of an application."""
         whole, application, rows = self._player.cluster, part.application, part.rows
         events = [BY_NAME[name] for name in self._names]
-        is_short = not whole.has_ample_room and len(whole.topology.nodes) <= SMALL_CLUSTER
+        is_short = not whole.has_ample_capacity and len(whole.topology.nodes) <= SMALL_CLUSTER
         small = _SmallCluster(whole, self._sampling, self._known)
         baseline = () if is_short else small.rows(application, events)
         missed = _missed(rows, baseline)
@@ -243,7 +243,7 @@ class _SmallCluster:
             self._around, applications=(application,), rest=objects.Manifests(), dependencies=(), unsimulated=()
         )
         if self._known is not None:
-            topology = fewer_nodes(small.manifests, with_unlimited_room(small.topology, small.manifests))
+            topology = fewer_nodes(small.manifests, with_unlimited_capacity(small.topology, small.manifests))
             small = attrs.evolve(small, topology=topology, present=small.present.without_nodes())
         return Player(small)
 

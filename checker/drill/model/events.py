@@ -62,7 +62,7 @@ class Event:
     also_after: tuple[str, ...] = ()
     """The names of events that move pods, so that this one is tried both before and after each."""
     compared_with: tuple[str, ...] = ()
-    """The names of other events. If there are any, this is a further event, which counts only if it does more harm."""
+    """The names of other events. If there are any, this conditional event counts only if it does more harm."""
     may_add_harm: Callable[[Site], bool] = lambda _: True
     """Whether it can do more harm than `compared_with`. If not, it is played only if the user names it."""
     only_endless: bool = False

@@ -19,7 +19,7 @@ from clusterproof.data_classes import frozen
 
 MAX_DRAWN = 20
 FIRST_DRAWN = 2
-"""The number of random placements at first. More are drawn only if the outcomes differ, or if room is short."""
+"""The number of random placements at first. More are drawn only if outcomes differ or capacity is short."""
 MIN_DRAWN = 3
 """Fewer random placements are too few to estimate a likelihood."""
 DRAWN_SIZE_BUDGET = 600
@@ -70,7 +70,7 @@ def drill_cluster(
     rows = drill.rows()
     cells = (each for row in rows.values() for each in row.own.outcomes.values())
     disagree = any(fact.likelihood for each in cells for fact in each.facts)
-    if drawn[first:] and (disagree or not player.cluster.has_ample_room):
+    if drawn[first:] and (disagree or not player.cluster.has_ample_capacity):
         drill.play(drawn[first:])
         rows = drill.rows()
     count = sum(each.source is Source.RANDOM for each in drill.found)

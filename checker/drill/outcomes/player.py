@@ -67,7 +67,7 @@ class Player:
         """Whether the worst placements ignore how full nodes are, because one of many neighbours could change that."""
         nodes = self.cluster.topology.nodes
         is_crowded = len(self.cluster.applications) >= min(len(nodes), MANY_NEIGHBOURS)
-        return is_crowded and any(node.allocatable for node in nodes) and self.cluster.has_ample_room
+        return is_crowded and any(node.allocatable for node in nodes) and self.cluster.has_ample_capacity
 
     def deployed(self, placement: Placement, events: Iterable[str] = (), spare_names: int = 0) -> World:
         """Return the deployed, quiet cluster in which these events can be played. Raises LimitError."""

@@ -25,20 +25,23 @@ MIN_PER_KIND = 2
 
 
 def fewer_nodes(
-    manifests: objects.Manifests, topology: objects.Topology, wanted: int = FEW_WORKERS
+    manifests: objects.Manifests, topology: objects.Topology, wanted: int = FEW_WORKERS, of_each: int = MIN_PER_KIND
 ) -> objects.Topology:
-    """Shrink a cluster to about `wanted` workers, as far as that changes nothing for pods that fit anywhere."""
+    """Shrink a cluster to about `wanted` workers, as far as that changes nothing for pods that fit anywhere.
+
+    of_each: the least number of workers that each kind keeps.
+    """
     workloads = list(workloads_of(manifests))
     if len(topology.nodes) <= wanted or (manifests.resource_quotas and manifests.daemon_sets):
         return topology
     kinds = WorkerKinds(manifests, topology.nodes)
     if not any(map(counts_nodes, workloads)):
-        return attrs.evolve(topology, nodes=tuple(kinds.nodes(of_each=MIN_PER_KIND, together=wanted)))
+        return attrs.evolve(topology, nodes=tuple(kinds.nodes(of_each=of_each, together=wanted)))
     # The workers of each kind hold all pods and have one to spare; together they also hold a second release.
     pods = sum(replicas_of(each) or 0 for each in workloads if counts_nodes(each))
     domains = [c.min_domains or 0 for each in workloads for c in hard_constraints(template_of(each).spec)]
     together = max([2 * pods + 1, wanted, *(count + 1 for count in domains)])
-    nodes = kinds.nodes(of_each=max(pods + 1, MIN_PER_KIND), together=together, rounded_up=True)
+    nodes = kinds.nodes(of_each=max(pods + 1, of_each), together=together, rounded_up=True)
     return attrs.evolve(topology, nodes=tuple(nodes))
 
 

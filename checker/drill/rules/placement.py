@@ -114,7 +114,7 @@ def together_after_a_scale_down(facts: Facts) -> Iterator[Note]:
 def crowded_together(facts: Facts) -> Iterator[Note]:
     """Full workers decide where pods go, and the search for bad placements only breaks ties."""
     cluster = facts.cluster
-    workloads = (each for one in cluster.applications for each in one.workloads if not cluster.has_ample_room)
+    workloads = (each for one in cluster.applications for each in one.workloads if not cluster.has_ample_capacity)
     loose = {full_name(each) for each in workloads if _may_share_a_node(each, cluster.topology.nodes)}
     for row in facts.services:
         if loose.issuperset(row.workloads) and row.survives_with_several_pods("worker-lost"):

@@ -14,8 +14,8 @@ from clusterproof.checker.drill.plan.invented import invented_facts
 from clusterproof.checker.drill.plan.load_generators import is_load_generator
 from clusterproof.checker.drill.plan.present import with_present_nodes
 from clusterproof.checker.drill.plan.simplifying import Simplifier
+from clusterproof.checker.drill.simulate.capacity import ROLLING, with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.drill.simulate.room import with_unlimited_room
 from clusterproof.checker.inputs.clusters.assumed_labels import contested_labels, with_wanted_labels
 from clusterproof.checker.inputs.clusters.workloads import FIELDS, full_name, replicas_of
 from clusterproof.models.kubernetes import api as objects
@@ -44,7 +44,7 @@ def drilled_cluster(
     topology = with_present_nodes(topology, present)
     cluster = DrilledCluster(
         applications=tuple(applications),
-        topology=topology if sizes is None else with_unlimited_room(topology, manifests, keep=sizes),
+        topology=topology if sizes is None else with_unlimited_capacity(topology, manifests, keep=sizes),
         startup_seconds=startup_seconds,
         rest=_rest(_without_placed(manifests, present), applications),
         present=present,
@@ -55,9 +55,15 @@ def drilled_cluster(
     cluster = attrs.evolve(cluster, invented=invented_facts(manifests, topology, cluster.topology))
     pairs = zip(applications, cluster.simulated, strict=True)
     cluster = cluster.with_applications(each for each, simulated in pairs if _pods(simulated) <= MAX_PODS)
-    if len(topology.nodes) > MAX_NODES and cluster.has_ample_room and not (present.has_placement or present.only_nodes):
-        smaller = attrs.evolve(cluster, topology=fewer_nodes(cluster.manifests, cluster.topology, MAX_NODES))
-        return smaller if smaller.has_ample_room else cluster
+    if (
+        len(topology.nodes) > MAX_NODES
+        and cluster.has_ample_capacity
+        and not (present.has_placement or present.only_nodes)
+    ):
+        # Pods that prefer different nodes must be able to land in one zone, also during a rollout.
+        pods = ROLLING * max((replicas_of(each) or 1 for each in cluster.site.workloads), default=1)
+        smaller = attrs.evolve(cluster, topology=fewer_nodes(cluster.manifests, cluster.topology, MAX_NODES, pods))
+        return smaller if smaller.has_ample_capacity else cluster
     return cluster
 
 
@@ -83,12 +89,12 @@ def _rest(manifests: objects.Manifests, applications: Sequence[Application]) -> 
     own = {full_name(each) for application in applications for each in application.workloads}
     simplifier = Simplifier(manifests)
 
-    def takes_room(workload: Any) -> bool:
+    def takes_capacity(workload: Any) -> bool:
         is_left_out = full_name(workload) not in own and is_load_generator(workload)
         return is_left_out and 0 < (replicas_of(workload) or 0) <= MAX_PODS
 
     workloads: dict[str, Any] = {
-        field: tuple(map(simplifier.simplified, filter(takes_room, getattr(manifests, field)))) for field in FIELDS
+        field: tuple(map(simplifier.simplified, filter(takes_capacity, getattr(manifests, field)))) for field in FIELDS
     }
     running = {each.source for each in manifests.written if each.kind == "Job" and each.is_stored}
     jobs = (each for each in manifests.jobs if each.source in running and (each.completions or 0) <= MAX_PODS)

@@ -1,4 +1,4 @@
-"""The simulated cluster: all applications on all nodes, and everything else that takes room there."""
+"""The simulated cluster: all applications on all nodes, and everything else that takes capacity there."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from clusterproof.checker.drill.plan.quotas import counted_namespaces
 from clusterproof.checker.drill.plan.related_objects import disk_users
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.simulate.calls import Calls
-from clusterproof.checker.drill.simulate.room import has_ample_room
+from clusterproof.checker.drill.simulate.capacity import has_ample_capacity
 from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.inputs.clusters.assumed_labels import without_labels
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
@@ -75,7 +75,7 @@ class DrilledCluster:
     startup_given: bool = False
     """Whether the user gave `startup_seconds`. Otherwise containers are assumed to start before a probe kills them."""
     rest: objects.Manifests = Factory(objects.Manifests)
-    """Objects without a row that take room or limit others: load generators, running Jobs, quotas and LimitRanges."""
+    """Objects without a row that use or limit capacity: load generators, running Jobs, quotas and LimitRanges."""
     background: tuple[FixedPod, ...] = ()
     """The pods of other applications, which never move."""
     present: Present = Factory(Present)
@@ -103,19 +103,19 @@ class DrilledCluster:
         return attrs.evolve(self, applications=tuple(applications))
 
     @cached_property
-    def has_ample_room(self) -> bool:
-        """Whether the nodes are so large that no pod ever waits for room."""
+    def has_ample_capacity(self) -> bool:
+        """Whether the nodes are so large that no pod ever waits for capacity."""
         is_limited = any(node.allocatable for node in self.topology.nodes)
         if self.background and is_limited:
             return False
         if self.present.may_run_out_of_memory and not self.present.has_placement:
             return False
-        return not is_limited or has_ample_room(self._merged(self.applications), self.topology.nodes)
+        return not is_limited or has_ample_capacity(self._merged(self.applications), self.topology.nodes)
 
     @cached_property
     def simulated(self) -> tuple[Application, ...]:
         """The applications, with fewer pods where their number changes nothing."""
-        if not self.has_ample_room:
+        if not self.has_ample_capacity:
             return self.applications
         counted = (
             counted_namespaces(self._merged(self.applications), self.topology.nodes)
@@ -189,9 +189,9 @@ class DrilledCluster:
         )
 
     @cached_property
-    def competes_for_room(self) -> bool:
+    def competes_for_capacity(self) -> bool:
         """Whether the nodes or a quota may be too small for some pod."""
-        return not self.has_ample_room or any(each.manifests.resource_quotas for each in self.applications)
+        return not self.has_ample_capacity or any(each.manifests.resource_quotas for each in self.applications)
 
     @cached_property
     def is_coupled(self) -> bool:
@@ -200,7 +200,7 @@ class DrilledCluster:
         services = {ServiceId(name_of(each)): each for each in self.manifests.services}
         configurations = self.manifests.webhook_configurations
         return (
-            self.competes_for_room
+            self.competes_for_capacity
             or bool(self.background)
             or any(sum(replicas_of(each) or 2 for each in users) > 1 for users in disk_users(workloads, self.manifests))
             or any(can_refuse(webhook, services) for each in configurations for webhook in each.webhooks)

@@ -58,7 +58,7 @@ class NeededServices:
         return {name for name, own in self._behind.items() if not workloads.isdisjoint(own)} if workloads else set()
 
     def with_endless_loops(self, timelines: Mapping[str, Timeline]) -> Mapping[str, Timeline]:
-        """Count a subject as down for good once its liveness probe kills it because a Service stays down."""
+        """Count a subject as permanently down once its liveness probe kills it because a Service stays down."""
         found = dict(timelines)
         for name in timelines if self._needs else ():
             needs = (each for workload in self._behind[name] for each in self._needs.get(workload, ()))

@@ -32,7 +32,7 @@ class Strike:
     is_repetition: bool = False
     """Whether it takes only pods of DaemonSets, and an earlier strike takes as many of each."""
     is_part: bool = False
-    """Whether it rolls out only one workload, so that no other workload frees room for it."""
+    """Whether it rolls out only one workload, so that no other workload frees capacity for it."""
 
 
 def strikes_of(event: Event, world: World, pod_nodes: PodNodes, *, one_by_one: bool = False) -> list[Strike]:
@@ -55,14 +55,14 @@ def strikes_of(event: Event, world: World, pod_nodes: PodNodes, *, one_by_one: b
 
 
 def _with_followers_last(strikes: Sequence[Strike], world: World, pod_nodes: PodNodes) -> Iterator[Strike]:
-    """If room is short, repeat the strikes that hit pods with a required affinity, in the worst scheduling order.
+    """If capacity is short, repeat the strikes that hit pods with a required affinity, in the worst order.
 
     The pods that they follow are placed first, then all other pods may fill those nodes, and the followers come last.
     Few random orders are like that.
     """
     workloads = world.cluster.site.workloads
     terms = [(each, term) for each in workloads for term in template_of(each).spec.required_pod_affinity]
-    if not terms or not world.cluster.competes_for_room:
+    if not terms or not world.cluster.competes_for_capacity:
         return
     index, followers = WorkloadIndex(workloads), {full_name(each) for each, _ in terms}
     turns = {full_name(other): -1 for each, term in terms for other in index.matched_by(each, term)}
@@ -92,7 +92,7 @@ def _released_alone(world: World, release: Release) -> Sequence[int]:
     if len(numbers) < 2:
         return ()
     workloads = {full_name(each): each for each in cluster.site.workloads}
-    rivals = set(workloads) if cluster.competes_for_room else cluster.neighbours
+    rivals = set(workloads) if cluster.competes_for_capacity else cluster.neighbours
     if release == "good":
         return [n for n in numbers if documents[n].workload in rivals or documents[n].workload in world.needs.probed]
     containers = {name: template_of(each).spec.containers for name, each in workloads.items()}

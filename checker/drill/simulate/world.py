@@ -18,6 +18,7 @@ from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.script import EventStep, Script
 from clusterproof.checker.drill.model.scripts.nodes import new_nodes, without_machine
 from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster, scope_of
 from clusterproof.checker.drill.simulate.failover import with_failovers
 from clusterproof.checker.drill.simulate.needs import NeededServices
@@ -25,7 +26,6 @@ from clusterproof.checker.drill.simulate.obstacles import why_drain_waits
 from clusterproof.checker.drill.simulate.part import part_of
 from clusterproof.checker.drill.simulate.placements import Colocation, real_nodes
 from clusterproof.checker.drill.simulate.present import RealState
-from clusterproof.checker.drill.simulate.room import with_unlimited_room
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
 from clusterproof.checker.drill.simulate.timeline import Timeline
 from clusterproof.checker.inputs.clusters.workloads import full_name, pods_of
@@ -108,13 +108,13 @@ class Run:
 class World:
     """The simulator of a cluster, with every subject watched. Building it may raise LimitError.
 
-    unlimited: the nodes have room for everything, so that no score depends on how full they are.
+    unlimited: the nodes are large enough for everything, so that no score depends on how full they are.
     has_new_nodes: the workers of the pools can be replaced. The new ones do not exist until a script starts them.
     """
 
     def __init__(self, cluster: DrilledCluster, *, unlimited: bool = False, has_new_nodes: bool = False) -> None:
         deployed, releases = cluster.batches()
-        topology = with_unlimited_room(cluster.topology, cluster.manifests) if unlimited else cluster.topology
+        topology = with_unlimited_capacity(cluster.topology, cluster.manifests) if unlimited else cluster.topology
         new = new_nodes(topology.nodes, cluster.pools) if has_new_nodes else []
         topology, scope = attrs.evolve(topology, nodes=(*topology.nodes, *new)), scope_of(cluster, new)
         applied = [*deployed, *releases.values()]

@@ -429,7 +429,7 @@ def test_pods_that_tolerate_everything() -> None:
     found = fixes_for(web(1, image="redis", spec=TOLERANT), ("worker-lost",), 2)
     [effect] = found["leave-lost-nodes"].effects
 
-    assert action_text(effect.before) == "delete its pods on the lost worker, which tolerate that for good"
+    assert action_text(effect.before) == "delete its pods on the lost worker, which tolerate that permanently"
     assert effect.after.seconds == 360
     assert "leave-lost-nodes" in fixes_for(web(spec=TOLERANT), ("worker-lost",), 2)  # one of two pods stays missing
 

@@ -107,7 +107,7 @@ def test_too_many_steps_give_no_answer(drill, monkeypatch) -> None:
     monkeypatch.setattr(world, "STEPS_PER_POD", 0)
     code, cell = drill()
 
-    assert (code, cell["outcome"], cell["action"]) == (3, "no answer", "the cluster does not come to rest")
+    assert (code, cell["outcome"], cell["action"]) == (3, "no answer", "the cluster does not converge")
 
 
 def test_a_limit_while_the_new_nodes_are_prepared(drill, monkeypatch) -> None:
@@ -178,7 +178,7 @@ def test_a_limit_while_a_trace_is_replayed(report, tmp_path, monkeypatch, capsys
 
     assert main(["replay", str(tmp_path / "out/container-crash-1.itf.json")]) == 2
     [line] = capsys.readouterr().err.splitlines()
-    assert line.endswith("the run cannot be simulated to its end: the cluster does not come to rest")
+    assert line.endswith("the run cannot be simulated to its end: the cluster does not converge")
 
 
 def test_a_limit_at_the_fault_of_a_story(monkeypatch, capsys) -> None:

@@ -11,14 +11,13 @@ from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.outcomes.player import Player
-from clusterproof.checker.drill.plan import fewer_pods
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.independence import are_independent
 from clusterproof.checker.drill.simulate import strikes
 from clusterproof.checker.drill.simulate.building import drilled_cluster
+from clusterproof.checker.drill.simulate.capacity import has_ample_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.room import has_ample_room
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.topology import ZONE
@@ -81,19 +80,6 @@ def test_a_strike_that_is_skipped_wrongly_is_noticed(monkeypatch: pytest.MonkeyP
     assert quick != cells(cluster, events, Sampling(placements=0, skips_strikes=False))
 
 
-@pytest.mark.slow
-def test_fewer_pods_change_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Eight pods have the outcomes of thirteen."""
-    documents = [workload("web", replicas=13), service("web")]
-    few = cluster_of(documents)
-    quick = cells(few, EVENTS, Sampling(placements=0))
-    monkeypatch.setattr(fewer_pods, "MAX_PODS", 13)
-    many = cluster_of(documents)
-
-    assert (few.pods, many.pods) == (8, 13)
-    assert quick == cells(many, EVENTS, Sampling(placements=0))
-
-
 def test_confirming_only_what_changed_changes_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
     """Independent applications get the same confirmed fixes with and without the applications that have none."""
     cluster = cluster_of([*SPREAD, workload("calm", replicas=2), service("calm"), workload("one"), service("one")])
@@ -138,4 +124,4 @@ def test_when_room_is_ample(documents: list[str], is_ample: bool) -> None:
     """Room is ample if the nodes that pods may use hold all of them twice, even without a zone."""
     manifests = load_document_texts([("k8s.yaml", "---\n".join(documents))])
 
-    assert has_ample_room(manifests, in_two_zones(4).nodes) is is_ample
+    assert has_ample_capacity(manifests, in_two_zones(4).nodes) is is_ample

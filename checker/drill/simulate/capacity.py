@@ -26,7 +26,7 @@ ROLLING = 2
 Nodes = Sequence[objects.NodeSpec]
 
 
-def with_unlimited_room(
+def with_unlimited_capacity(
     topology: objects.Topology, manifests: objects.Manifests, keep: Collection[str] = ()
 ) -> objects.Topology:
     """The cluster with nodes that have enough of everything, except for the resources to keep."""
@@ -39,8 +39,8 @@ def with_unlimited_room(
     return attrs.evolve(topology, nodes=tuple(nodes))
 
 
-def has_ample_room(manifests: objects.Manifests, nodes: Nodes) -> bool:
-    """Whether every pod finds room, also during a rollout of all workloads and without any one zone or worker."""
+def has_ample_capacity(manifests: objects.Manifests, nodes: Nodes) -> bool:
+    """Whether every pod fits, also during a rollout of all workloads and without any one zone or worker."""
     on_each_node = Counter[str]()
     demands: dict[frozenset[str], Counter[str]] = {}
     largest: dict[frozenset[str], Counter[str]] = {}
@@ -78,7 +78,7 @@ def has_ample_room(manifests: objects.Manifests, nodes: Nodes) -> bool:
 
 
 def _depends_on_other_pods(spec: objects.PodSpec) -> bool:
-    """Whether other pods can restrict a pod to a few nodes, so that room on the other nodes does not help it."""
+    """Whether other pods can restrict a pod to a few nodes, so that capacity elsewhere does not help it."""
     has_host_port = any(port.host_port for container in spec.containers for port in container.ports)
     return bool(
         spec.required_pod_affinity or spec.required_pod_anti_affinity or hard_constraints(spec) or has_host_port
@@ -86,9 +86,9 @@ def _depends_on_other_pods(spec: objects.PodSpec) -> bool:
 
 
 def _fits(node: objects.NodeSpec, requests: Mapping[str, int]) -> bool:
-    room = room_of(node)
-    stated = (name for name in requests if name in room or name not in UNLIMITED_UNLESS_STATED)
-    return all(requests[name] <= room.get(name, 0) for name in stated)
+    capacity = room_of(node)
+    stated = (name for name in requests if name in capacity or name not in UNLIMITED_UNLESS_STATED)
+    return all(requests[name] <= capacity.get(name, 0) for name in stated)
 
 
 def _pods(manifests: objects.Manifests) -> Iterator[tuple[objects.PodSpec, int | None]]:
@@ -111,11 +111,11 @@ def _after_losses(pool: Nodes) -> Iterator[Nodes]:
 
 def _holds(nodes: Nodes, demand: Mapping[str, int], largest: Counter[str], on_each_node: Counter[str]) -> bool:
     """Whether nodes can hold twice a demand, even if each wastes a gap that is just too small for the largest pod."""
-    rooms = list(map(room_of, nodes))
+    capacities = list(map(room_of, nodes))
     for name in {*demand, *on_each_node}:
-        if name in UNLIMITED_UNLESS_STATED and any(name not in room for room in rooms):
+        if name in UNLIMITED_UNLESS_STATED and any(name not in capacity for capacity in capacities):
             continue
-        free = [room.get(name, 0) - ROLLING * on_each_node[name] for room in rooms]
+        free = [capacity.get(name, 0) - ROLLING * on_each_node[name] for capacity in capacities]
         if min(free) < 0 or sum(max(each - largest[name], 0) for each in free) < ROLLING * demand.get(name, 0):
             return False
     return True
