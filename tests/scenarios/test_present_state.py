@@ -18,6 +18,7 @@ from support.kubernetes.dumps import (
     metrics,
     node,
     pod,
+    tls,
     workload,
 )
 
@@ -76,7 +77,7 @@ def test_a_service_without_a_ready_pod_is_down(tmp_path: Path, listed: list[Obje
     found = drill(tmp_path, [*workload("web", status={"replicas": 2}), *listed], "--event=rollout")
 
     assert (found.data["exit_code"], bool(found.row("web")["broken"])) == (1, True)
-    assert found.said("down-now")[0].startswith("web is down now: 0 of 2 pods are ready")
+    assert found.said("down-now")[0].startswith("web is down now, with 0 of 2 pods ready")
 
 
 def test_a_later_pod_of_a_stateful_set_outlives_a_failing_one(tmp_path: Path) -> None:
@@ -231,18 +232,28 @@ def test_a_heap_must_stay_below_the_limit(tmp_path: Path, command: str, is_warne
 )
 def test_certificates_are_judged_on_the_given_date(tmp_path: Path, today: str, rules: list[str], code: int) -> None:
     """The dates count, although cert-manager says that the certificate is ready."""
-    backend = {"service": {"name": "web", "port": {"number": 80}}}
-    spec = {"defaultBackend": backend, "tls": [{"hosts": ["shop.example.com"], "secretName": "tls"}]}
-    ingress = {"apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": {"name": "web"}, "spec": spec}
+    ingress, _ = tls("web", "shop.example.com", 0)
     status = {"notAfter": ago(-60 * DAY), "renewalTime": ago(-30 * DAY), "conditions": [condition("Ready", "True")]}
     managed = {"apiVersion": "cert-manager.io/v1", "kind": "Certificate", "metadata": {"name": "shop"}}
-    managed |= {"spec": {"secretName": "tls"}, "status": status}
+    managed |= {"spec": {"secretName": "web"}, "status": status}
 
     found = drill(tmp_path, [*workload("web"), ingress, managed], "--event=bad-release", f"--now={today}")
 
     assert [each["rule"] for each in found.data["warnings"] if each["severity"] in ("error", "warning")] == rules
     assert found.data["exit_code"] == code
     assert all(today in text for text in found.said(*rules, "certificate-valid"))
+
+
+@pytest.mark.parametrize(
+    ("ends_ago", "rules"), [(DAY, ["certificate-expired"]), (-5 * DAY, ["certificate-ends-soon"]), (-20 * DAY, [])]
+)
+def test_the_certificate_in_a_secret_is_read(tmp_path: Path, ends_ago: int, rules: list[str]) -> None:
+    """Nothing is known to renew it, so its last two weeks get a warning."""
+    dump = [*workload("web"), *tls("web", "shop.example.com", ends_ago)]
+
+    found = drill(tmp_path, dump, "--event=bad-release", f"--now={ago(0)}")
+
+    assert [each["rule"] for each in found.data["warnings"] if each["severity"] in ("error", "warning")] == rules
 
 
 def test_a_damaged_status_gets_a_warning_with_its_place(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

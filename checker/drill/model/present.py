@@ -77,6 +77,11 @@ class Present:
     only_nodes: frozenset[str] = frozenset()
     """The nodes to which the user limits the events; empty for all."""
 
+    @property
+    def is_only_placement(self) -> bool:
+        """Whether the question is about one node or zone with the pods that it has now."""
+        return self.has_placement and bool(self.only_nodes)
+
     def without_nodes(self) -> Present:
         """The same workloads, for a simulation on other nodes."""
         return attrs.evolve(self, has_placement=False, dead_nodes=frozenset(), may_run_out_of_memory=False)

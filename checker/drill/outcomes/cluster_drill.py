@@ -60,7 +60,9 @@ def drill_cluster(
     player = cluster if isinstance(cluster, Player) else Player(cluster)
     drill = _Drill(player, events, sampling, runner)
     chosen, first, max_drawn = _placements(player.cluster, drill.subjects, sampling)
-    if player.ignores_sizes and not first:  # random placements have the real sizes, too
+    if (
+        not (first or player.cluster.present.is_only_placement) and player.ignores_sizes
+    ):  # random placements have the real sizes, too
         chosen.append(WITH_SIZES)
     drawn = [Placement(Source.RANDOM, sampling.seed * SEED_STRIDE + number) for number in range(max_drawn)]
     player.prepare(chosen[0])
@@ -84,7 +86,7 @@ def _placements(
     """Return the placements that are not random, the first number of random ones, and their maximum number."""
     varies = cluster.is_coupled or any(each.pods not in (1, None) for each in subjects)
     affordable = _affordable(cluster) if varies else 0
-    if cluster.present.has_placement and cluster.present.only_nodes:
+    if cluster.present.is_only_placement:
         return [Placement(Source.REAL)], 0, 0
     chosen = [*([Placement(Source.REAL)] if cluster.present.has_placement else []), Placement(Source.WORST)]
     if cluster.is_coupled or (sampling.reverses and affordable):

@@ -171,7 +171,7 @@ def _merged(key: Key, used: Sequence[PlacementResult]) -> Outcome:
     """The worst outcome for a fact, with its likelihood if some placements do not have it."""
     having = [each for each in used if key in each.outcomes]
     worst = _worst(key[2], [each.outcomes[key] for each in having])
-    if not worst.is_outage:
+    if not worst.is_outage or all(each.placement.source is Source.REAL for each in used):
         return worst
     alike = [each for each in having if each.outcomes[key].grade is worst.grade]
     if any((key, worst.grade) in each.unavoidable for each in alike):

@@ -138,6 +138,8 @@ class Wording:
                 reason=single.reason + f" ({single.detail})" * bool(single.detail)
             )
             return [(f"No simple fix{place}", text + f" If it keeps none, pass {twice}." * bool(single.detail))]
+        if self._result.only_nodes:  # fixes are searched only on request, because the answer has to be quick
+            return []
         return [
             (f"No fix{place}", "none was tried." if self._result.is_interrupted else "none that was tried ends this.")
         ]

@@ -38,6 +38,8 @@ def together_now(facts: Facts) -> Iterator[Note]:
     zone_of = {str(node): zone for zone, workers in zones_of(facts.nodes).items() for node in workers}
     for row in facts.services:
         on = [node for name in row.workloads if name in real for node in real[name].nodes]
+        if facts.present.only_nodes and facts.present.only_nodes.isdisjoint(on):
+            continue
         for case, places in (("node", set(on)), ("zone", {zone_of.get(node, "") for node in on})):
             if len(on) > 1 and len(places) == 1 and "" not in places:
                 yield Note(objects=(Ref.named(row.name),), case=case, data={"pods": len(on), "place": places.pop()})

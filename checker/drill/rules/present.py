@@ -30,7 +30,7 @@ _SPARE = "{0} has {healthy:#healthy pod} of {wanted}" + _WHY + "."
     "down-now",
     Severity.WARNING,
     "A Service is down right now",
-    "{0} {0:is|are} down now: {healthy} of {wanted:#pod} {healthy:is|are} ready" + _WHY + ".",
+    "{0} {0:is|are} down now, with {healthy} of {wanted:#pod} ready" + _WHY + ".",
     comes_first=True,
 )
 def down_now(facts: Facts) -> Iterator[Note]:

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import json
+from base64 import b64encode
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
+from asn1crypto import pem, x509
 from attrs import frozen
 
 from clusterproof.checker.cli import main
@@ -15,6 +17,7 @@ Object = dict[str, Any]
 
 TAKEN = datetime(2026, 3, 2, 12, tzinfo=UTC)
 HOUR, DAY = 3600, 86_400
+KEY = b64encode(b"a private key").decode()
 
 
 def ago(seconds: int) -> str:
@@ -126,6 +129,28 @@ def metrics(name: str, memory: str) -> Object:
     """Return the PodMetrics of a pod."""
     use = [{"name": name.rpartition("-")[0], "usage": {"memory": memory}}]
     return {"apiVersion": "metrics.k8s.io/v1beta1", "kind": "PodMetrics", "metadata": {"name": name}, "containers": use}
+
+
+def tls(name: str, host: str, ends_ago: int) -> list[Object]:
+    """Return an Ingress for a Service, and its Secret. The certificate has its dates, and no valid signature."""
+    times = {"not_before": ends_ago + 90 * DAY, "not_after": ends_ago}
+    subject, algorithm = x509.Name.build({"common_name": host}), {"algorithm": "ed25519"}
+    signed = {
+        "serial_number": 1,
+        "signature": algorithm,
+        "issuer": subject,
+        "validity": {key: {"utc_time": TAKEN - timedelta(seconds=seconds)} for key, seconds in times.items()},
+        "subject": subject,
+        "subject_public_key_info": {"algorithm": algorithm, "public_key": bytes(32)},
+    }
+    whole = x509.Certificate({"tbs_certificate": signed, "signature_algorithm": algorithm, "signature_value": b""})
+    data = {"tls.crt": b64encode(pem.armor("CERTIFICATE", whole.dump())).decode(), "tls.key": KEY}
+    backend = {"service": {"name": name, "port": {"number": 80}}}
+    spec = {"defaultBackend": backend, "tls": [{"hosts": [host], "secretName": name}]}
+    return [
+        {"apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": {"name": name}, "spec": spec},
+        {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "type": "kubernetes.io/tls", "data": data},
+    ]
 
 
 @frozen
