@@ -10,6 +10,11 @@ inputs:
       What to run, such as "drill --environment production --fetch --strict"; "" to only install clusterproof for
       later steps. Default: drill if clusterproof.yaml lists sources, else only install
     default: auto
+  compare:
+    description: >-
+      "true" drills what a pull request changes since its base branch, and fails only on what is new.
+      The comment is the summary of the job, and the output `comment` names its file
+    default: "false"
   run-commands:
     description: >-
       "true" runs the commands in clusterproof.yaml. They run whatever a pull request says,
@@ -21,6 +26,11 @@ inputs:
   python-version:
     description: The version of Python, 3.11 or newer
     default: "3.13"
+
+outputs:
+  comment:
+    description: The Markdown file with the comment for the pull request; empty unless `compare` took effect
+    value: ${{ steps.base.outputs.comment }}
 
 # Python runs with -I or -P: otherwise it would import a venv.py or yaml.py of the repository.
 runs:
@@ -47,6 +57,18 @@ runs:
           > "$home/path/clusterproof"
         chmod +x "$home/path/clusterproof"
         echo "$home/path" >> "$GITHUB_PATH"
+    # A shallow checkout has neither the base branch nor the commit at which the pull request left it.
+    - name: Fetch the base branch
+      id: base
+      if: inputs.compare == 'true' && github.base_ref != ''
+      shell: bash
+      run: |
+        deeper=()
+        if [ "$(git rev-parse --is-shallow-repository)" = true ]; then deeper=(--unshallow); fi
+        git fetch --quiet --no-tags "${deeper[@]}" origin "$(git rev-parse HEAD)" \
+          "+refs/heads/$GITHUB_BASE_REF:refs/remotes/origin/$GITHUB_BASE_REF"
+        echo "revision=origin/$GITHUB_BASE_REF" >> "$GITHUB_OUTPUT"
+        echo "comment=$RUNNER_TEMP/clusterproof-comment.md" >> "$GITHUB_OUTPUT"
     # The words are split here and not by the shell, so that nothing in them is run.
     - name: Run clusterproof
       if: inputs.args != ''
@@ -54,10 +76,15 @@ runs:
       env:
         ARGS: ${{ inputs.args }}
         RUN_COMMANDS: ${{ inputs.run-commands }}
+        BASE: ${{ steps.base.outputs.revision }}
+        COMMENT: ${{ steps.base.outputs.comment }}
       run: |
         if [ "$ARGS" = auto ]; then
-          grep -qsE '^(sources|environments):' clusterproof.yaml clusterproof.yml || exit 0
           ARGS=drill
+          if ! grep -qsE '^(sources|environments):' clusterproof.yaml clusterproof.yml; then
+            [ -n "$BASE" ] || exit 0
+            ARGS="drill -f ."
+          fi
         fi
         if [ "$RUN_COMMANDS" = true ]; then ARGS="$ARGS --run-commands"; fi
         PATH="$RUNNER_TEMP/clusterproof/programs:$PATH" exec "$RUNNER_TEMP/clusterproof/bin/python" -P -c '
@@ -68,4 +95,6 @@ runs:
         except ValueError as error:
             print(f"::error::args: {error}; write them as in a shell", file=sys.stderr)
             sys.exit(2)
+        if os.environ.get("BASE"):
+            words += ["--from", os.environ["BASE"], "--comment", os.environ["COMMENT"]]
         sys.exit(main(words))'

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 
 from clusterproof.checker.cli.cores_option import add_cores_option
+from clusterproof.checker.cli.from_option import add_from_option
 from clusterproof.checker.cli.input_options import add_input_options
 from clusterproof.checker.cli.ray_option import add_ray_option
 from clusterproof.checker.reports.finding_options import add_finding_options
@@ -16,6 +17,7 @@ examples:
   clusterproof drill -f k8s/ --nodes nodes.yaml            your manifests, and the output of kubectl get nodes -o yaml
   clusterproof drill -f k8s/ --workers 6 --zones 3         without a file for the nodes
   clusterproof drill --live --node worker-3                may this node be drained now?
+  clusterproof drill -f . --from origin/main               what a change breaks
   clusterproof drill -f k8s/ --accept "worker-lost<=60s"   for continuous integration
 
 events:
@@ -24,7 +26,7 @@ events:
 exit codes:
   0  no outage, or none that --accept does not cover
   1  an outage
-  2  usage error, nothing to drill, or an object that Kubernetes would refuse
+  2  usage error, nothing to drill, or an object or an update that Kubernetes would refuse
   3  no outage, but some answers are missing; with --strict also if something was not drilled
 """
 
@@ -44,6 +46,7 @@ def add_drill_options(parser: argparse.ArgumentParser) -> None:
     )
     add_input_options(parser)
     drill = parser.add_argument_group("what to drill")
+    add_from_option(drill)
     drill.add_argument(
         "--startup", metavar="DURATION", default=None, help="how long after its start a container listens (10s)"
     )

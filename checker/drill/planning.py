@@ -51,9 +51,17 @@ NODES = {"control_plane": "managed", "workers": "4", "zones": "2"}
 
 def planned_drill(request: Request) -> DrillPlan:
     """The drill for an expanded request. Raises UsageError and ManifestError, each with one line."""
+    _events(request, request.drill.events if request.drill else ())  # a wrong name is refused before the reading
+    plan = plan_of(request, drilled_inputs(request))
+    if not plan.applications:
+        raise refusal(_nothing_to_drill(plan.coverage), plan.coverage.folders)
+    return plan
+
+
+def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
+    """The drill for inputs that are read already. It may have no applications."""
     choice = request.drill or DrillChoice()
     events = _events(request, choice.events or _events_of_place(choice))
-    inputs = drilled_inputs(request)
     manifests = inputs.applied[0]
     request = attrs.evolve(request, nodes=_file_of_nodes(request, manifests))
     stage("planning")
@@ -63,8 +71,6 @@ def planned_drill(request: Request) -> DrillPlan:
     applications = with_addresses(_applications(request, inputs, choice), backends)
     addresses = [address for each in applications for address in each.addresses]
     coverage = coverage_of(manifests, applications, inputs.folders)
-    if not applications:
-        raise refusal(_nothing_to_drill(coverage), inputs.folders)
     dependencies = drilled_dependencies(manifests, request, applications)
     blocks = blocks_in(manifests, backends, dependencies.edges)
     cluster, setting = _cluster_and_setting(request, inputs, applications)
@@ -136,11 +142,15 @@ def _cluster_and_setting(
     )
 
 
-def drilled_inputs(request: Request) -> Inputs:
+def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
     """Read the manifests and nodes. Assumed nodes are numerous enough for pods that must not share one."""
     complete = _with_default_cluster(request)
     inputs = read_inputs(
-        complete, ROLLOUTS, keep_going=True, operator_kinds=table_of(complete.drill.kinds if complete.drill else ())
+        complete,
+        ROLLOUTS,
+        keep_going=True,
+        may_be_empty=may_be_empty,
+        operator_kinds=table_of(complete.drill.kinds if complete.drill else ()),
     )
     inputs = attrs.evolve(inputs, applied=tuple(with_leaders(without_namesakes(each)) for each in inputs.applied))
     if request.drill is not None and request.drill.healthy:

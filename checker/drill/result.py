@@ -19,6 +19,7 @@ from clusterproof.checker.inputs.clusters.dependencies.dependency import Depende
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.answers import Answer, findings
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
 OUTAGE, WRONG_INPUT, NO_ANSWER = 1, 2, 3
@@ -59,6 +60,27 @@ class DrillResult:
     """All events that were played, including the further events that are not shown."""
     with_all_cells: Mapping[str, ServiceResult] = Factory(dict)
     """The rows with a cell for every played event, by name. It is empty if no event could be hidden."""
+    known_refusals: Sequence[Omission] = ()
+    """The refused objects that were refused in the baseline, too."""
+    is_change: bool = False
+    """Whether it covers only what a change can reach, which may be nothing."""
+    unrendered: Sequence[Omission] = ()
+    """The units that a change keeps from rendering."""
+
+    @property
+    def new_refusals(self) -> list[Omission]:
+        """The refused objects that fail the run."""
+        return [each for each in self.coverage.refused if each not in self.known_refusals]
+
+    @property
+    def is_refused(self) -> bool:
+        """Whether Kubernetes would refuse an object or an update, and that fails the run."""
+        return bool(self.new_refusals) or any(each.name == "refused-update" for each in findings(self.answers))
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether none of the events that the user asked for can happen."""
+        return {answer.state for answer in self.answers} == {"not checked"} and not self.is_change
 
     @property
     def rows(self) -> list[ServiceResult]:
@@ -85,9 +107,9 @@ class DrillResult:
     def exit_code(self) -> int:
         """2 if Kubernetes would refuse an object or no event can happen, 1 for an outage, 3 if answers are missing."""
         states = {answer.state for answer in self.answers}
-        if self.coverage.refused or states == {"not checked"}:
+        if self.is_refused or self.is_idle:
             return WRONG_INPUT
         if self.outages and not self.coverage.has_only_side_files:
             return OUTAGE
         is_missing = self.is_interrupted or "no answer" in states or (self.is_strict and self.coverage.omitted)
-        return NO_ANSWER if is_missing or self.coverage.missing else 0
+        return NO_ANSWER if is_missing or self.coverage.missing or self.unrendered else 0

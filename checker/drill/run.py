@@ -16,7 +16,7 @@ from clusterproof.checker.drill.fixes.memory_trial import with_memory_requests
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
 from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.events import Event
-from clusterproof.checker.drill.model.notes import Severity
+from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.model.references import ADDRESS, Ref
@@ -118,14 +118,20 @@ class DrillPlan:
         return result(confirmed(self.cluster, all_tried, plan.events, self.sampling, runner))
 
     def _with_notes(self, result: DrillResult, evictions: Sequence[Eviction]) -> DrillResult:
-        """Apply the rules to a result, and mark the notes that the user accepts."""
+        """Apply the rules to a result."""
         rows = result.with_all_cells or {row.name: row for row in (*result.entry_points, *result.rows)}
-        notes = notes_of(attrs.evolve(self.facts, events=self.events, rows=rows, evictions=evictions))
+        return self.with_notes(
+            result, notes_of(attrs.evolve(self.facts, events=self.events, rows=rows, evictions=evictions))
+        )
+
+    def with_notes(self, result: DrillResult, notes: Sequence[Note]) -> DrillResult:
+        """Add notes to a result, and mark those that the user accepts."""
         found = [*zip(notes, with_accepted(map(note_answer, notes), self.accepted), strict=True)]
         return attrs.evolve(
             result,
             notes=[
-                attrs.evolve(note, accepted=each.note) if each.state == "accepted" else note for note, each in found
+                *(attrs.evolve(note, accepted=each.note) if each.state == "accepted" else note for note, each in found),
+                *result.notes,
             ],
             answers=[*result.answers, *(each for note, each in found if note.severity is Severity.ERROR)],
         )

@@ -75,9 +75,9 @@ def _day(text: str, place: str) -> date:
 
 
 def _events() -> Sequence[str]:
-    from clusterproof.checker.drill.model.events import EVENTS
+    from clusterproof.checker.drill.model.events import BY_NAME
 
-    return (*(event.name for event in EVENTS), ANY)
+    return (*BY_NAME, ANY)
 
 
 def _rules() -> Collection[str]:

@@ -7,32 +7,46 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
 from pathlib import Path
 
-from attrs import evolve
+from attrs import Factory, evolve
 
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.reports.answers import Answer, alerts, all_findings, findings
-from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.comment import Item, Summary, item_of
 from clusterproof.checker.reports.words import counted
-
-COLUMN = 10
+from clusterproof.data_classes import frozen
 
 EarlierFindings = Mapping[tuple[str, str, bool], Answer]
 """The findings of an earlier run, by their keys."""
 
 
-def read_baseline(paths: Iterable[str]) -> EarlierFindings:
-    """The findings in the JSON of an earlier run, with a file for each of its parts. Raises UsageError in one line."""
-    return {answer.key: answer for path in paths for answer in _findings_in(path)}
+@frozen(kw_only=True)
+class Baseline:
+    """What an earlier run has found."""
+
+    findings: EarlierFindings = Factory(dict)
+    warnings: Sequence[tuple[str, Sequence[str]]] | None = ()
+    """The rule and the objects of each note of a drill; None if the release that wrote the file had no rules."""
+    refused: Sequence[tuple[str, str]] = ()
+    """The kind and name of each object that Kubernetes would refuse."""
 
 
-def _findings_in(path: str) -> list[Answer]:
-    """The findings in a file. An empty file has none: `drill --json - > FILE` leaves one if there was no workload."""
+def read_baseline(paths: Iterable[str]) -> Baseline:
+    """Read the JSON of an earlier run, with a file for each of its parts. Raises UsageError in one line."""
+    parts = [*map(_read, paths)]
+    has_warnings = all(part.warnings is not None for part in parts)
+    return Baseline(
+        findings={key: each for part in parts for key, each in part.findings.items()},
+        warnings=[each for part in parts for each in part.warnings or ()] if has_warnings else None,
+        refused=[each for part in parts for each in part.refused],
+    )
+
+
+def _read(path: str) -> Baseline:
+    """An empty file has no findings: `drill --json - > FILE` leaves one if there was no workload."""
     try:
         text = read_unicode(Path(path))
-        found = Reader(json.loads(text), path).inners("findings") if text.strip() else []
-        return [_finding(each) for each in found]
+        return _baseline(Reader(json.loads(text), path)) if text.strip() else Baseline()
     except OSError as error:
         raise UsageError(f"--baseline {path}: {error.strerror}") from None
     except TraceFileError as error:  # it begins with the path
@@ -42,6 +56,18 @@ def _findings_in(path: str) -> list[Answer]:
     except (ValueError, RecursionError):  # UnicodeDecodeError, too
         problem = f"{path}: this is not JSON"
     raise UsageError(f"--baseline {problem}; write the file with --json {path}")
+
+
+def _baseline(top: Reader) -> Baseline:
+    is_drill = "services" in top
+    coverage = top.optional_inner("coverage") if is_drill and "coverage" in top else None
+    omitted = coverage.inners("not_drilled") if coverage else ()
+    warnings = top.inners("warnings") if is_drill and "warnings" in top else None
+    return Baseline(
+        findings={each.key: each for each in map(_finding, top.inners("findings"))},
+        warnings=None if warnings is None else [(each.text("rule"), each.texts("objects")) for each in warnings],
+        refused=[(each.text("kind"), each.text("name")) for each in omitted if each.text("reason") == "refused"],
+    )
 
 
 def _finding(item: Reader) -> Answer:
@@ -73,20 +99,22 @@ def with_known(answers: Iterable[Answer], earlier: EarlierFindings) -> Iterator[
         yield evolve(answer, state="known") if is_known and answer.state == "finding" else answer
 
 
-def changes(
+def differences(
     answers: Sequence[Answer],
     earlier: EarlierFindings,
     paths: Iterable[str],
-    terminal: Terminal,
     *,
     complete: bool = True,
-) -> str:
+    first: Sequence[Item] = (),
+    footer: str = "",
+) -> Summary:
     """Describe the findings that are new, longer, fixed or gone since the earlier run.
 
     answers: the result of `with_known`.
     complete: whether this run is the whole check, so that a missing finding is fixed or gone.
+    first: other differences.
     """
-    since = printable(", ".join(paths))
+    since = ", ".join(paths)
     current = {(answer.name, answer.about): answer for answer in answers}
     kept = {before.key for each in all_findings(answers) if (before := _before(each, earlier))}
     found = findings(answers)
@@ -99,16 +127,11 @@ def changes(
         for key, each in missing
         if key not in kept and key[:2] in current and current[key[:2]].state not in ("no answer", "not checked")
     ]
-    rows = [("new", f"{alert.first.cause}: {alert.what_happens}") for alert in alerts(new)]
-    rows += [("longer", f"{each.text}; before: {before.text}") for each, before in longer.items()]
-    for heading, group in (("fixed", fixed), ("gone", gone)):
-        rows += [(heading, f"{alert.first.cause}: {alert.what_happens}") for alert in alerts(group)]
+    items = [*first, *(item_of("new", alert) for alert in alerts(new))]
+    items += [Item("longer", f"{each.text}; before: {before.text}") for each, before in longer.items()]
+    for label, group in (("fixed", fixed), ("gone", gone)):
+        items += [evolve(item_of(label, alert), advice="") for alert in alerts(group)]
     same = counted(sum(answer.state == "known" for answer in answers), "finding")
-    if not rows:
-        return f"Nothing changed since {since}: {same}.\n\n"
-    lines = [
-        line
-        for heading, text in (*rows, ("same", same))
-        for line in terminal.row(heading, printable(text), COLUMN, indent=2)
-    ]
-    return "\n".join([f"Changes since {since}:", *lines, "", ""])
+    if not items:
+        return Summary(headline=f"Nothing changed since {since}: {same}.", footer=footer)
+    return Summary(headline=f"Changes since {since}:", items=[*items, Item("same", same)], footer=footer)

@@ -9,7 +9,7 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.acceptance import accepted_by, with_accepted
 from clusterproof.checker.reports.accepted import Accepted
 from clusterproof.checker.reports.answers import Answer
-from clusterproof.checker.reports.baseline import EarlierFindings, changes, read_baseline, with_known
+from clusterproof.checker.reports.baseline import EarlierFindings, differences, read_baseline, with_known
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.verdict_answers import objects_of
 from clusterproof.data_classes import frozen
@@ -32,14 +32,14 @@ class ExpectedFindings:
         """Describe the changes since the baseline; empty without one. complete: see `baseline.changes`."""
         if not self.baseline:
             return ""
-        return changes(answers, self.earlier, self.baseline, terminal, complete=complete)
+        return differences(answers, self.earlier, self.baseline, complete=complete).text(terminal, is_whole=True) + "\n"
 
 
 def expected_findings(subject: Subject, options: argparse.Namespace) -> ExpectedFindings:
     """Read the options, the check file and the manifests. Raises UsageError, so call it before a long search."""
     return ExpectedFindings(
         accepted=accepted_of(subject),
-        earlier=read_baseline(options.baseline),
+        earlier=read_baseline(options.baseline).findings,
         baseline=options.baseline,
     )
 

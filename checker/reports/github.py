@@ -38,7 +38,10 @@ def write_for_github(report: Report) -> None:
     path = os.environ.get("GITHUB_STEP_SUMMARY")
     if path:
         with Path(path).open("a", encoding="utf-8", errors="backslashreplace") as file:
-            file.write(summary(report.command, found, report.text, report.missing, report.diagram()))
+            if report.summary is not None:
+                file.write(report.summary.markdown() + "\n")
+            else:
+                file.write(summary(report.command, found, report.text, report.missing, report.diagram()))
 
 
 def annotation_lines(found: list[Alert], missing: Sequence[Gap]) -> Iterator[str]:

@@ -9,7 +9,8 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from clusterproof.checker.reports.answers import Answer, all_findings
+from clusterproof.checker.reports.answers import Answer, alerts, all_findings
+from clusterproof.checker.reports.comment import Summary, item_of
 from clusterproof.checker.reports.gaps import Gap
 from clusterproof.checker.reports.words import counted
 from clusterproof.data_classes import frozen
@@ -37,6 +38,8 @@ class Report:
     """The files and folders that the user named."""
     diagram: Callable[[], str] = str
     """Returns Markdown for the summary on GitHub."""
+    summary: Summary | None = None
+    """The differences from an earlier version or run, if the report is about these."""
 
     @property
     def missing(self) -> list[Gap]:
@@ -73,6 +76,7 @@ REPORT_FILES: Mapping[str, ReportFile] = {
     "html": ReportFile("write a page for browsers that shows every story step by step", "html_report:html_text"),
     "junit": ReportFile("write every answer as a test case in JUnit's XML, for GitLab and Jenkins", "junit:junit_text"),
     "sarif": ReportFile("write the findings as SARIF, for GitHub code scanning", "sarif:sarif_text"),
+    "comment": ReportFile("write a short comment for a pull request, in Markdown", "report_files:comment_text"),
     "json": ReportFile("write the result as JSON; - prints it instead of the report", "report_files:json_text"),
 }
 """By the name of the option. JSON is last, because its exit code depends on whether the others were written."""
@@ -82,6 +86,17 @@ def add_report_options(parser: argparse._ActionsContainer) -> None:
     """Add an option for each kind of file."""
     for name, kind in REPORT_FILES.items():
         parser.add_argument(f"--{name}", metavar="FILE|-", help=kind.help)
+
+
+def comment_text(report: Report) -> str:
+    """The differences if there is something to compare with, and otherwise the findings that fail the run."""
+    found = alerts(report.answers)
+    plain = Summary(
+        headline=f"clusterproof {report.command}: {counted(len(found), 'finding') if found else 'no findings'}.",
+        items=[item_of("finding", each) for each in found],
+        footer=" ".join(gap.text for gap in report.missing[:1]),
+    )
+    return (report.summary or plain).markdown()
 
 
 def json_text(report: Report) -> str:

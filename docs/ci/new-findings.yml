@@ -2,19 +2,21 @@ name: clusterproof
 on: pull_request
 permissions:
   contents: read
+  pull-requests: write # only to post the comment
 jobs:
   drill:
     runs-on: ubuntu-latest
     timeout-minutes: 10
     steps:
       - uses: actions/checkout@v6
-        with:
-          path: new
-      - uses: actions/checkout@v6
-        with:
-          ref: ${{ github.base_ref }}
-          path: old
       - uses: OWNER/clusterproof@main
-      # This command fails if there are findings.
-      - run: clusterproof drill -f old --json - > old.json || true
-      - run: clusterproof drill -f new --baseline old.json
+        id: drill
+        with:
+          compare: true
+      # The pull request of a fork may not post; the summary of the job has the same text.
+      - if: ${{ !cancelled() && !github.event.pull_request.head.repo.fork }}
+        run: gh pr comment "$NUMBER" --edit-last --create-if-none --body-file "$COMMENT"
+        env:
+          GH_TOKEN: ${{ github.token }}
+          NUMBER: ${{ github.event.number }}
+          COMMENT: ${{ steps.drill.outputs.comment }}

@@ -25,6 +25,7 @@ SCHEMAS = {
     "docs/ci/nightly.yml": "vendor.github-workflows",
     "docs/ci/parts.yml": "vendor.github-workflows",
     "docs/ci/gitlab.yml": "vendor.gitlab-ci",
+    "docs/ci/gitlab-comment.yml": "vendor.gitlab-ci",
     "docs/ci/gitlab-parts.yml": "vendor.gitlab-ci",
     "action.yml": "vendor.github-actions",
 }
@@ -149,6 +150,31 @@ def test_the_action_runs_what_it_is_given(checkout: Checkout, tmp_path: Path, ar
 
     assert (done.returncode, done.stdout) == (2, "")
     assert says in done.stderr
+
+
+@pytest.mark.slow
+def test_the_action_compares_a_shallow_checkout(checkout: Checkout, tmp_path: Path) -> None:
+    """The action fetches the base branch, compares with the common ancestor, and writes the comment as the summary."""
+    *_, fetch, run = yaml.safe_load((checkout.root / "action.yml").read_text())["runs"]["steps"]
+    (tmp_path / "clusterproof" / "bin").mkdir(parents=True)
+    (tmp_path / "clusterproof" / "bin" / "python").write_text(f'#!/bin/sh\nexec "{sys.executable}" "$@"\n')
+    (tmp_path / "clusterproof" / "bin" / "python").chmod(0o755)
+    script = f"""
+        commit() {{ git add -A; git -c user.name=a -c user.email=a@example.com commit -qm a; }}
+        add() {{ echo "{{apiVersion: v1, kind: ConfigMap, metadata: {{name: $1}}}}" > "$1.yaml"; commit; }}
+        git init -qb main origin; cd origin; add first
+        git checkout -qb topic; add mine; git checkout -q main; add later
+        git clone -q --depth 1 -b topic "file://$PWD" ../work; cd ../work
+        {fetch["run"]}
+        export BASE="$(sed -n s/revision=//p "$GITHUB_OUTPUT")" COMMENT="$(sed -n s/comment=//p "$GITHUB_OUTPUT")"
+        {run["run"]}"""
+    files = {name: str(tmp_path / name) for name in ("GITHUB_OUTPUT", "GITHUB_STEP_SUMMARY")}
+    given = {"RUNNER_TEMP": str(tmp_path), "ARGS": "auto", "GITHUB_BASE_REF": "main", "GITHUB_ACTIONS": "true"}
+    subprocess.run(["bash", "-e", "-c", script], env={**os.environ, **files, **given}, cwd=tmp_path, check=True)
+    comment = (tmp_path / "clusterproof-comment.md").read_text()
+
+    assert comment == "**No new finding.** Objects since origin/main: 1 added, applied by kubectl.\n"
+    assert (tmp_path / "GITHUB_STEP_SUMMARY").read_text() == comment + "\n"
 
 
 def test_the_hook_runs_a_command_that_exists(checkout: Checkout) -> None:

@@ -6,14 +6,21 @@ import argparse
 import signal
 import sys
 import threading
+from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 
 import attrs
 
 from clusterproof.checker.cli.cores_option import cores_of
+from clusterproof.checker.cli.from_option import earlier_version, for_new_version
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
+from clusterproof.checker.drill.change.judging import since_baseline
+from clusterproof.checker.drill.change.reading import new_side, old_side
+from clusterproof.checker.drill.change.report import baseline_summary, change_json, change_summary
+from clusterproof.checker.drill.change.run import ChangePlan, ChangeResult, planned_change
+from clusterproof.checker.drill.plan.comparison import compare
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.gaps import gaps_of
 from clusterproof.checker.drill.report.json_report import json_report
@@ -31,7 +38,8 @@ from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.maps.mermaid import map_markdown
-from clusterproof.checker.reports.baseline import changes, read_baseline, with_known
+from clusterproof.checker.reports.baseline import read_baseline
+from clusterproof.checker.reports.comment import Summary
 from clusterproof.checker.reports.delivery import deliver
 from clusterproof.checker.reports.destinations import check_destinations, inputs_of
 from clusterproof.checker.reports.output import NOT_WRITTEN, is_written
@@ -45,45 +53,34 @@ MAX_SEED, MAX_PLACEMENTS = 999_999_999, 10_000
 
 def run(options: argparse.Namespace) -> int:
     """Drill, report, and return the exit code."""
-    earlier = read_baseline(options.baseline) if options.baseline else None
+    baseline = read_baseline(options.baseline) if options.baseline else None
     refuse_to_lose_fixes(options.write_fixes)
     workers, progress = cores_of(options), ProgressLine()
     try:
         with progress.stages():
-            request = _request(options)
+            request = _request(for_new_version(options))
             check_destinations(options, request)
-            plan = None if options.list_units else planned_drill(request)
-        if plan is None:
+            planned = None if options.list_units else _planned(options, request)
+        if planned is None:
             progress.close()
             return _list_units(request)
+        plan = planned.new if isinstance(planned, ChangePlan) else planned
         explained = [row for name in options.explain for row in plan.rows_called(name, "--explain")]
         if options.out:
             refuse_large(plan.cluster)
-        result = _drilled(plan, options, workers, progress)
+        found = _drilled(planned, options, workers, progress)
     finally:
         progress.close()
-    result = attrs.evolve(result, is_strict=options.strict)
-    terminal = Terminal.of(sys.stdout)
-    since, gaps = "", [*gaps_of(result)]
-    if earlier is not None:
-        result = attrs.evolve(result, answers=[*with_known(result.answers, earlier)])
-        if gaps:  # a finding about what was not drilled is not gone
-            drilled = {row.name for row in (*result.entry_points, *result.rows)}
-            earlier = {key: each for key, each in earlier.items() if each.about in drilled}
-        since = changes(result.answers, earlier, options.baseline, terminal)
-    report = Report(
-        command="drill",
-        result=result,
-        answers=result.answers,
-        exit_code=result.exit_code,
-        text=since + Screen(result=result, terminal=terminal, verbose=options.verbose, about=explained).text(),
-        data=partial(json_report, result),
-        diagram=lambda: map_markdown(service_map(result)),
-        warnings=[*map(note_answer, result.notes)],
-        gaps=gaps,
-        inputs=inputs_of(request),
-    )
-    code = deliver(report, options)
+    if isinstance(found, ChangeResult):
+        found = attrs.evolve(found, result=attrs.evolve(found.result, is_strict=options.strict))
+        report = _report(found.result, change_summary(found), options, explained)
+        report = attrs.evolve(report, data=partial(change_json, found))
+        plan, result = found.plan, found.ordinary
+    else:
+        result = attrs.evolve(found if baseline is None else since_baseline(found, baseline), is_strict=options.strict)
+        summary = None if baseline is None else baseline_summary(result, baseline, options.baseline)
+        report = _report(result, summary, options, explained)
+    code = deliver(attrs.evolve(report, inputs=inputs_of(request)), options)
     if options.out and not is_written(partial(_save_traces, plan, result, Path(options.out))):
         return code or NOT_WRITTEN
     if options.write_fixes and not is_written(partial(deliver_fixes, result, Path(options.write_fixes), workers)):
@@ -91,12 +88,49 @@ def run(options: argparse.Namespace) -> int:
     return code
 
 
+def _planned(options: argparse.Namespace, request: Request) -> DrillPlan | ChangePlan:
+    """The plan for one version, or with --from for two."""
+    if options.earlier is None:
+        return planned_drill(request)
+    new = new_side(request)
+    with earlier_version(options, request) as earlier:
+        requested = None if earlier.options is None else partial(_request, earlier.options)
+        read = partial(old_side, new, requested, may_fail=earlier.is_revision)
+        old = read()
+        change = compare(old.version, new.version, new.inputs.topology.kubernetes_version, lambda: read().version)
+    return planned_change(old, new, change, earlier.name)
+
+
+def _report(
+    result: DrillResult, summary: Summary | None, options: argparse.Namespace, explained: Sequence[str]
+) -> Report:
+    """The report. Differences stand alone, unless the user asks for more."""
+    terminal = Terminal.of(sys.stdout)
+    parts = [summary.text(terminal, is_whole=options.verbose)] if summary else []
+    if not summary or ((options.verbose or explained) and result.all_rows):
+        parts.append(Screen(result=result, terminal=terminal, verbose=options.verbose, about=explained).text())
+    return Report(
+        command="drill",
+        result=result,
+        answers=result.answers,
+        exit_code=result.exit_code,
+        text="\n".join(parts),
+        summary=summary,
+        data=partial(json_report, result),
+        diagram=lambda: map_markdown(service_map(result)),
+        warnings=[*map(note_answer, result.notes)],
+        gaps=[*gaps_of(result)],
+    )
+
+
 def _save_traces(plan: DrillPlan, result: DrillResult, directory: Path) -> None:
     for line in write_traces(plan, result, directory):
         print(line, file=sys.stderr)
 
 
-def _drilled(plan: DrillPlan, options: argparse.Namespace, workers: int, progress: ProgressLine) -> DrillResult:
+def _drilled(
+    plan: DrillPlan | ChangePlan, options: argparse.Namespace, workers: int, progress: ProgressLine
+) -> DrillResult | ChangeResult:
     """The result. SIGTERM, with which CI ends a job that takes too long, counts as Ctrl-C."""
 
     def show_table(result: DrillResult) -> None:
@@ -107,6 +141,10 @@ def _drilled(plan: DrillPlan, options: argparse.Namespace, workers: int, progres
     try:
         with machines_at(ray_address_of(options, is_cluster=True), progress.say) as machines:
             runner = Runner(cores=workers, machines=machines, progress=progress.tasks)
+            if isinstance(plan, ChangePlan):
+                is_asked = bool(options.verbose or options.explain or options.write_fixes or options.html)
+                scenes = options.html is not None
+                return plan.run(runner, has_scenes=scenes, needs_fixes=is_asked, is_whole=bool(options.explain))
             has_fixes = not (options.node or options.zone) or bool(options.write_fixes)
             preview = show_table if progress.stream.isatty() else None
             return plan.run(runner, has_scenes=options.html is not None, has_fixes=has_fixes, before_fixes=preview)

@@ -10,6 +10,7 @@ import attrs
 
 from clusterproof.checker.drill.model.script import EventStep, Script, Site
 from clusterproof.checker.drill.model.scripts import workloads
+from clusterproof.checker.drill.model.scripts.change import apply_change
 from clusterproof.checker.drill.model.scripts.nodes import REBOOT, START, replacement, upgrade
 from clusterproof.checker.drill.model.story import Happening
 from clusterproof.checker.inputs.clusters.workers import zones_of
@@ -224,7 +225,17 @@ EVENTS: tuple[Event, ...] = (
 )
 """Every event, in the order of the columns."""
 
-BY_NAME: Mapping[str, Event] = {event.name: event for event in EVENTS}
+CHANGE = Event(
+    name="change",
+    kind=Kind.ROLLOUT,
+    heading=("applying", "the change"),
+    says="the change is applied",
+    scripts=apply_change,
+    release="good",
+)
+"""It is played on a cluster of its own, which begins with the old version."""
+
+BY_NAME: Mapping[str, Event] = {event.name: event for event in (*EVENTS, CHANGE)}
 
 
 def with_place(events: Sequence[Event], node: str, zone: str) -> Sequence[Event]:

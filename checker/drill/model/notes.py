@@ -61,6 +61,11 @@ class Note:
     accepted: str = ""
     """Why the user accepts it; empty if not."""
 
+    @property
+    def is_failure(self) -> bool:
+        """Whether it fails a run in which it is new."""
+        return self.severity in (Severity.ERROR, Severity.MISTAKE) and not self.accepted
+
 
 def note_on(subject: Any, *others: Ref, case: str = "", origin: Basis = Basis.READ, **data: Any) -> Note:
     """A note on an object of the manifests, at its place."""

@@ -9,6 +9,7 @@ from attrs import Factory
 
 from clusterproof import Action
 from clusterproof.checker.drill.model.story import Happening
+from clusterproof.checker.drill.model.transition import Transition
 from clusterproof.checker.inputs.clusters.node_pools import Pools
 from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
@@ -95,6 +96,7 @@ class Site:
     """The nodes that are down before any event."""
     only_nodes: frozenset[str] = frozenset()
     """The nodes to which the user limits the events; empty for all."""
+    transition: Transition | None = None
 
     def struck(self, nodes: Iterable[NodeId]) -> list[NodeId]:
         """Those of some nodes that an event may strike."""

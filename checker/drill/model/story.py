@@ -39,6 +39,8 @@ class Happening(Enum):
     IMAGES_BREAK = auto()
     RELEASED = auto()
     RECREATED = auto()
+    CHANGE_APPLIED = auto()
+    PRUNED = auto()
     SCALED_DOWN = auto()
     CONTAINER_CRASHES = auto()
     POD_LOST = auto()
@@ -113,6 +115,7 @@ class Why(Enum):
     NEEDS_BROKEN = auto()
     PROXY_BROKEN = auto()
     BLOCKED = auto()
+    DELETED = auto()
     # Why there is no answer
     INTERRUPTED = auto()
     TOO_LARGE = auto()

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event, Kind
+from clusterproof.checker.drill.model.events import BY_NAME, Event, Kind
 from clusterproof.checker.drill.model.outcome import Origin, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import WITH_SIZES, Placement, Source
 from clusterproof.checker.drill.model.present import Eviction
@@ -141,7 +141,7 @@ class _Drill:
         wanted = [name for name in wanted if is_first or not BY_NAME[name].compared_with]
         served = {
             event.name: frozenset(name for name in wanted if event.name in (name, *earlier_events(BY_NAME[name])))
-            for event in EVENTS
+            for event in BY_NAME.values()
             if not event.after
         }
         first = [name for name in served if served[name]]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from enum import Enum, auto
 
 import attrs
@@ -11,7 +11,7 @@ from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, Stuck, pe
 from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.calls import Share
-from clusterproof.checker.drill.simulate.obstacles import remedy_for, why_pending, workloads_lacking_pods
+from clusterproof.checker.drill.simulate.obstacles import remedy_for, why_not_ready, why_pending, workloads_lacking_pods
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN, FAILING, Span, Timeline
 from clusterproof.checker.drill.simulate.world import Run, World, why_unanswered
@@ -84,10 +84,10 @@ class RunOutcomes:
         causes = world.needs.causes(name, outage, run.timelines) if outage.seconds else ()
         if outage.ends == FOREVER:
             workloads = [*subject.workloads, *(each for other in causes for each in world.subjects[other].workloads)]
-            return attrs.evolve(permanent_outage(remedy_for(run.event, world.part(workloads))), fails_with=causes)
+            return attrs.evolve(permanent_outage(self._remedy(workloads)), fails_with=causes)
         stuck = next((run.stuck[each].why for each in subject.workloads if each in run.stuck), None)
         waiting = [each for each in subject.workloads if each in lacking]
-        if why := stuck or (why_pending(world.part(waiting)) if waiting else None):
+        if why := stuck or (self._why_waiting(waiting) if waiting else None):
             self.stuck[name] = why
         if outage.seconds > (0 if subject.takes_requests else UNNOTICED_SECONDS):
             forced = not run.forced.isdisjoint(subject.workloads)
@@ -96,8 +96,24 @@ class RunOutcomes:
             return OK
         is_short = subject.pods is not None and name in run.fewer_pods and name not in self.stuck
         is_lost = is_short and any(machine.lost for machine in world.state.machines.values())
-        remedy = remedy_for(run.event, world.part(subject.workloads)) if is_lost else None
+        remedy = self._remedy(subject.workloads) if is_lost else None
         return Outcome(partly_seconds=partly if subject.takes_requests else 0, remedy=remedy)
+
+    def _remedy(self, workloads: Sequence[str]) -> Reason:
+        cluster = self.world.cluster
+        if cluster.transition:
+            return Reason(Why.REPAIR_RELEASE)
+        if missing := next(filter(None, map(cluster.unstartable.get, workloads)), None):
+            return Reason(Why.RESTORE_ACCESS, missing.about)
+        return remedy_for(self.run.event, self.world.part(workloads))
+
+    def _why_waiting(self, workloads: Sequence[str]) -> Reason | None:
+        """Why the rollout of workloads that lack pods does not end. A change is stuck only on what it applies."""
+        cluster = self.world.cluster
+        applied = [each for each in workloads if not cluster.transition or each in cluster.transition.applied]
+        part = self.world.part(applied)
+        missing = next(filter(None, map(cluster.unstartable.get, applied)), None)
+        return missing or why_pending(part) or (why_not_ready(part) if cluster.transition else None)
 
     def _with_calls(self, name: str, own: Outcome) -> Outcome:
         calls = self.world.cluster.calls

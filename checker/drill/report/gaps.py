@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+import attrs
+
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
 from clusterproof.models.kubernetes.api.omissions import Reason
@@ -18,7 +20,10 @@ def gaps_of(result: DrillResult) -> Iterator[Gap]:
         yield Gap(kind="interrupted", text=coverage.text if result.not_drilled else INTERRUPTED)
     elif coverage.omitted or coverage.unknown_kinds:
         yield Gap(kind="left out", text=coverage.text, fails=False)
-    if {answer.state for answer in result.answers} == {"not checked"}:
+    if result.is_idle:
         yield Gap(kind="no answer", text="None of the events can happen here, so nothing was simulated.")
     omitted = (each for each in coverage.omitted if each.reason is not Reason.INTERRUPTED)
-    yield from omission_gaps(omitted, is_strict=result.is_strict, failing=coverage.missing)
+    new = (each for each in omitted if each not in result.known_refusals)
+    yield from omission_gaps(new, is_strict=result.is_strict, failing=(*coverage.missing, *result.unrendered))
+    for each in omission_gaps(result.known_refusals):
+        yield attrs.evolve(each, kind="left out", fails=result.is_strict)

@@ -12,8 +12,10 @@ from clusterproof.checker.drill.model.notes import Basis, Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.present import Eviction, Present
 from clusterproof.checker.drill.plan.blocks import Block
+from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.lost_names import LostName
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.targets.request import Request
@@ -52,6 +54,9 @@ class Facts:
     coverage: Coverage
     accepted: Sequence[Accepted] = ()
     blocks: Sequence[Block] = ()
+    change: Change | None = None
+    """The difference from an earlier version, for `--from`."""
+    lost: Sequence[LostName] = ()
     events: Sequence[Event] = ()
     """The events that were played, including the conditional ones that the table leaves out."""
     rows: Mapping[str, ServiceResult] = Factory(dict)

@@ -8,9 +8,11 @@ from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.rules import (
     assumptions,
     certificates,
+    changes,
     cold_starts,
     events,
     invented,
+    lost_data,
     memory,
     network_policies,
     placement,
@@ -24,7 +26,9 @@ from clusterproof.checker.drill.rules import (
 )
 from clusterproof.checker.drill.rules.rule import Facts, Rule
 
+_OF_CHANGES = (changes, lost_data)
 _MODULES = (
+    *_OF_CHANGES,
     present,
     certificates,
     resources,
@@ -53,3 +57,9 @@ def notes_of(facts: Facts) -> list[Note]:
     """The notes of all rules, the most severe first."""
     notes = (note for each in RULES.values() for note in each.notes(facts))
     return sorted(notes, key=lambda note: [*Severity].index(note.severity))
+
+
+def notes_of_change(facts: Facts) -> list[Note]:
+    """The notes of the rules that compare two versions."""
+    rules = (each for module in _OF_CHANGES for each in vars(module).values() if isinstance(each, Rule))
+    return [note for each in rules for note in each.notes(facts)]

@@ -11,13 +11,14 @@ import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.model.cuts import Cut
-from clusterproof.checker.drill.model.events import EVENTS, Release
+from clusterproof.checker.drill.model.events import BY_NAME, Release
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.present import Present
 from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.script import Scaler, Site
 from clusterproof.checker.drill.model.scripts.workloads import released_replicas, sizes
 from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.model.transition import Transition
 from clusterproof.checker.drill.plan.failing_starts import failing_starts
 from clusterproof.checker.drill.plan.fewer_pods import with_fewer_pods
 from clusterproof.checker.drill.plan.finished_jobs import selected_jobs
@@ -30,6 +31,7 @@ from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.simulate.calls import Calls
 from clusterproof.checker.drill.simulate.capacity import has_ample_capacity
 from clusterproof.checker.drill.simulate.subjects import all_subjects
+from clusterproof.checker.drill.simulate.versions import versions_of, with_missing
 from clusterproof.checker.inputs.clusters.assumed_labels import without_labels
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.inputs.clusters.dependencies.modelled import with_needs
@@ -95,6 +97,8 @@ class DrilledCluster:
     unsimulated: Sequence[ServiceResult] = ()
     """The rows that are known without a simulation, because they have too many pods or select none."""
     cuts: Sequence[Cut] = ()
+    transition: Transition | None = None
+    """For the event `change`, the version with which the cluster begins."""
     spare_names: int = 0
     """The further pod names for each replica, which a run gets once it has run out of them."""
 
@@ -130,7 +134,7 @@ class DrilledCluster:
     @cached_property
     def manifests(self) -> objects.Manifests:
         """All objects that are simulated."""
-        return with_needs(self._merged(self.simulated), self.needs)
+        return with_missing(with_needs(self._merged(self.simulated), self.needs), self.unstartable)
 
     @cached_property
     def finished_jobs(self) -> tuple[Job, ...]:
@@ -154,11 +158,20 @@ class DrilledCluster:
         }
 
     @cached_property
+    def unstartable(self) -> Mapping[str, Reason]:
+        """The workloads whose pods run, although no new one can start, each with the reason."""
+        starts = (each for each in self.cuts if each.purpose is Purpose.START)
+        found = {each.client: each.why for each in starts if self.transition or each.why.kind is Why.DELETED}
+        failing = self.failing_starts.items() if self.transition else ()
+        return found | {name: Reason(Why.DIAGNOSED, quoted=why) for name, (why, _) in failing}
+
+    @cached_property
     def cut_off(self) -> Mapping[str, Cut]:
         """A cut for each subject of which no pod can be reached, or can work."""
         found = {}
         for subject in all_subjects(self.applications) if self.cuts else ():
             cuts = [each for each in self.cuts if subject.takes_requests or each.purpose is not Purpose.REQUESTS]
+            cuts = [each for each in cuts if each.purpose is not Purpose.START or each.client not in self.unstartable]
             on_the_way = {each.needed: each for each in cuts if each.client == subject.name and subject.services}
             behind = {each.client: each for each in cuts if each.client in subject.workloads}
             if len(behind) == len(subject.workloads) or (on_the_way and len(on_the_way) == len(subject.services)):
@@ -170,7 +183,7 @@ class DrilledCluster:
         """The remedy for each subject of which the manifests show that it never answers."""
         found = {row.name: Reason(Why.CORRECT_SELECTOR) for row in self.unsimulated if row.broken}
         found |= {name: Reason(Why.RESTORE_ACCESS, (Ref.named(cut.needed),)) for name, cut in self.cut_off.items()}
-        for each in all_subjects(self.applications) if self.failing_starts else ():
+        for each in all_subjects(self.applications) if self.failing_starts and not self.transition else ():
             if self.failing_starts.keys() >= {*each.workloads}:
                 found[each.name] = Reason(self.failing_starts[each.workloads[0]][1])
         return found
@@ -179,6 +192,7 @@ class DrilledCluster:
     def site(self) -> Site:
         """The facts that scripts depend on."""
         return Site(
+            transition=self.transition,
             nodes=self.topology.nodes,
             pools=self.pools,
             dead_nodes=self.present.dead_nodes,
@@ -233,13 +247,15 @@ class DrilledCluster:
         sizes = (replicas_of(each) for application in self.simulated for each in application.workloads)
         return sum(len(self.topology.nodes) if size is None else size for size in sizes)
 
-    def batches(self) -> tuple[list[objects.Manifests], dict[Release, objects.Manifests]]:
+    def batches(self) -> tuple[list[objects.Manifests], dict[Release | int, objects.Manifests]]:
         """Return the batches of manifests that deploy the cluster, in order, and the releases that events may apply."""
-        everything = self.manifests
+        everything, waves = versions_of(self.manifests, self.transition) if self.transition else (self.manifests, [])
         first = objects.Manifests(resource_quotas=everything.resource_quotas, jobs=self.finished_jobs)
         last = objects.Manifests(webhook_configurations=everything.webhook_configurations)  # once their pods answer
         between = attrs.evolve(everything, resource_quotas=(), webhook_configurations=())
         deployed = [each for each in (first, between, last) if each != objects.Manifests()]
+        if self.transition:  # each `apply` sends the next wave
+            return deployed or [between], {"good": objects.Manifests(), **dict(enumerate(waves))}
         own = {name for one in self.applications for name in map(full_name, one.workloads) if name not in one.makers}
         site = attrs.evolve(self.site, workloads=[each for each in self.site.workloads if full_name(each) in own])
         return deployed, {"good": _released(everything, site, "good"), "bad": _released(everything, site, "bad")}
@@ -329,7 +345,7 @@ def scope_of(cluster: DrilledCluster, new_nodes: Sequence[objects.NodeSpec] = ()
     new_nodes: the machines that replace workers, if the simulation has them.
     """
     nodes = cluster.topology.nodes
-    steps = (step for event in EVENTS for script in event.scripts(cluster.site) for step in script)
+    steps = (step for event in BY_NAME.values() for script in event.scripts(cluster.site) for step in script)
     names = dict.fromkeys(step.action.name.replace("_", "-") for step in steps)
     names |= {"exhaust-memory": None} if cluster.present.may_run_out_of_memory else {}
     failing = filter(cluster.present.is_failing, map(full_name, cluster.site.workloads))

@@ -32,7 +32,9 @@ def known_defects(cluster: DrilledCluster) -> dict[str, Defect]:
 
 
 def defects_of(world: World) -> dict[str, Defect]:
-    """The defects in a deployed cluster, by subject."""
+    """The defects in a deployed cluster, by subject. Before a change, what does not answer is part of the event."""
+    if world.cluster.transition:
+        return {}
     found = known_defects(world.cluster)
     for name, subject in world.subjects.items():
         if subject.availability(world.state) is Availability.NONE_ANSWERED:

@@ -139,6 +139,11 @@ def _never_starts(c: Cluster, p: PodId) -> bool:
     return c.pods[p].node is not None and failing_pods.never_starts(c, p, c.pods[p])
 
 
+def why_not_ready(c: Cluster) -> Reason | None:
+    """The reason why a pod on a node does not start or become ready; None if there is none."""
+    return _quoting(Why.DIAGNOSED, chain(pods_without_keys(c), pods_never_ready(c), pods_without_dependencies(c)))
+
+
 def workloads_lacking_pods(c: Cluster, workload_of: Mapping[PodId, str]) -> set[str]:
     """The workloads of which a pod is not created, or not ready."""
     missing = [pool[0] for _, _, pool, _ in owners_lacking_pods(c)]

@@ -28,6 +28,7 @@ from clusterproof.checker.drill.simulate.placements import Colocation, real_node
 from clusterproof.checker.drill.simulate.present import RealState
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
 from clusterproof.checker.drill.simulate.timeline import Timeline
+from clusterproof.checker.drill.simulate.versions import delete_missing
 from clusterproof.checker.inputs.clusters.workloads import full_name, pods_of
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.checker.search.shared.breadth_first import Path
@@ -122,7 +123,7 @@ class World:
         self.sim = SimulatedCluster(applied, topology, scope, background=cluster.background, eager=())
         self.sim.max_steps = MIN_STEPS + STEPS_PER_POD * cluster.pods
         ranges = starmap(range, pairwise(self.sim.scope.batches[len(deployed) - 1 :]))
-        self.documents: dict[Release, range] = dict(zip(releases, ranges, strict=True))
+        self.documents: dict[Release | int, range] = dict(zip(releases, ranges, strict=True))
         """The positions of the documents of each release."""
         workloads = [each for one in cluster.simulated for each in one.workloads]
         self.pods_of = {full_name(each): pods_of(self.sim.scope, each) for each in workloads}
@@ -187,6 +188,8 @@ class World:
         if together is not None:
             together.separates_volumes = True
         self._real.damage(lambda: self._follow(deque(), lambda _: False), is_real=is_real)
+        if self.cluster.unstartable:
+            sim.edit(delete_missing)
         self._deployed = placement, sim.mark()
 
     def _as_in_reality(self) -> Callable[[PodId, Sequence[NodeId]], NodeId | None]:

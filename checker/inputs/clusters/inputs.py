@@ -66,6 +66,7 @@ def read_inputs(
     custom: Mapping[tuple[str, str], Any] = MappingProxyType({}),
     *,
     keep_going: bool = False,
+    may_be_empty: bool = False,
     operator_kinds: Table = MappingProxyType({}),
 ) -> Inputs:
     """Read the manifests and the nodes. Raises UsageError or ManifestError, each with one line.
@@ -101,7 +102,7 @@ def read_inputs(
     applied[0] = attrs.evolve(
         applied[0], warnings=(*request.warnings, *applied[0].warnings), omitted=(*request.omitted, *applied[0].omitted)
     )
-    if not any(modelled(applied[0])) and not (keep_going and applied[0].omitted):
+    if not (any(modelled(applied[0])) or may_be_empty or (keep_going and applied[0].omitted)):
         others = [
             f"{other.kind}/{other.metadata.name} ({other.api_version}) is not modelled" for other in applied[0].others
         ]

@@ -62,7 +62,7 @@ def _route_backends(manifests: objects.Manifests, gates: _Gates) -> Iterator[Bac
         controller = proxy.service if proxy and in_cluster else None
         label = _gate_label(route_class.controller)
         yield Backend(
-            address=_address(route),
+            address=address_of(route),
             service=_qualified(service.metadata),
             sender=sender.name,
             controller=_qualified(controller.metadata) if controller else "",
@@ -97,7 +97,7 @@ def _qualified(metadata: objects.ObjectMeta) -> str:
     return metadata.name if metadata.namespace in ("", "default") else f"{metadata.namespace}/{metadata.name}"
 
 
-def _address(route: Route) -> str:
+def address_of(route: Route) -> str:
     """The host and path of a route. A route without a host is named after its object."""
     return route.address if route.has_host else f"{route.by.kind}/{_qualified(route.by.metadata)}{route.address}"
 

@@ -48,7 +48,7 @@ def with_filled_keys(manifests: Manifests) -> Manifests:
             needed.setdefault((each.kind, namespace, each.name), set()).add(each.key)
     if not needed:
         return manifests
-    writers = {target: _writer(each) for each in manifests.written for target in _targets(each)}
+    writers = {target: _writer(each) for each in manifests.written for target in targets_of(each)}
     warnings: list[str] = []
 
     def filled(each: ConfigObject, kind: str, keys: frozenset[str]) -> frozenset[str]:
@@ -80,7 +80,7 @@ def _writer(each: WrittenObject) -> str:
     return f"{'a user of ' if each.kind == 'Role' else ''}{each.kind}/{each.metadata.name}"
 
 
-def _targets(each: WrittenObject) -> Iterator[Identity]:
+def targets_of(each: WrittenObject) -> Iterator[Identity]:
     """The Secrets and ConfigMaps that an object writes to, or that a Role allows writing to."""
     namespace = each.metadata.namespace
     if each.kind == "Role":

@@ -32,13 +32,14 @@ def release(site: Site) -> Script:
     """
     old = [p for each in site.workloads if recreated_by(each) for p in site.pods.get(full_name(each), ())]
     apply = EventStep(action=kubectl.apply, when=lambda c: not any(p in c.pods for p in old), tells=Happening.RELEASED)
-    deleted = [_deleted(each) for each in site.workloads if recreated_by(each)]
+    deleted = [deletion_of(each) for each in site.workloads if recreated_by(each)]
     restored = [_scaled(each, each.replicas) for each in site.deployments if released_replicas(site, each) is not None]
     restored[:1] = [attrs.evolve(each, after_seconds=AUTOSCALER_SECONDS) for each in restored[:1]]
     return *deleted, apply, *restored
 
 
-def _deleted(workload: Workload) -> EventStep:
+def deletion_of(workload: Workload) -> EventStep:
+    """The step that deletes a Deployment, StatefulSet or DaemonSet."""
     name, tells = name_of(workload), Happening.RECREATED
     if isinstance(workload, objects.Deployment):
         return EventStep(action=kubectl.delete_deployment, arguments=(name, PropagationPolicy.BACKGROUND), tells=tells)

@@ -1,0 +1,72 @@
+"""Reads the two versions of a change."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+
+import attrs
+
+from clusterproof.checker.drill.plan.comparison import Version
+from clusterproof.checker.drill.planning import drilled_inputs
+from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+
+
+@frozen
+class Side:
+    """One version, as it was requested and read."""
+
+    request: Request
+    inputs: Inputs
+
+    @property
+    def version(self) -> Version:
+        """The part that a comparison needs."""
+        return Version(manifests=self.inputs.applied[0], folders=self.request.rendered)
+
+
+def new_side(request: Request) -> Side:
+    """The new version, which may be empty. The old one may be read in another directory, with the same kinds."""
+    if request.drill is not None:
+        kinds = tuple(str(Path(each).absolute()) for each in request.drill.kinds)
+        request = attrs.evolve(request, drill=attrs.evolve(request.drill, kinds=kinds))
+    return Side(request, drilled_inputs(request, may_be_empty=True))
+
+
+def old_side(new: Side, requested: Callable[[], Request] | None, *, may_fail: bool) -> Side:
+    """The old version, with the settings of the new one. requested: None if it is empty.
+
+    may_fail: whether a version that cannot be read counts as unknown, so that the change which repairs it can pass.
+    """
+    if requested is None:
+        return _without_objects(new)
+    try:
+        return _read(new.request, requested())
+    except (UsageError, ManifestError) as error:
+        if not may_fail:
+            raise
+        return _without_objects(new, Omission(kind="revision", name="", reason=Reason.FAILED, detail=str(error)))
+
+
+def _without_objects(new: Side, *omitted: Omission) -> Side:
+    request = attrs.evolve(new.request, rendered={}, needs=())
+    return Side(request, attrs.evolve(new.inputs, applied=(Manifests(omitted=omitted),), folders=()))
+
+
+def _read(new: Request, old: Request) -> Side:
+    """The present state of a cluster is dropped, because the new version has none to compare it with."""
+    own = {name: getattr(old, name) for name in ("manifests", "texts", "rendered", "omitted", "warnings", "needs")}
+    request = attrs.evolve(new, nodes="", cluster="", **own)
+    try:
+        inputs = drilled_inputs(request, may_be_empty=True)
+    except UsageError:  # a setting may name an object that is new
+        general = {key: value for key, value in request.settings.items() if "/" not in key}
+        inputs = drilled_inputs(attrs.evolve(request, settings=general), may_be_empty=True)
+    manifests = attrs.evolve(inputs.applied[0], status=Manifests().status, nodes=())
+    return Side(request, attrs.evolve(inputs, applied=(manifests,)))

@@ -1,0 +1,190 @@
+"""The words for what differs from an earlier version or an earlier run."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any
+
+from clusterproof.checker.drill.change.judging import ROLLOUT
+from clusterproof.checker.drill.change.run import ChangeResult
+from clusterproof.checker.drill.model.events import CHANGE
+from clusterproof.checker.drill.model.notes import Note, Severity
+from clusterproof.checker.drill.model.outcome import FOREVER, Grade, ServiceResult
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.plan.comparison import Change
+from clusterproof.checker.drill.report.json_report import json_report
+from clusterproof.checker.drill.report.notes import fix, joined, says
+from clusterproof.checker.drill.report.table import names_of, some_names
+from clusterproof.checker.drill.report.words import duration
+from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.inputs.clusters.workloads import workloads_of
+from clusterproof.checker.inputs.repository.units import listed
+from clusterproof.checker.inputs.targets.omissions import sentence, summary
+from clusterproof.checker.reports.answers import alerts, all_findings, findings
+from clusterproof.checker.reports.baseline import Baseline, differences
+from clusterproof.checker.reports.comment import Item, Summary, item_of
+from clusterproof.checker.reports.words import counted
+from clusterproof.models.kubernetes.api.omissions import Reason
+
+MAX_LISTED = 5
+_TOOLS = {"kubectl": "kubectl", "helm": "Helm", "flux": "Flux", "flux-helm": "Flux", "argocd": "Argo CD"}
+_LABELS = {Severity.ERROR: "breaks", Severity.MISTAKE: "mistake", Severity.WARNING: "note", Severity.QUESTION: "check"}
+_FIRST_KINDS = ("Namespace", "PersistentVolumeClaim", "StatefulSet", "Deployment", "DaemonSet", "Service")
+"""The kinds that a list of objects begins with."""
+
+
+def baseline_summary(result: DrillResult, baseline: Baseline, paths: Sequence[str]) -> Summary:
+    """The differences from the JSON of an earlier run."""
+    earlier = baseline.findings
+    if result.coverage.omitted or result.is_interrupted:  # a finding about what was not drilled is not gone
+        drilled = {row.name for row in result.all_rows}
+        earlier = {key: each for key, each in earlier.items() if each.about in drilled}
+    mistakes = {each.rule for each in result.notes if each.severity is Severity.MISTAKE}
+    earlier = {key: each for key, each in earlier.items() if each.event or each.name not in mistakes}
+    footer = [result.coverage.text] if result.coverage.omitted or result.is_interrupted else []
+    footer += _unanswered(result)
+    if baseline.warnings is None and mistakes:
+        footer.append("The baseline has no warnings, so none counts as new; write it again with --json.")
+    return differences(result.answers, earlier, paths, first=[*_refusals(result)], footer=" ".join(footer))
+
+
+def change_summary(found: ChangeResult) -> Summary:
+    """What a change breaks, and what else it does."""
+    result = found.result
+    rules = {each.rule for each in result.notes}
+    cells = [each for each in result.answers if each.name not in rules]
+    notes = [each for each in found.notes if each.severity in _LABELS and not each.accepted]
+    notes.sort(key=lambda each: [*Severity].index(each.severity))
+    explaining = [each for each in notes if each.rule in ("service-moves-first", "workload-replaced")]
+    items = [
+        *_refusals(result),
+        *_notes(each for each in notes if each.is_failure),
+        *(item_of("down", each) for each in alerts(a for a in cells if a.name == CHANGE.name and not a.is_stuck)),
+        *(item_of("stuck", each) for each in alerts(a for a in cells if a.name == CHANGE.name and a.is_stuck)),
+        *_notes(explaining),
+        *(item_of("new", each) for each in alerts(a for a in cells if a.name != CHANGE.name)),
+        *(Item("unread", sentence(each)) for each in result.unrendered),
+        *_notes(each for each in notes if not each.is_failure and each not in explaining),
+    ]
+    context = " ".join([_extent(found.change, found.since), *_deletions(found.change), *_restarts(found)])
+    return Summary(headline=_headline(found), context=context, items=items, footer=" ".join(_limits(found)))
+
+
+def _refusals(result: DrillResult) -> Iterator[Item]:
+    return (Item("refused", sentence(each)) for each in result.new_refusals)
+
+
+def _notes(notes: Iterable[Note]) -> Iterator[Item]:
+    for group in joined(notes):
+        first = group[0]
+        label = "refused" if first.rule == "refused-update" and first.is_failure else _LABELS[first.severity]
+        yield Item(label, says(*group), ": ".join(filter(None, (str(first.source or ""), fix(*group)))))
+
+
+def _headline(found: ChangeResult) -> str:
+    result = found.result
+    failing, names = findings(result.answers), names_of(result.all_rows)
+    applied = {each.about for each in failing if each.name == CHANGE.name}
+    rows = [row for row in result.all_rows if not applied.isdisjoint((row.name, *row.services, *row.controllers))]
+    longest = max((row.outcomes[CHANGE.name].seconds for row in rows), default=0)
+    refused = "The API server would refuse a part of this change." if result.is_refused else ""
+    if longest:
+        who = some_names([names[row.name] for row in rows if row.outcomes[CHANGE.name].seconds == longest])
+        how_long = "until you act" if longest == FOREVER else f"for {duration(longest)}"
+        return f"{refused} {'The rest' if refused else 'This change'} takes {who} down {how_long}.".lstrip()
+    if rows and not refused:
+        return f"The rollout of {some_names([names[row.name] for row in rows if not row.is_address])} gets stuck."
+    if refused or failing:
+        return refused or f"This change brings {counted(len(alerts(failing)), 'new finding')}."
+    is_partial = (
+        result.exit_code or found.change.uncompared or found.change.new.gaps.keys() != found.change.old.gaps.keys()
+    )
+    return "No new finding in what could be compared." if is_partial else "No new finding."
+
+
+def _extent(change: Change, since: str) -> str:
+    groups = {"changed": change.updated, "added": change.added, "deleted": change.deleted}
+    sides = {word: change.old if word == "deleted" else change.new for word in groups}
+    own = {word: [sides[word].objects[ref] for ref in refs] for word, refs in groups.items()}
+    own = {word: [each for each in found if not each.written.made_by] for word, found in own.items()}
+    counts = [f"{len(found)} {word}" for word, found in own.items() if found]
+    if not counts:
+        return f"No object that was read differs from {since}."
+    tools = dict.fromkeys(_TOOLS[each.tool] for found in own.values() for each in found)
+    return f"Objects since {since}: {', '.join(counts)}, applied by {' and '.join(tools)}."
+
+
+def _listed(refs: Iterable[Ref]) -> str:
+    ordered = sorted(refs, key=lambda ref: (*_FIRST_KINDS, ref.kind).index(ref.kind))
+    return listed([f"{ref.kind}/{ref.name}" for ref in ordered], MAX_LISTED)
+
+
+def _deletions(change: Change) -> Iterator[str]:
+    if change.deleted:
+        is_assumed = any(change.old.objects[ref].tool == "kubectl" for ref in change.deleted)
+        yield f"Deleted{', if you prune' if is_assumed else ''}: {_listed(change.deleted)}."
+    if change.unpruned:
+        yield f"Removed from the files, but not pruned: {_listed(change.unpruned)}."
+
+
+def _restarts(found: ChangeResult) -> Iterator[str]:
+    """Name the workloads that restart without a finding, and those whose rollout was not played."""
+    change, failing = found.change, {each.about for each in findings(found.result.answers) if each.name == CHANGE.name}
+    refused = {Ref.to(each.new) for each in change.refused}
+    groups: dict[str, list[str]] = {}
+    for ref in map(Ref.to, workloads_of(change.after)):
+        rows = [row.own for row in found.result.rows if str(ref) in row.workloads]
+        is_restarted = change.changes(ref, "spec", "template") and ref not in refused
+        if is_restarted and rows and failing.isdisjoint(row.name for row in rows):
+            worst = max(rows, key=lambda row: row.outcomes[CHANGE.name].badness)
+            groups.setdefault(_restart(worst), []).append(ref.name)
+    yield from (f"{words}: {some_names(names)}." for words, names in groups.items())
+
+
+def _restart(row: ServiceResult) -> str:
+    cell = row.outcomes[CHANGE.name]
+    if cell.is_outage:
+        return (
+            f"Restarts with a known {f'outage of {duration(cell.seconds)}' if cell.grade is Grade.DOWN else 'finding'}"
+        )
+    if ROLLOUT in row.outcomes and row.outcomes[ROLLOUT].feared:
+        return "Restarts, and whether that goes well depends on an assumption (-v)"
+    if cell.grade is Grade.SOME:
+        return f"Restarts, and some requests fail for {duration(cell.partly_seconds)}"
+    return "Restarts without an outage" if cell.grade is Grade.OK else "Its rollout was not played"
+
+
+def _limits(found: ChangeResult) -> Iterator[str]:
+    """What the answer does not cover, and what became of the old findings."""
+    result, change = found.result, found.change
+    unread = [each for each in change.new.gaps.values() if each.reason is not Reason.REFUSED]
+    if result.coverage.headline:
+        yield result.coverage.headline
+    elif unread:
+        yield f"Not compared: {summary(unread)}."
+    yield from (f"{found.since} cannot be read: {e.detail}" for e in change.before.omitted if e.kind == "revision")
+    if change.uncompared:
+        yield f"Not compared, because only one version could be read: {_listed(change.uncompared)}."
+    yield from _unanswered(result)
+    if any("image" in path for paths in change.updated.values() for path in paths):
+        yield "Not known: whether the new images work."
+    known = sum(each.state in ("known", "accepted") for each in result.answers)
+    holding = {(each.name, each.about) for each in result.answers if each.state == "holds"}
+    fixed = sum((each.name, each.about) in holding for each in all_findings(found.earlier.answers))
+    if known or fixed:
+        yield f"Older findings: {', '.join(f'{n} {word}' for word, n in (('remain', known), ('fixed', fixed)) if n)}."
+    if found.untouched and found.plan.applications:
+        yield f"It cannot reach {counted(found.untouched, 'other application')}."
+
+
+def _unanswered(result: DrillResult) -> list[str]:
+    unknown = [each for each in result.answers if each.state == "no answer"]
+    first = [f"No answer for {counted(len(unknown), 'cell')}, such as {each}: {each.text}." for each in unknown[:1]]
+    return ["The drill was interrupted."] if result.is_interrupted else first
+
+
+def change_json(found: ChangeResult) -> dict[str, Any]:
+    """The JSON of a drill, with one more key."""
+    groups = ("added", "updated", "deleted", "unpruned", "uncompared")
+    objects = {name: [*map(str, getattr(found.change, name))] for name in groups}
+    return {**json_report(found.result), "change": {"from": found.since, **objects, "untouched": found.untouched}}

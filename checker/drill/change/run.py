@@ -1,0 +1,259 @@
+"""Drills a change: both versions as far as it reaches, and the way from one to the other."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+
+import attrs
+
+from clusterproof.checker.drill.change import applying
+from clusterproof.checker.drill.change.judging import ROLLOUT, new_notes, of_the_change, since_version, with_news
+from clusterproof.checker.drill.change.reach import reached, within
+from clusterproof.checker.drill.change.reading import Side
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.model.events import CHANGE
+from clusterproof.checker.drill.model.notes import Note
+from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.outcomes.cluster_drill import drill_cluster, with_scenes
+from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE, OK
+from clusterproof.checker.drill.outcomes.player import Player
+from clusterproof.checker.drill.plan.comparison import Change
+from clusterproof.checker.drill.plan.lost_names import LostName, Use, lost_names
+from clusterproof.checker.drill.planning import plan_of, planned_drill
+from clusterproof.checker.drill.report.answers import drill_answers
+from clusterproof.checker.drill.report.notes import note_answer
+from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.drill.rules import changes
+from clusterproof.checker.drill.rules.rule import Rule
+from clusterproof.checker.drill.rules.table import notes_of_change
+from clusterproof.checker.drill.run import DrillPlan
+from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_of
+from clusterproof.checker.inputs.targets.request import DrillChoice
+from clusterproof.checker.reports.acceptance import with_accepted
+from clusterproof.checker.reports.answers import Answer, findings
+from clusterproof.checker.stages import stage
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.remarks import Flaw
+
+
+@frozen(kw_only=True)
+class ChangeResult:
+    """The answers for a change."""
+
+    change: Change
+    since: str
+    """The name of the old version."""
+    result: DrillResult
+    """The drill of the new version, with the event `change` and the notes on the change. Old findings are known."""
+    plan: DrillPlan
+    ordinary: DrillResult
+    """The result of `plan` alone, whose outages can be played again."""
+    earlier: DrillResult
+    notes: Sequence[Note]
+    """The notes that the old version does not have."""
+    untouched: int
+    """The number of applications that were not simulated, because the change cannot reach them."""
+
+
+@frozen(kw_only=True)
+class ChangePlan:
+    """The plans for both versions."""
+
+    change: Change
+    since: str
+    inputs: Inputs
+    old: DrillPlan
+    new: DrillPlan
+    lost: Sequence[LostName]
+    missing: Sequence[LostName]
+    """The lost names that are certain, and not accepted."""
+    named_events: Collection[str]
+
+    def run(
+        self, runner: Runner, *, has_scenes: bool = False, needs_fixes: bool = False, is_whole: bool = False
+    ) -> ChangeResult:
+        """Drill. Fixes are searched only if something fails, or if they are needed. is_whole: simulate everything."""
+        names = reached(self.change, self.old, self.new, is_whole=is_whole)
+        old, new = within(self.old, names), within(self.new, names)
+        earlier = old.run(runner, has_fixes=False)
+        played = self._played(names, earlier, runner, has_scenes=has_scenes)
+        found = self._result(new, new.run(runner, has_scenes=has_scenes, has_fixes=needs_fixes), earlier, played)
+        if not needs_fixes and not runner.interrupted and any(each.event for each in findings(found.result.answers)):
+            found = self._result(new, new.run(runner, has_scenes=has_scenes), earlier, played)
+        return found
+
+    def _played(
+        self, names: Collection[str], earlier: DrillResult, runner: Runner, *, has_scenes: bool
+    ) -> dict[str, ServiceResult]:
+        """The rows with the cell of the event `change`."""
+        change = self.change
+        held = applying.held_back(change, [each[0] for each in _failures(self.new, changes.refused_updates, change)])
+        manifests = applying.manifests_to_play(change, held)
+        lost = [each for each in self.missing if held.isdisjoint((each.lost, each.user))]
+        plan = self.new
+        if manifests is not change.after:
+            plan = _with_cuts(plan_of(plan.facts.request, attrs.evolve(self.inputs, applied=(manifests,))), lost)
+        answered = [row for row in earlier.all_rows if not row.broken]
+        dead = applying.dead_services(change, manifests, answered)
+        missing = [str(each.lost) for each in lost if each.use is Use.ROUTE]
+        dead += applying.dead_addresses(manifests, {*missing, *(row.name for row in dead)}, answered)
+        cluster = applying.with_transition(within(plan, names), within(self.old, names), change, held)
+        silent = [attrs.evolve(row, broken=Reason(Why.DIAGNOSED)) for row in dead]  # their callers fail with them
+        player, rows = Player(attrs.evolve(cluster, unsimulated=silent)), dict[str, ServiceResult]()
+        if cluster.applications:
+            rows |= drill_cluster(player, [CHANGE], plan.sampling, runner).rows
+            rows |= with_scenes(player, rows, runner) if has_scenes else {}
+        return rows | {row.name: row for row in dead}
+
+    def _result(
+        self, plan: DrillPlan, ordinary: DrillResult, earlier: DrillResult, played: Mapping[str, ServiceResult]
+    ) -> ChangeResult:
+        old = {row.name: row for row in earlier.all_rows}
+        result = _with_column(ordinary, played, old, self.change.before)
+        rows = {row.name: row for row in result.all_rows}
+        cells = with_accepted(drill_answers(result.drilled, [CHANGE], result.written), plan.accepted)
+        applied = [_with_cause(each, ordinary) for each in of_the_change(cells, rows, old)]
+        stopped = {each.about for each in applied if each.seconds == FOREVER and each.state != "known"}
+        lacking = {cut.client for cut in plan.cluster.cuts if cut.why.kind is Why.DELETED}
+        stopped |= {name for name, row in rows.items() if not lacking.isdisjoint(row.workloads)}
+        answers = [  # without those that only repeat a finding of the change
+            each
+            for each in since_version(ordinary, earlier)
+            if each.about not in stopped and (each.name != ROLLOUT or ROLLOUT in (self.named_events or [ROLLOUT]))
+        ]
+        own = notes_of_change(attrs.evolve(plan.facts, change=self.change, lost=self.lost, rows=rows))
+        explained = {(each.objects[0], each.objects[1].name) for each in own if each.rule == "lost-name"}
+        notes = [
+            each
+            for each in ordinary.notes
+            if each.rule != "missing-backend" or not _is_resolved(each, explained, self.change.after)
+        ]
+        result = plan.with_notes(attrs.evolve(result, answers=[*applied, *answers], notes=notes), own)
+        new = new_notes(result.notes, ((each.rule, [*map(str, each.objects)]) for each in earlier.notes))
+        refused = ((each.kind, each.name) for each in earlier.coverage.refused)
+        return ChangeResult(
+            change=self.change,
+            since=self.since,
+            result=attrs.evolve(with_news(result, new, refused), is_change=True, unrendered=self.change.unrendered),
+            plan=plan,
+            ordinary=ordinary,
+            earlier=earlier,
+            notes=new,
+            untouched=len(self.new.applications) - len(plan.applications),
+        )
+
+
+def planned_change(old: Side, new: Side, change: Change, since: str) -> ChangePlan:
+    """The plans for a change. Both versions run on the same nodes, and have the same events. Raises UsageError."""
+    stage("comparing")
+    if not change.new.objects and (change.after.omitted or not change.old.objects):
+        planned_drill(new.request)  # raises, and says why there is nothing to drill
+    choice, inputs = new.request.drill or DrillChoice(), new.inputs
+    events = choice.events and (*(each for each in choice.events if each != CHANGE.name), ROLLOUT)
+    request = attrs.evolve(new.request, drill=attrs.evolve(choice, events=events))
+    earlier = attrs.evolve(
+        request, needs=old.request.needs, drill=attrs.evolve(choice, events=events, once=(), twice=())
+    )
+    if not (request.nodes or request.cluster or change.after.nodes or change.old.is_cluster):  # assumed for the pods
+        inputs = attrs.evolve(
+            inputs, topology=max(inputs.topology, old.inputs.topology, key=lambda each: len(each.nodes))
+        )
+    plan, lost = plan_of(request, attrs.evolve(inputs, applied=(change.after,))), lost_names(change, request)
+    failing = _failures(plan, changes.lost_names, change, lost)
+    missing = [each for each in lost if (each.user, each.lost) in failing]
+    before = attrs.evolve(change.before, nodes=change.after.nodes)
+    return ChangePlan(
+        change=change,
+        since=since,
+        inputs=inputs,
+        old=plan_of(earlier, attrs.evolve(old.inputs, topology=inputs.topology, applied=(before,))),
+        new=_with_cuts(plan, missing),
+        missing=missing,
+        lost=lost,
+        named_events=choice.events,
+    )
+
+
+def _with_cuts(plan: DrillPlan, lost: Iterable[LostName]) -> DrillPlan:
+    """Let the events of a plan know that the lost objects are missing."""
+    cuts = [*plan.cluster.cuts, *filter(None, (each.cut for each in lost))]
+    return attrs.evolve(plan, cluster=attrs.evolve(plan.cluster, cuts=cuts))
+
+
+def _failures(plan: DrillPlan, rule: Rule, change: Change, lost: Sequence[LostName] = ()) -> set[tuple[Ref, ...]]:
+    """The objects of a rule's certain notes. The user may accept one, because git does not show all of the cluster."""
+    notes = rule.notes(attrs.evolve(plan.facts, change=change, lost=lost))
+    answers = with_accepted(map(note_answer, notes), plan.accepted)
+    return {note.objects[:2] for note, answer in zip(notes, answers, strict=True) if answer.state == "finding"}
+
+
+def _with_column(
+    result: DrillResult, played: Mapping[str, ServiceResult], old: Mapping[str, ServiceResult], before: Manifests
+) -> DrillResult:
+    """Add the cells of the event `change`, and the rows that only that event has."""
+
+    def cell(row: ServiceResult | None) -> Outcome:
+        if row is None:
+            return NOT_POSSIBLE
+        outcome, was = row.outcomes[CHANGE.name], old.get(row.name)
+        is_starting = (was is None or was.broken) and outcome.seconds != FOREVER  # it did not answer before
+        return attrs.evolve(OK, stuck=outcome.stuck, unknown=outcome.unknown) if is_starting else outcome
+
+    def extended(row: ServiceResult) -> ServiceResult:
+        found = played.get(row.name)
+        own = row.without_calls and attrs.evolve(
+            row.own, outcomes={CHANGE.name: cell(found and found.own), **row.own.outcomes}
+        )
+        # It would never answer in an empty cluster, but here the old pods run.
+        is_running = row.name in old and not old[row.name].broken and cell(found).is_outage
+        outcomes = {CHANGE.name: cell(found), **row.outcomes}
+        return attrs.evolve(row, outcomes=outcomes, without_calls=own, broken=None if is_running else row.broken)
+
+    drilled = [
+        attrs.evolve(
+            one, all_rows=(*map(extended, one.all_rows),), all_fixed_rows=(*map(extended, one.all_fixed_rows),)
+        )
+        for one in result.drilled
+    ]
+    known, sources = (
+        {row.name for row in result.all_rows},
+        {full_name(each): each.source for each in workloads_of(before)},
+    )
+    others = dict.fromkeys((each.name for each in result.played), NOT_POSSIBLE)
+    more = [
+        attrs.evolve(row, outcomes={**row.outcomes, **others}, broken=None, without_calls=None)
+        for row in played.values()
+        if row.name not in known and row.name in old and cell(row).is_outage
+    ]
+    return attrs.evolve(
+        result,
+        drilled=[*drilled, *(ApplicationResult(all_rows=(r,), all_fixed_rows=(r,), sources=sources) for r in more)],
+        events=(CHANGE, *result.events),
+        played=(CHANGE, *result.played),
+        with_all_cells=result.with_all_cells
+        and {row.name: row for row in (*map(extended, result.with_all_cells.values()), *more)},
+    )
+
+
+def _with_cause(answer: Answer, ordinary: DrillResult) -> Answer:
+    """Give a finding of the event `change` the cause and the fix of the same finding in a rollout."""
+    same = (each for each in ordinary.answers if (each.name, each.about) == (ROLLOUT, answer.about) and each.change)
+    found = next((e for e in same if e.rule == "never-answers" or e.is_stuck == answer.is_stuck), None)
+    if found is None or answer.state != "finding" or answer.seconds != FOREVER:
+        return answer
+    text = answer.text if answer.is_stuck or found.rule != "never-answers" else f"{answer.text}; {found.text}"
+    return attrs.evolve(answer, text=text, change=found.change, help=found.help, file=found.file, line=found.line)
+
+
+def _is_resolved(note: Note, explained: Collection[tuple[Ref, str]], after: Manifests) -> bool:
+    """Whether a note on a missing backend is superseded: a lost name says more, or the Service stays in the cluster."""
+    route, name = note.objects[0], note.objects[1].name
+    has_ports = any(each.part == name and each.flaw is Flaw.MISSING_PORT for each in after.remarks)
+    return (route, name) in explained or (
+        not has_ports and Ref("Service", name, route.namespace) in map(Ref.to, after.services)
+    )

@@ -1,0 +1,121 @@
+"""How kubectl, Helm, Argo CD and Flux treat an object: when they apply it, and whether they replace or delete it.
+
+Sources: helm/helm (pkg/kube/client.go), argoproj/gitops-engine (pkg/sync/sync_tasks.go, sync_context.go),
+fluxcd/pkg (ssa/manager_apply.go), fluxcd/kustomize-controller (reconcile)
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+
+from attrs import Factory
+
+from clusterproof.checker.inputs.repository.deployed import Deployed
+from clusterproof.checker.inputs.repository.gitops import is_deployer
+from clusterproof.checker.inputs.repository.hooks import ARGO_HOOK, HELM_HOOK, SYNC_OPTIONS
+from clusterproof.checker.inputs.repository.units import Applier, Unit
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.written import WrittenObject
+
+ARGO, FLUX = "argocd.argoproj.io/", "kustomize.toolkit.fluxcd.io/"
+
+
+@frozen(kw_only=True)
+class Delivery:
+    """The way in which one object reaches the cluster."""
+
+    written: WrittenObject
+    unit: Unit | None = None
+    deployer: Resource = Factory(lambda: Resource.empty(""))
+    """The Application, Kustomization or HelmRelease of the unit."""
+
+    @property
+    def tool(self) -> Applier:
+        """The tool of its unit. In plain files, the annotations and labels of a tool give it away."""
+        if self.unit is not None and self.unit.applied_by not in ("kubectl", "unknown"):
+            return self.unit.applied_by
+        for prefix, tool in ((ARGO, "argocd"), (FLUX, "flux")):
+            if any(each.startswith(prefix) for each in self._marks):
+                return tool  # type: ignore[return-value]  # both are appliers
+        return "helm" if self._marks.get("app.kubernetes.io/managed-by") == "Helm" else "kubectl"
+
+    @property
+    def is_hook(self) -> bool:
+        """Whether each release creates it anew, so that it is neither updated nor pruned."""
+        return HELM_HOOK in self._marks or ARGO_HOOK in self._marks
+
+    @property
+    def is_pruned(self) -> bool:
+        """Whether it is deleted when it leaves the files. Without a deployer that says otherwise, that is assumed."""
+        is_kept = self._marks.get("helm.sh/resource-policy") == "keep" and self.tool in ("helm", "flux-helm")
+        is_kept |= self._marks.get(f"{FLUX}prune") == "disabled"
+        if is_kept or self.is_hook or not self._options.isdisjoint({"Prune=false", "Prune=confirm"}):
+            return False
+        path = {"Application": ("syncPolicy", "automated", "prune"), "Kustomization": ("prune",)}.get(
+            self.deployer.kind
+        )
+        return path is None or self.deployer.value("spec", *path) is True
+
+    @property
+    def is_pruned_last(self) -> bool:
+        """Whether it is deleted only when the other objects of its unit are healthy."""
+        return "PruneLast=true" in self._options
+
+    @property
+    def is_forced(self) -> bool:
+        """Whether it is deleted and created again, instead of a refused update."""
+        if self.tool == "flux":
+            return (
+                self.deployer.value("spec", "force") is True or self._marks.get(f"{FLUX}force", "").lower() == "enabled"
+            )
+        return "Force=true" in self._options
+
+    @property
+    def is_updated(self) -> bool:
+        """Whether the tool updates it once it exists."""
+        is_left = self._marks.get(f"{FLUX}ssa", "").lower() in ("ifnotpresent", "ignore")
+        return not (self.is_hook or is_left or self._marks.get(f"{FLUX}reconcile") == "disabled")
+
+    @property
+    def wave(self) -> int:
+        """Its sync wave in Argo CD. A wave is applied when the earlier ones of its unit are healthy."""
+        text = self._marks.get(f"{ARGO}sync-wave", "").strip()
+        return int(text) if self.tool == "argocd" and re.fullmatch(r"[-+]?[0-9]{1,9}", text) else 0
+
+    def ignores(self, path: str) -> bool:
+        """Whether Argo CD may be told to leave a field as it is."""
+        name = path.rpartition(".")[2]
+        rules = (
+            each for each in self.deployer.items("spec", "ignoreDifferences") if each.text("kind") == self.written.kind
+        )
+        return any(name in str(each.value()) for each in rules)
+
+    @property
+    def _marks(self) -> Mapping[str, str]:
+        return {**self.written.metadata.labels, **self.written.metadata.annotations}
+
+    @property
+    def _options(self) -> set[str]:
+        """The sync options of Argo CD, from the object and from its Application."""
+        common = (each.text() for each in self.deployer.items("spec", "syncPolicy", "syncOptions"))
+        return {*common, *map(str.strip, self._marks.get(SYNC_OPTIONS, "").split(","))}
+
+
+def deployers_in(folders: Iterable[Deployed]) -> dict[tuple[str, str], Resource]:
+    """The Flux and Argo CD objects, by the kind and name of their units."""
+    resources = (each for folder in folders for unit in folder.units for each in unit.resources)
+    return {(each.kind, each.name): each for each in resources if is_deployer(each)}
+
+
+def deliveries(written: Iterable[WrittenObject], folders: Iterable[Deployed]) -> list[Delivery]:
+    """The delivery of each object. folders: the rendered folders that the objects come from."""
+    folders = [*folders]
+    units = {(r.kind, r.namespace, r.name): u.unit for each in folders for u in each.units for r in u.resources}
+    deployers, found = deployers_in(folders), []
+    for each in written:
+        unit = units.get(each.key[1:]) or units.get((each.kind, "", each.metadata.name))
+        deployer = deployers.get((unit.kind, unit.name)) if unit else None
+        found.append(Delivery(written=each, unit=unit, deployer=deployer or Resource.empty("")))
+    return found

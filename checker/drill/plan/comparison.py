@@ -1,0 +1,256 @@
+"""Compares two versions of the manifests: which objects are added, updated and deleted, and which updates are refused.
+
+A wrong alarm blocks somebody's merge. So an object that only one side shows is not compared if the other side may have
+it in a part that was not read.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from functools import cached_property
+from typing import Any
+
+import attrs
+from attrs import Factory
+
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.plan.appliers import Delivery, deliveries, deployers_in
+from clusterproof.checker.inputs.clusters.workloads import replicas_of, workloads_of
+from clusterproof.checker.inputs.repository.deployed import Deployed
+from clusterproof.checker.inputs.repository.units import Skipped, Unit
+from clusterproof.checker.inputs.targets.live import LIVE
+from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.api.operators import makes_pods
+from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, refused_updates
+from clusterproof.models.kubernetes.manifests.written import WrittenObject, at, is_part_of, plain
+
+Path = tuple[str, ...]
+"""The keys that lead to a field, and the positions in lists."""
+
+
+@frozen(kw_only=True, eq=False, slots=False)
+class Version:
+    """One side of a comparison."""
+
+    manifests: Manifests
+    folders: Mapping[str, Deployed] = Factory(dict)
+    """The rendered folders, by the names that the user typed."""
+
+    @cached_property
+    def objects(self) -> Mapping[Ref, Delivery]:
+        """All objects that were read."""
+        return {Ref.to(each.written): each for each in deliveries(self.manifests.written, self.folders.values())}
+
+    @cached_property
+    def is_cluster(self) -> bool:
+        """Whether it was read from a cluster, which also has objects from elsewhere."""
+        return any(each.is_stored for each in self.manifests.written)
+
+    @cached_property
+    def gaps(self) -> Mapping[tuple[object, ...], Omission]:
+        """The units and files that were not read, each by all that is known about what they would deploy."""
+        deployers, found = deployers_in(self.folders.values()), dict[tuple[object, ...], Omission]()
+        for each in self.manifests.omitted:
+            if not _is_one_object(each):
+                deployer = deployers.get((each.kind, each.name))
+                found[each.kind, self._relative(each.name), deployer and str(deployer.value("spec"))] = each
+        return found
+
+    def may_hide(self, ref: Ref, other: Version) -> bool:
+        """Whether an object of the other version may exist here, too, although it was not read."""
+        unit = other.objects[ref].unit
+        if (ref.kind, ref.namespace, ref.name) in self._unread or (ref.kind, "", ref.name) in self._unread:
+            return True
+        is_skipped = (ref.kind, ref.name) in self.skipped or (unit is not None and other.key(unit) in self.skipped)
+        return is_skipped or bool(self.gaps.keys() - other.gaps.keys())
+
+    def may_make_objects(self, ref: Ref) -> bool:
+        """Whether an operator may create pods, Services or Secrets for one of its objects."""
+        group, kind, *_ = self.objects[ref].written.key
+        return makes_pods(group, kind, is_stored=False) is not False or ("." in group and "Secret" in kind)
+
+    def key(self, unit: Unit) -> tuple[str, str]:
+        """What identifies one of its units in the other version."""
+        return unit.kind, self._relative(unit.name)
+
+    @cached_property
+    def skipped(self) -> Collection[tuple[str, str]]:
+        """The units and objects that were not read, although they may be deployed."""
+        units = (item for each in self.folders.values() for item in each.skipped.items())
+        return {self.key(unit) for unit, why in units if why is not Skipped.UNUSED}
+
+    @cached_property
+    def _unread(self) -> Collection[tuple[str, str, str]]:
+        """The objects that are in the files but not among the manifests, such as invalid and encrypted ones."""
+        encrypted = (each for folder in self.folders.values() for each in folder.resources if each.keys("sops"))
+        found = {(each.kind, each.namespace, each.name) for each in encrypted}
+        return found | {(each.kind, "", each.name) for each in self.manifests.omitted if _is_one_object(each)}
+
+    def _relative(self, name: str) -> str:
+        """A name without the folder that the user typed, which may differ between the versions."""
+        typed = ((name.removeprefix(KUSTOMIZE), each) for name, each in self.folders.items())
+        tops = (os.path.normpath(os.path.dirname(name) if each.declaration else name) for name, each in typed)  # noqa: PTH120 (names stay text)
+        inside = (top for top in tops if f"{name}{os.sep}".startswith(f"{top}{os.sep}"))
+        return next((os.path.relpath(name, top) for top in inside), name)
+
+
+def _is_one_object(omission: Omission) -> bool:
+    is_unit = omission.kind in ("Application", "ApplicationSet", "HelmRelease", "Kustomization")
+    return omission.kind[:1].isupper() and not is_unit and omission.reason is not Reason.FORBIDDEN
+
+
+@frozen(kw_only=True, eq=False)
+class Change:
+    """The difference between two versions."""
+
+    old: Version
+    new: Version
+    before: Manifests
+    """The objects that exist before the change."""
+    after: Manifests
+    """The objects that exist after it if no update is refused, including those that nothing deletes."""
+    added: Sequence[Ref]
+    updated: Mapping[Ref, Collection[Path]]
+    """The fields that differ in each object."""
+    deleted: Sequence[Ref]
+    unpruned: Sequence[Ref]
+    """The objects that leave the files, but stay in the cluster."""
+    uncompared: Sequence[Ref]
+    refused: Sequence[RefusedUpdate]
+    replaced: Sequence[Ref]
+    """The updated objects that are deleted and created again."""
+    irreversible: Sequence[RefusedUpdate]
+    """The updates that would be refused on the way back."""
+
+    @property
+    def unrendered(self) -> list[Omission]:
+        """The units that rendered before the change, and fail now."""
+        failed = {key[:2] for key in self.old.gaps}
+        new = (each for key, each in self.new.gaps.items() if key[:2] not in failed and self.uncompared)
+        return [each for each in new if each.reason is Reason.FAILED]
+
+    def changes(self, ref: Ref, *field: str) -> bool:
+        """Whether a field of an object, or something inside it, is updated."""
+        return _overlaps(field, self.updated.get(ref, ()))
+
+
+def _overlaps(field: Path, paths: Collection[Path]) -> bool:
+    return any(path[: len(field)] == field[: len(path)] for path in paths)
+
+
+def compare(old: Version, new: Version, kubernetes_version: str, again: Callable[[], Version]) -> Change:
+    """The change from one version to another. again: renders the old version once more, as a chart may use chance."""
+    both = [ref for ref in new.objects if ref in old.objects]
+    updated = {ref: paths for ref in both if (paths := _fields(old.objects[ref].written, new.objects[ref].written))}
+    left, came = ([ref for ref in a.objects if ref not in b.objects] for a, b in ((old, new), (new, old)))
+    random = set[Ref]()
+    if any(_may_be_random(old.objects[ref]) for ref in (*updated, *left)):
+        twin = again().objects
+        random = {ref for ref in left if ref not in twin}
+        for ref in [ref for ref in updated if ref in twin]:
+            updated[ref] -= _fields(old.objects[ref].written, twin[ref].written)
+    kept = [ref for ref in left if ref not in random and (old.is_cluster or new.may_hide(ref, old))]
+    found = [ref for ref in came if not old.is_cluster and old.may_hide(ref, new)]
+    swapped = [ref for ref in updated if _is_other_variant(ref, old, new)]
+    updated = {ref: paths for ref, paths in updated.items() if paths and ref not in swapped}
+    gone = [ref for ref in left if ref not in {*kept, *random}]
+    unpruned = [ref for ref in gone if not (old.objects[ref].is_pruned or old.objects[ref].is_hook)]
+    before = with_objects(old.manifests, new.manifests, {*found, *swapped})
+    after = with_objects(new.manifests, old.manifests, {*kept, *unpruned})
+    after = _with_replicas_of(old.manifests, after) if old.is_cluster else after
+    refused = [*_refused(before, after, kubernetes_version, updated, new)]
+    forced = {Ref.to(each.new) for each in refused if new.objects[Ref.to(each.new)].is_forced}
+    back = () if old.is_cluster else _refused(after, before, kubernetes_version, updated, old)
+    return Change(
+        old=old,
+        new=new,
+        before=before,
+        after=after,
+        added=[ref for ref in came if ref not in found],
+        updated=updated,
+        deleted=[ref for ref in gone if ref not in unpruned],
+        unpruned=unpruned,
+        uncompared=[*([] if old.is_cluster else kept), *found, *swapped],
+        refused=[each for each in refused if Ref.to(each.new) not in forced],
+        replaced=[ref for ref in updated if ref in forced],
+        irreversible=[each for each in back if all(each.new.key != other.new.key for other in refused)],
+    )
+
+
+def _with_replicas_of(cluster: Manifests, manifests: Manifests) -> Manifests:
+    """A manifest without `replicas` leaves the number as it is in the cluster."""
+    sizes = {Ref.to(each): replicas_of(each) for each in workloads_of(cluster)}
+
+    def sized(each: Any) -> Any:
+        return each if each.replicas_given else attrs.evolve(each, replicas=sizes.get(Ref.to(each), each.replicas))
+
+    deployments, sets = (tuple(map(sized, each)) for each in (manifests.deployments, manifests.stateful_sets))
+    return attrs.evolve(manifests, deployments=deployments, stateful_sets=sets)
+
+
+def _may_be_random(delivery: Delivery) -> bool:
+    """Whether a chart or a declared command may have rendered an object. The file of a template says so."""
+    written, unit = delivery.written, delivery.unit
+    is_chart = "templates" in written.source.file or written.metadata.labels.get("app.kubernetes.io/managed-by")
+    return unit is not None and bool(is_chart or unit.applied_by in ("helm", "flux-helm", "unknown"))
+
+
+def _is_other_variant(ref: Ref, old: Version, new: Version) -> bool:
+    """Whether the two versions of an object come from two variants, of which another one was chosen this time."""
+    was, now = old.objects[ref].unit, new.objects[ref].unit
+    return bool((was and old.key(was) in new.skipped) or (now and new.key(now) in old.skipped))
+
+
+def _refused(
+    before: Manifests, after: Manifests, version: str, updated: Mapping[Ref, Collection[Path]], side: Version
+) -> Iterator[RefusedUpdate]:
+    """The refusals of updates that a tool really sends."""
+    before = attrs.evolve(before, written=tuple(each for each in before.written if Ref.to(each) in updated))
+    for each in refused_updates(before, after, version):
+        delivery = side.objects[Ref.to(each.new)]
+        differs = _overlaps(tuple(each.path.split(".")), updated[Ref.to(each.new)])  # and not only by chance
+        if differs and delivery.is_updated and not (each.new.made_by or delivery.ignores(each.path)):
+            yield each
+
+
+def _fields(old: WrittenObject, new: WrittenObject) -> set[Path]:
+    """The fields in which two versions of an object differ. A stored object has more than its manifest."""
+    if old.node == new.node:
+        return set()
+    is_live = old.source.file.startswith(LIVE)
+    found = {*_differences(plain(old.node), plain(new.node), (), is_stored=old.is_stored or is_live)}
+    found -= {path for path in found if is_live and at(plain(old.node), *path) == ""}  # values are not read
+    return {path for path in found if path != ("metadata", "namespace")}
+
+
+def _differences(old: Any, new: Any, path: Path, *, is_stored: bool) -> Iterator[Path]:
+    if isinstance(old, Mapping) and isinstance(new, Mapping):
+        is_whole = not is_stored or path[-1:] in (("selector",), ("matchLabels",))
+        for key in {**old, **new} if is_whole else new:
+            yield from _differences(at(old, key), at(new, key), (*path, key), is_stored=is_stored and not is_whole)
+    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
+        for number, pair in enumerate(zip(old, new, strict=True)):
+            yield from _differences(*pair, (*path, str(number)), is_stored=is_stored)
+    elif old != new and not (is_stored and is_part_of(new, old)):
+        yield path
+
+
+def with_objects(manifests: Manifests, other: Manifests, refs: Collection[Ref]) -> Manifests:
+    """The manifests in which some objects are as in other manifests. Those that the others lack are removed."""
+    if not refs:
+        return manifests
+    fields: dict[str, Any] = {"made": {**other.made, **manifests.made}}
+    fields["remarks"] = (
+        *manifests.remarks,
+        *(e for e in other.remarks if Ref(e.about[0], e.about[2], e.about[1]) in refs),
+    )
+    for name in attrs.fields_dict(Manifests).keys() - fields.keys():
+        own, theirs = getattr(manifests, name), getattr(other, name)
+        if isinstance(own, tuple) and all(hasattr(each, "metadata") for each in (*own[:1], *theirs[:1])):
+            kept = [each for each in own if Ref.to(each) not in refs]
+            fields[name] = (*kept, *(each for each in theirs if Ref.to(each) in refs))
+    return attrs.evolve(manifests, **fields)

@@ -1,0 +1,194 @@
+"""The names that lead nowhere after a change. One version alone looks as if somebody else provides the object."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from enum import Enum
+from functools import cached_property
+
+import attrs
+
+from clusterproof.checker.drill.model.cuts import Cut
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.plan.comparison import Change, with_objects
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin, Purpose
+from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
+from clusterproof.checker.inputs.clusters.workloads import replicas_of, template_of, workloads_of
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Manifests, PodSpec, Source
+from clusterproof.models.kubernetes.manifests.filled_keys import targets_of
+from clusterproof.models.kubernetes.manifests.routes import Route, routes
+from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
+
+_OWNERS_OF_SECRETS = ("ExternalSecret", "SealedSecret")
+"""Their Secrets are deleted with them. That of a Certificate stays."""
+_WITHOUT_A_NAME = (Origin.NAME, Origin.DNS, Origin.WEBHOOK, Origin.REGISTRY, Origin.TRACES)
+"""The dependencies for which no setting of the workload names the Service."""
+
+
+class Use(Enum):
+    """What a name is needed for."""
+
+    START = "start"
+    HOST = "host"
+    ROUTE = "route"
+    WEBHOOK = "webhook"
+
+
+@frozen(kw_only=True)
+class LostName:
+    """An object names another one, or one of its keys, that does not exist after the change."""
+
+    user: Ref
+    lost: Ref
+    use: Use
+    source: Source
+    key: str = ""
+    evidence: str = ""
+    """For a host, the setting that names it."""
+    purpose: Purpose | None = None
+    """What certainly fails in the pods of the user; None if that is unknown."""
+    existed: bool = True
+    is_certain: bool = True
+    """False if the object may stay, or if something that was not read may create it."""
+
+    @property
+    def cut(self) -> Cut | None:
+        """What it means for the simulation."""
+        if self.purpose is None or not self.is_certain:
+            return None
+        return Cut(str(self.user), str(self.lost), self.purpose, Reason(Why.DELETED, (self.lost,)))
+
+
+def pods_in(manifests: Manifests) -> Iterator[tuple[Ref, Source, PodSpec]]:
+    """The objects that create pods, unless they are scaled to zero or suspended."""
+    for workload in workloads_of(manifests):
+        if replicas_of(workload) != 0:
+            yield Ref.to(workload), workload.source, template_of(workload).spec
+    yield from ((Ref.to(e), e.source, e.job.template.spec) for e in manifests.cron_jobs if not e.suspend)
+    yield from ((Ref.to(e), e.source, e.template.spec) for e in manifests.jobs if not e.suspend)
+
+
+def named_by(spec: PodSpec, namespace: str) -> list[Ref]:
+    """The objects without which a pod does not start."""
+    containers = (*spec.init_containers, *spec.containers)
+    config_maps = (*spec.config_map_volumes, *(name for each in containers for name in each.config_map_env_from))
+    found = [("ConfigMap", name) for name in config_maps] + [(each.kind, each.name) for each in spec.required_keys]
+    found += [("PersistentVolumeClaim", name) for name in spec.claims] + [("PriorityClass", spec.priority_class_name)]
+    found += [(kind, name) for kind, _, name in (each.partition("/") for each in spec.required_objects)]
+    named = (each for each in dict.fromkeys(found) if each not in MADE_IN_EACH_NAMESPACE)
+    return [Ref(kind, name, "default" if kind.endswith("Class") else namespace) for kind, name in named]
+
+
+def lost_names(change: Change, request: Request) -> list[LostName]:
+    """The names that resolved before a change and do not after it, and the new routes that lead to no Service."""
+    names = _Names(change)
+    found = [*names.of_pods(), *names.of_routes(), *names.of_webhooks(), *names.of_hosts(request)]
+    return [*{(each.user, each.lost, each.key, each.purpose): each for each in found}.values()]
+
+
+@frozen(slots=False, eq=False)
+class _Names:
+    """Resolves names before and after a change."""
+
+    change: Change
+
+    @cached_property
+    def gone(self) -> Mapping[Ref, bool]:
+        """The objects that leave, each with whether that is certain."""
+        change, found = self.change, dict[Ref, bool]()
+        for ref in (*change.deleted, *change.unpruned):
+            made = targets_of(change.old.objects[ref].written) if ref.kind in _OWNERS_OF_SECRETS else ()
+            for each in (ref, *(Ref(kind, name, namespace) for kind, namespace, name in made)):
+                found[each] = ref in change.deleted
+        written = change.new.manifests.written if found else ()
+        filled = {Ref(kind, name, namespace) for each in written for kind, namespace, name in targets_of(each)}
+        staying = {*change.new.objects, *change.uncompared, *filled}
+        custom = [ref for ref in (*change.added, *change.updated) if self.change.new.may_make_objects(ref)]
+        return {
+            ref: is_certain and not any(ref.name.startswith(each.name) for each in custom)
+            for ref, is_certain in found.items()
+            if ref not in staying
+        }
+
+    def of_pods(self) -> Iterator[LostName]:
+        """A Job that does not change has run already."""
+        before, after = _keys_in(self.change.before), _keys_in(self.change.after)
+        for user, source, spec in pods_in(self.change.after):
+            if user not in self.change.new.objects or (user.kind == "Job" and not self._runs_again(user)):
+                continue
+            start = LostName(user=user, lost=user, use=Use.START, source=source, purpose=Purpose.START)
+            for ref in named_by(spec, user.namespace):
+                if ref in self.gone:
+                    yield attrs.evolve(start, lost=ref, is_certain=self.gone[ref])
+            for each in spec.required_keys:
+                ref = Ref(each.kind, each.name, user.namespace)
+                if ref in after and each.key in before.get(ref, frozenset()) - after[ref]:
+                    yield attrs.evolve(start, lost=ref, key=each.key)
+
+    def _runs_again(self, job: Ref) -> bool:
+        return job in self.change.added or job in self.change.updated or self.change.new.objects[job].is_hook
+
+    def of_routes(self) -> Iterator[LostName]:
+        """A route that never led to a Service counts too, if it is new."""
+        change = self.change
+        known = {(Ref.to(each.by), _backend(each)) for each in routes(change.before.written)}
+        services = {*map(Ref.to, change.after.services)}
+        for route in (each for each in routes(change.new.manifests.written) if each.gets_requests):
+            user, ref = Ref.to(route.by), _backend(route)
+            found = LostName(user=user, lost=ref, use=Use.ROUTE, source=route.by.source)
+            if ref in self.gone:
+                yield attrs.evolve(found, is_certain=self.gone[ref])
+            elif ref not in services and (user, ref) not in known:
+                yield attrs.evolve(found, existed=False, is_certain=not self._may_be_elsewhere(ref))
+
+    def _may_be_elsewhere(self, service: Ref) -> bool:
+        """Whether a Service may come from what was not read. Charts and operators name theirs after their object."""
+        after = self.change.after
+        makers = [ref.name for ref in self.change.new.objects if self.change.new.may_make_objects(ref)]
+        makers += [each.name.rpartition("/")[2] for each in after.omitted]
+        is_foreign = all(each.metadata.namespace != service.namespace for each in after.services)
+        return is_foreign or any(name in service.name or name == service.namespace for name in makers)
+
+    def of_webhooks(self) -> Iterator[LostName]:
+        """A webhook that may be ignored refuses nothing."""
+        for configuration in self.change.new.manifests.webhook_configurations:
+            for hook in (each for each in configuration.webhooks if each.failure_policy == "Fail"):
+                if hook.service and (ref := Ref("Service", hook.service[1], hook.service[0])) in self.gone:
+                    user, source = Ref.to(configuration), configuration.source
+                    yield LostName(user=user, lost=ref, use=Use.WEBHOOK, source=source, is_certain=self.gone[ref])
+
+    def of_hosts(self, request: Request) -> Iterator[LostName]:
+        """The dependencies that the new pods would have on the Services that are gone."""
+        gone = {ref for ref in self.gone if ref.kind == "Service"}
+        if not gone:
+            return
+        manifests = with_objects(self.change.after, self.change.before, gone)
+        # A client of its own Service, or of an ExternalName, needs the name all the same.
+        bare = (
+            attrs.evolve(e, type="ClusterIP", selector=None) if Ref.to(e) in gone else e for e in manifests.services
+        )
+        running = {str(user) for user, _, _ in pods_in(self.change.new.manifests)}
+        for each in find_dependencies(attrs.evolve(manifests, services=tuple(bare)), request).edges:
+            ref = Ref.named(each.service)
+            if ref in gone and each.origin not in _WITHOUT_A_NAME and each.workload in running:
+                yield LostName(
+                    user=Ref.named(each.workload),
+                    lost=ref,
+                    use=Use.HOST,
+                    source=each.source,
+                    evidence=each.evidence,
+                    purpose=each.purpose if each.is_certain else None,
+                    is_certain=self.gone[ref],
+                )
+
+
+def _backend(route: Route) -> Ref:
+    return Ref("Service", route.service, route.namespace)
+
+
+def _keys_in(manifests: Manifests) -> dict[Ref, frozenset[str]]:
+    found = {Ref.to(each): each.binary_keys.union(each.data) for each in manifests.config_maps}
+    return found | {Ref.to(each): each.keys for each in manifests.secrets}

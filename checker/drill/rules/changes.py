@@ -1,0 +1,220 @@
+"""Rules on a change between two versions: refused updates, lost names, and what happens without anybody noticing."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterproof.checker.drill.model.events import CHANGE
+from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.references import ADDRESS, PART, Ref
+from clusterproof.checker.drill.plan.appliers import Delivery
+from clusterproof.checker.drill.plan.comparison import Change
+from clusterproof.checker.drill.plan.lost_names import Use, named_by, pods_in
+from clusterproof.checker.drill.plan.selecting import selects, services_by_workload
+from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
+from clusterproof.checker.inputs.clusters.workloads import workloads_of
+from clusterproof.models.kubernetes.manifests.routes import routes
+from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate
+from clusterproof.models.kubernetes.manifests.written import WrittenObject, plain
+
+_RELOADERS = ("reloader.stakater.com/", "wave.pusher.com/")
+"""The annotations of controllers that restart a workload when its settings change."""
+
+
+def _on_field(update: RefusedUpdate, written: WrittenObject, case: str = "") -> Note:
+    return Note(
+        objects=(Ref.to(written), Ref(PART, update.path)),
+        source=written.place(update.path),
+        data={"instead": update.instead},
+        case=case,
+        origin=Basis.ASSUMED if case == "job" else Basis.READ,
+    )
+
+
+def may_be_gone(job: Delivery) -> bool:
+    """Whether a Job may not exist any more, or has another name in each release, so that nothing updates it."""
+    has_revision = job.tool in ("helm", "flux-helm") and job.written.metadata.name.endswith("-1")
+    return job.tool == "kubectl" or has_revision or job.written.value("spec.ttlSecondsAfterFinished") is not None
+
+
+@rule(
+    "refused-update",
+    Severity.ERROR,
+    "The API server refuses an update",
+    {
+        "": "The API server refuses the update of {0:kind}, because {1} cannot be changed.",
+        "instead": "The API server refuses the update of {0:kind}, because {1} cannot be changed like this.",
+        "job": "Is {0:kind} deleted before each release? Otherwise the API server refuses the change of {1}.",
+    },
+    {
+        "": "Keep the old value, or delete the object and create it again.",
+        "instead": "Write {instead}.",
+        "job": "[[If not, write {instead}.]]",
+    },
+)
+def refused_updates(facts: Facts) -> Iterator[Note]:
+    """A Job counts only if a tool keeps it in the cluster."""
+    for each in facts.change.refused if facts.change else ():
+        assert facts.change is not None
+        is_open = (
+            each.new.kind == "Job"
+            and not each.old.is_stored
+            and may_be_gone(facts.change.old.objects[Ref.to(each.old)])
+        )
+        yield _on_field(each, each.new, "job" if is_open else "instead" if each.instead else "")
+
+
+_NO_START = "Running pods go on, but no new pod can start."
+
+
+@rule(
+    "lost-name",
+    Severity.ERROR,
+    "A name no longer resolves",
+    {
+        "start": "{1:kind} is deleted, but {0} still {0:names|name} it. " + _NO_START,
+        "key": "{1:kind} loses the key {2}, but {0} still {0:reads|read} it. " + _NO_START,
+        "host": "{1:kind} is deleted, but {0} still {0:calls|call} it ({evidence}).",
+        "route": "{1:kind} is deleted, but {0:kind} still {0:sends|send} requests to it.",
+        "webhook": "{1:kind} is deleted, but {0:kind} still {0:needs|need} it, and refuses requests without it.",
+        "new": "{0:kind} now {0:sends|send} requests to {1:kind}, which does not exist.",
+        "stays": "Does {1:kind} stay, or does something else create it? It leaves the files, but {0:kind} still "
+        "{0:needs|need} it.",
+        "elsewhere": "Does something else create {1:kind}? {0:kind} now {0:sends|send} requests to it.",
+    },
+    dict.fromkeys(("start", "key", "host", "route", "webhook"), "Keep it until nothing names it, or change the name.")
+    | {"new": "Write the name of an existing Service."},
+)
+def lost_names(facts: Facts) -> Iterator[Note]:
+    """One note for each object and name."""
+    for each in {(each.user, each.lost, each.key): each for each in reversed(facts.lost)}.values():
+        certain = "key" if each.key else each.use.value if each.existed else "new"
+        yield Note(
+            objects=(each.user, each.lost, *([Ref(PART, each.key)] if each.key else [])),
+            source=each.source,
+            data={"evidence": each.evidence} if each.use is Use.HOST else {},
+            case=certain if each.is_certain else "stays" if each.existed else "elsewhere",
+            origin=Basis.READ if each.is_certain else Basis.ASSUMED,
+        )
+
+
+def _interrupted(facts: Facts) -> Iterator[tuple[Change, Ref]]:
+    """The Services that stop answering while the change is applied."""
+    for row in facts.services:
+        if (
+            facts.change
+            and row.takes_requests
+            and CHANGE.name in row.outcomes
+            and row.own.outcomes[CHANGE.name].seconds
+        ):
+            yield facts.change, Ref.named(row.name)
+
+
+@rule(
+    "service-moves-first",
+    Severity.WARNING,
+    "A Service leaves its running pods",
+    {
+        "selector": "The new selector of {0:kind} takes effect at once, and does not select the running pods.",
+        "ports": "The new target port of {0:kind} takes effect at once, and the running pods do not have it.",
+    },
+    {
+        "selector": "Add the labels to the pods first, and change the selector in a later release.",
+        "ports": "Give the pods both ports first, and change the Service in a later release.",
+    },
+)
+def services_that_move(facts: Facts) -> Iterator[Note]:
+    """It explains an outage in the event `change`."""
+    for change, ref in _interrupted(facts):
+        service = next((each for each in change.after.services if Ref.to(each) == ref), None)
+        has_pods = service and any(selects(service, each) for each in workloads_of(change.before))
+        field = "ports" if has_pods else "selector"
+        if change.changes(ref, "spec", field):
+            yield Note(objects=(ref,), source=change.new.objects[ref].written.place(f"spec.{field}"), case=field)
+
+
+@rule(
+    "lost-pods",
+    Severity.QUESTION,
+    "A Service loses all its pods",
+    "{0:kind} no longer {0:selects|select} a pod of the manifests. Does anybody still call {0:it|them}?",
+)
+def lost_pods(facts: Facts) -> Iterator[Note]:
+    """Their workloads are deleted, or something that was not read may make their pods. Otherwise they have a row."""
+    if facts.change is not None:
+        before, after = (services_by_workload(each).values() for each in (facts.change.before, facts.change.after))
+        lost = {Ref.to(each) for own in before for each in own} - {Ref.to(each) for own in after for each in own}
+        services = (each for each in facts.change.new.manifests.services if each.selector and Ref.to(each) in lost)
+        yield from (note_on(each) for each in services if str(Ref.to(each)) not in facts.rows)
+
+
+@rule(
+    "workload-replaced",
+    Severity.WARNING,
+    "A workload is deleted under its Service",
+    "{1:kind} is deleted before other pods behind {0:kind} are ready.",
+    "Add the new workload first, and delete the old one in a later release.",
+)
+def replaced_workloads(facts: Facts) -> Iterator[Note]:
+    """It explains an outage in the event `change`."""
+    for change, ref in _interrupted(facts):
+        gone = [each for each in workloads_of(change.before) if Ref.to(each) in (*change.deleted, *change.replaced)]
+        for service in (each for each in change.after.services if Ref.to(each) == ref):
+            yield from (note_on(service, Ref.to(each)) for each in gone if selects(service, each))
+
+
+@rule(
+    "no-restart",
+    Severity.WARNING,
+    "Settings change, and no pod restarts",
+    "The pods of {0} do not restart, so they keep the old {names:value|values} of {names} until they are replaced.",
+    "Put a checksum of the settings into an annotation of the pods, or restart them.",
+)
+def settings_without_restart(facts: Facts) -> Iterator[Note]:
+    """A container reads its variables once. A cluster's ConfigMaps may have been read without their values."""
+    change = facts.change
+    if change is None or change.old.is_cluster:
+        return
+    old, new = Configurations(change.before.written), Configurations(change.after.written)
+    for ref, source, spec in pods_in(change.new.manifests):
+        is_running = ref.kind not in ("Job", "CronJob") and ref in change.old.objects
+        if (
+            is_running
+            and not change.changes(ref, "spec", "template")
+            and change.updated.keys() & named_by(spec, ref.namespace)
+        ):
+            written = change.new.objects[ref].written
+            before, after = ({(v.name, v.text) for c in side.of(written) for v in c.variables} for side in (old, new))
+            names = tuple(sorted({name for name, _ in before ^ after}))
+            if names and not any(each in key for each in _RELOADERS for key in written.metadata.annotations):
+                yield Note(objects=(ref,), source=source, data={"names": names})
+
+
+@rule("lost-host", Severity.WARNING, "A host is no longer served", "No route is left for {0}.")
+def lost_hosts(facts: Facts) -> Iterator[Note]:
+    """A host may be removed on purpose. One that another changed object names may have moved to an unknown kind."""
+    change = facts.change
+    if change is None:
+        return
+    before, after = (
+        dict.fromkeys(each.address.partition("/")[0] for each in routes(side.written) if each.has_host)
+        for side in (change.before, change.after)
+    )
+    touched = [change.new.objects[ref].written for ref in (*change.added, *change.updated)]
+    for host in (each for each in before if each not in after):
+        if not any(
+            host in str(plain(each.node)) for each in touched if "Route" in each.kind and each.kind != "HTTPRoute"
+        ):
+            yield Note(objects=(Ref(ADDRESS, host),))
+
+
+@rule(
+    "no-way-back",
+    Severity.WARNING,
+    "The change cannot be reverted",
+    "A revert would be refused, because {1} of {0:kind} cannot be changed back.",
+)
+def irreversible_updates(facts: Facts) -> Iterator[Note]:
+    """Such as a claim that grows, or a ConfigMap that becomes immutable."""
+    return (_on_field(each, each.old) for each in (facts.change.irreversible if facts.change else ()))

@@ -1,0 +1,88 @@
+"""Rules on the data that a change deletes or leaves behind."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from clusterproof.checker.drill.model.notes import Basis, Note, Severity
+from clusterproof.checker.drill.model.references import Ref
+from clusterproof.checker.drill.plan.comparison import Change
+from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, workloads_of
+from clusterproof.models.kubernetes.api import StatefulSet
+from clusterproof.models.kubernetes.manifests.written import WrittenObject
+
+CLAIM = "PersistentVolumeClaim"
+
+
+@rule(
+    "lost-data",
+    Severity.ERROR,
+    "Data is deleted or left behind",
+    {
+        "deleted": "{1:kind} is deleted with its data, while {0} stays.",
+        "replaced": "{1:kind} is deleted with its data and created again, while {0} stays.",
+        "left": "The data in {1:kind} is left behind: {0} starts with the empty claim {new}.",
+        "templates": "The data in the claims of {1:kind} is left behind: {0} starts with empty ones.",
+        "volume": "Does {0} still get the data of {1:kind}? The claim is deleted.",
+        "namespace": "{1:kind} is deleted with everything in it, although {0:kind} {0:is|are} still in the files.",
+    },
+    {
+        "deleted": "Keep the claim under its name, or copy the data first.",
+        "replaced": "Keep the claim as it is, or copy the data first.",
+        "left": "Keep the old name, or copy the data first.",
+        "templates": "Keep the old name, or copy the data first.",
+        "namespace": "Keep the Namespace.",
+    },
+)
+def lost_data(facts: Facts) -> Iterator[Note]:
+    """Only if the application stays. An object that is deleted with its whole application is merely listed."""
+    change = facts.change
+    if change is None:
+        return
+    for old, new in _successors(change):
+        yield from _lost_claims(change, old, new)
+    for gone in (ref for ref in change.deleted if ref.kind == "Namespace" and ref.name != "default"):
+        for ref, each in change.new.objects.items():
+            if ref.namespace == gone.name:
+                yield Note(objects=(ref, gone), source=each.written.source, case="namespace")
+
+
+def _successors(change: Change) -> Iterator[tuple[Workload, Workload]]:
+    """Each changed workload before and after. The Service that selects both identifies one that is renamed."""
+    after = {Ref.to(each): each for each in workloads_of(change.new.manifests)}
+    added = [after[ref] for ref in change.added if ref in after]
+    for old in workloads_of(change.before):
+        ref = Ref.to(old)
+        if ref in after:
+            yield old, after[ref]
+        elif ref in change.deleted or ref in change.unpruned:
+            names = {Ref.to(each) for each in change.before.services if selects(each, old)}
+            services = [each for each in change.after.services if Ref.to(each) in names]
+            yield from [(old, new) for new in added if any(selects(each, new) for each in services)][:1]
+
+
+def _lost_claims(change: Change, old: Workload, new: Workload) -> Iterator[Note]:
+    user = Ref.to(new)
+    before, after = ([Ref(CLAIM, name, user.namespace) for name in template_of(w).spec.claims] for w in (old, new))
+    others = [ref for ref in after if ref not in before]
+    empty = [ref for ref in others if ref in change.added and not _gets_data(change.new.objects[ref].written)]
+    note = partial(Note, source=new.source)
+    for claim in (ref for ref in before if ref in change.old.objects):
+        if claim in change.deleted or claim in change.replaced:
+            if others != empty or _gets_data(change.old.objects[claim].written):  # it may have been copied, or is kept
+                yield note(objects=(user, claim), case="volume", origin=Basis.ASSUMED)
+            else:
+                yield note(objects=(user, claim), case="deleted" if claim in change.deleted else "replaced")
+        elif claim not in after and empty:
+            yield note(objects=(user, claim), case="left", data={"new": empty[0]})
+    has_templates = all(isinstance(each, StatefulSet) and each.volume_claim_templates for each in (old, new))
+    if has_templates and old.metadata.name != user.name:
+        yield note(objects=(user, Ref.to(old)), case="templates")
+
+
+def _gets_data(claim: WrittenObject) -> bool:
+    """Whether a claim gets an existing volume, or a copy of one."""
+    return any(claim.value(f"spec.{each}") for each in ("volumeName", "selector", "dataSource", "dataSourceRef"))
