@@ -127,13 +127,17 @@ class SystemStateMachine(RuleBasedStateMachine):
         for instance in self.state_properties:
             self._require_claims(instance, self.memo.judge(instance, self.row).claims)
 
+    @invariant()
+    def is_no_deadlock(self) -> None:
+        """Check that more than faults can happen, if deadlocks are forbidden."""
+        __tracebackhide__ = True
+        if self.compiled.system.deadlock == "forbidden" and self._steps().is_deadlock(self.row):
+            self._fail(PropertyInstance(prop=NO_DEADLOCK), NO_DEADLOCK_CLAIM)
+
     @precondition(lambda self: not self.possible())
     @rule()
     def nothing_happens(self) -> None:
-        """Without a possible step, the state lasts forever. A constraint or an exhausted pool is no deadlock."""
-        found = self._steps()
-        if self.compiled.system.deadlock == "forbidden" and not (found.beyond or found.exhausted):
-            self._fail(PropertyInstance(prop=NO_DEADLOCK), NO_DEADLOCK_CLAIM)
+        """Without a possible step, the state lasts forever."""
 
     def _require_claims(self, instance: PropertyInstance, claims: Any) -> None:
         __tracebackhide__ = True

@@ -13,11 +13,13 @@ A failure raises PropertyFailed. Its text shows the steps, the reason, and the c
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Iterable, Mapping, Sequence
 from os import PathLike
 from typing import Any
 
 from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
+from clusterproof.checker.check.summary import SpeedWarning
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
@@ -40,6 +42,10 @@ WIDTH = 100
 
 class PropertyFailed(AssertionError):
     """A property is REFUTED, or not PROVED although a proof is required. The text explains it."""
+
+
+class SpecWarning(UserWarning):
+    """A test passes, but its specification is likely to have a mistake."""
 
 
 def check(
@@ -256,7 +262,15 @@ def _passed(result: CheckResult, *, allow_undetermined: bool) -> CheckResult:
     if result.verdict is None:
         reasons = "; ".join(map(str, result.not_checked)) or "the system has no properties"
         raise PropertyFailed(f"nothing was checked: {reasons}")
+    warn_of_mistakes(result)
     return result
+
+
+def warn_of_mistakes(result: CheckResult) -> None:
+    """Issue a SpecWarning for each likely mistake of the specification."""
+    for line in result.warnings:
+        if not isinstance(line, SpeedWarning):
+            warnings.warn(line, SpecWarning, stacklevel=4)
 
 
 def _failure(one: PropertyResult) -> str:

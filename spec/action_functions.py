@@ -6,13 +6,15 @@ import enum
 import re
 import sys
 from collections.abc import Iterable
-from typing import Any, TypeVar, overload
+from typing import Any, TypeVar, cast, overload
 
 from clusterproof.errors import SpecError
+from clusterproof.interpreter import INTERPRETER
 from clusterproof.runtime.optional_arguments import is_optional
 from clusterproof.runtime.ordered_sets import OrderedSet, has_no_order, ordered
 from clusterproof.runtime.recorder import FUNCTIONS_AND_ITERATORS, Disabled, current_recorder
 from clusterproof.runtime.serial_numbers import SerialNumber
+from clusterproof.state_class import shown
 
 T = TypeVar("T")
 
@@ -35,13 +37,17 @@ def require(condition: Any, /) -> Any:
     """
     if condition is True:
         return True
+    if (interpreter := INTERPRETER.get()) is not None and current_recorder() is None:
+        return interpreter.require(condition)
     if condition is None or condition is False:
         raise Disabled
     if isinstance(condition, SerialNumber) or not condition:
         recorder = current_recorder()
         if recorder is not None and is_optional(sys._getframe(1), recorder.state_class):  # noqa: SLF001  (documented)
             return condition
-        message = f"require({condition!r}) is ambiguous: only False and None mean that an action is not possible.\n"
+        message = (
+            f"require({shown(condition)}) is ambiguous: only False and None mean that an action is not possible.\n"
+        )
         raise SpecError(message + "  write the comparison, e.g. require(n > 0) or require(x is not None)")
     if isinstance(condition, FUNCTIONS_AND_ITERATORS):
         message = f"require() was given a {type(condition).__name__}, which is always true.\n"
@@ -60,6 +66,9 @@ def require_change() -> None:
     has ended, so the function need not read them. `recomputes` relies on this.
     """
     recorder = current_recorder()
+    if recorder is None and (interpreter := INTERPRETER.get()) is not None:
+        interpreter.require_change()
+        return
     if recorder is None or not recorder.may_write or recorder.fold_name:
         raise SpecError("require_change() is called outside an action, or in a count.\n  call it after an assignment")
     if recorder.comparisons.assigned is not None:
@@ -79,6 +88,8 @@ def choose(options: Iterable[T], /, *, label: str = "") -> T:
         label: the name of the choice in traces, e.g. "node" gives `-> node=n1`.
     """
     recorder = current_recorder()
+    if recorder is None and (interpreter := INTERPRETER.get()) is not None:
+        return cast("T", interpreter.choose(options, label))
     if recorder is not None and recorder.fold_name:
         message = f"choose() inside {recorder.fold_name}(), which may only read the state.\n"
         raise SpecError(message + "  choose before it, or after")
@@ -95,7 +106,11 @@ def choose(options: Iterable[T], /, *, label: str = "") -> T:
         recorder.part_is_empty = recorder.part is not None and recorder.divided
         raise Disabled
     picked = listed[recorder.pick(len(listed))]
-    text = _text_of(picked)
+    recorder.prints_paths = True  # a label must not count as reading the option
+    try:
+        text = _text_of(picked)
+    finally:
+        recorder.prints_paths = False
     recorder.labels.append(f"{label}={text}" if label else text)
     return picked
 

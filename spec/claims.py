@@ -16,6 +16,7 @@ from clusterproof.runtime.ordered_sets import ordered
 from clusterproof.runtime.recorder import current_recorder
 from clusterproof.runtime.records import SIMPLE
 from clusterproof.runtime.source_lines import at, current_line
+from clusterproof.state_class import shown
 
 S = TypeVar("S")
 S_contra = TypeVar("S_contra", contravariant=True)
@@ -71,7 +72,7 @@ def claim(holds: bool, says: str, /, *about: object) -> Claim:
     about = tuple(map(ordered, _to_blame(about, holds=holds)))
     for blamed in about:
         if hasattr(blamed, "_place"):
-            message = f"claim(..., {says!r}, {blamed!r}): a place in the state cannot be kept.\n"
+            message = f"claim(..., {says!r}, {shown(blamed)}): a place in the state cannot be kept.\n"
             raise SpecError(message + "  blame its id, e.g. `for p, pod in c.pods.items()` and p")
     return Claim(holds, says, about)
 

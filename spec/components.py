@@ -42,6 +42,11 @@ def _annotations(function: Callable[..., object]) -> tuple[tuple[str, ...], dict
     return tuple(inspect.signature(function).parameters), typing.get_type_hints(function)
 
 
+@lru_cache(maxsize=4096)
+def _result_type(function: Callable[..., object]) -> Any:
+    return typing.get_type_hints(function, include_extras=True)["return"]
+
+
 class _Named:
     """The base of actions and components. A `StepInfo` holds their names, which never equal them."""
 
@@ -104,6 +109,11 @@ class Action(_Named, Generic[P]):
             if name not in hints:
                 raise SpecError(f"{self}({name}): annotate {name}, its type says which values it takes")
         return {name: hints[name] for name in names[1:]}
+
+    @property
+    def result_type(self) -> Any:
+        """The annotation of the result; None if there is none."""
+        return _result_type(self.function) if self.has_result else None
 
     @property
     def doc(self) -> str:
@@ -225,7 +235,8 @@ class Component(_Named):
 
         Args:
             fair: `weak` or `strong`. Without fairness, the step need never happen.
-            urgent: whether the clock waits while the step is enabled. By default it does.
+            urgent: whether the clock waits while the step is enabled. By default it does. Giving it drops the
+                `within_seconds` of the component.
             within_seconds: lets time pass while the step is enabled, but at most this much.
             writes: the only fields that the action may assign, such as `("jobs.color",)` or `("jobs[j]",)`.
             recomputes: the fields of `writes` that it only derives from other fields, or True for all. This enables
@@ -236,7 +247,7 @@ class Component(_Named):
         _refuse_unknown_fairness(f"{self.name}.action", fair)
 
         def register(given: Any) -> Action[Any]:
-            within = self.within_seconds if within_seconds is None else within_seconds
+            within = self.within_seconds if within_seconds is None and urgent is None else within_seconds
             hurry = (self.urgent if urgent is None else urgent) and within is None
             return self._add(
                 given,

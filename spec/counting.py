@@ -25,7 +25,7 @@ from clusterproof.runtime.folds import Fold, FoldPart, code_key
 from clusterproof.runtime.ordered_sets import has_no_order
 from clusterproof.runtime.recorder import Reader, Recorder, current_recorder
 from clusterproof.runtime.records import parts_of
-from clusterproof.state_class import is_state_class
+from clusterproof.state_class import is_state_class, shown
 
 if TYPE_CHECKING:
     from clusterproof.runtime.shapes import Shape
@@ -225,7 +225,7 @@ def _as_recorded(name: str, argument: Any) -> Any:
         return ("state", getattr(argument, "_offset", 0))
     if place is None and (_is_plain(argument) or is_state_class(type(argument))):
         return argument
-    message = f"{name}(..., {argument!r}): a {_kind(argument)} might change, or remember what was seen.\n"
+    message = f"{name}(..., {shown(argument)}): a {_kind(argument)} might change, or remember what was seen.\n"
     raise SpecError(message + "  pass the state itself, ids, and other plain values or tuples of them")
 
 

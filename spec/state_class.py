@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import functools
-from typing import Any, NoReturn, TypeVar, dataclass_transform
+from typing import Any, TypeVar, dataclass_transform
 
 import attrs
 
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError, recorded
+from clusterproof.interpreter import INTERPRETER
 
 T = TypeVar("T")
 
@@ -60,12 +61,15 @@ def state(cls: type[T]) -> type[T]:
     for attribute in attributes:
         _refuse_field(f"{cls.__name__}.{attribute.name}", attribute)
     count_as_state_class(made)
-    made.__setattr__ = _refuse_assignment  # type: ignore[method-assign]
+    made.__setattr__ = _assign  # type: ignore[method-assign]
     return made
 
 
-def _refuse_assignment(_self: object, _name: str, _value: object) -> NoReturn:
-    raise recorded(attrs.exceptions.FrozenInstanceError())
+def _assign(self: object, name: str, value: object) -> None:
+    """The objects of a state class are frozen, except for those that an interpreter has made for an action."""
+    if (interpreter := INTERPRETER.get()) is None:
+        raise recorded(attrs.exceptions.FrozenInstanceError())
+    interpreter.assign(self, name, value)
 
 
 def _refuse_member(where: str, name: str, member: object, *, own: bool) -> None:
@@ -100,6 +104,11 @@ class View:
 def node_of(view: View) -> Any:
     """The `drafts.Node` behind a view."""
     return view._node  # noqa: SLF001  (the other names belong to the user's class)
+
+
+def shown(value: object) -> str:
+    """A value for an error message: the path of a view, or else its `repr`."""
+    return (node_of(value).shape.path or type(value).__name__) if isinstance(value, View) else repr(value)
 
 
 def count_as_state_class(cls: type) -> None:

@@ -142,7 +142,7 @@ class System(Generic[S]):
     timing: Timing = field(default="timed", kw_only=True)
     """"timed" has a virtual clock. With "untimed", a running timer may fire at any time while its cause lasts."""
     deadlock: Deadlock = field(default="allowed", kw_only=True)
-    """With "forbidden", a state without steps is a violation. With "allowed", the system may stay there forever."""
+    """With "forbidden", a state in which only faults can happen is a violation. Otherwise a run may end there."""
     bounds: Bounds = field(default=Factory(Bounds), kw_only=True)
     symmetric: Sequence[Any] = field(default=(), kw_only=True)
     """The id types whose ids are interchangeable, for symmetry reduction. Functions must not compare their order."""
@@ -181,6 +181,14 @@ class System(Generic[S]):
         if not states:
             raise SpecError("System(initial=[]): there is no initial state.\n  give at least one")
         return states
+
+    @property
+    def functions(self) -> list[Callable[..., Any]]:
+        """The functions of the actions, components, properties and constraint."""
+        actions = (action.function for component in self.components for action in component.actions)
+        conditions = (component.runs_when for component in self.components if component.runs_when is not None)
+        properties = [*self.properties, *([] if self.constraint is None else [self.constraint])]
+        return [*actions, *conditions, *(each.function for each in properties)]
 
     @property
     def recomputes(self) -> bool:

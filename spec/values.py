@@ -6,6 +6,7 @@ from typing import Annotated, Final, NoReturn
 
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
+from clusterproof.interpreter import INTERPRETER
 from clusterproof.runtime.recorder import current_recorder, refuse_comparison
 
 
@@ -43,9 +44,11 @@ class Timer:
             cause: whether the reason for the timer still exists. Only untimed checks use it.
         """
         recorder = current_recorder()
+        if recorder is None and (interpreter := INTERPRETER.get()) is not None:
+            return interpreter.is_due(self.seconds, cause=cause)
         if recorder is None or recorder.timed:
             return self.seconds == 0
-        return self.seconds is not None and cause
+        return (self.seconds == 0 if recorder.has_expiries else self.seconds is not None) and cause
 
     def __eq__(self, other: object) -> bool:
         if isinstance(other, Timer):
@@ -68,8 +71,8 @@ class _SerialKind:
 Serial = Annotated[int, _SerialKind(held=False)]
 """The type of a number that only grows, such as a revision or a uid. Assign `fresh` to get the next one.
 
-The checker keeps only its order relative to the `HeldSerial` fields, so the number of states stays finite. Compare it
-only with `fresh` and with held numbers that were read from it. It cannot be calculated with.
+The checker keeps only the order of these numbers, so the number of states stays finite, and it does so only if the
+state has a `HeldSerial`. They can be compared with each other and with `fresh`, but not calculated with.
 """
 
 HeldSerial = Annotated[int | None, _SerialKind(held=True)]

@@ -59,12 +59,21 @@ def pytest_collection_finish() -> None:
 
 @pytest.fixture(autouse=True)
 def _short_audit(request: pytest.FixtureRequest) -> Iterator[None]:
-    """End the audit of a proof after its first run, because a whole one takes longer than the small checks of tests."""
+    """End the audit after its first run, and ask no kernel: both take longer than the small checks of tests."""
     is_whole = is_thorough() or bool(ABOUT_AUDITS & {request.path.name, request.path.parent.name})
     with pytest.MonkeyPatch.context() as patch:
         if not is_whole:
             patch.setattr("clusterproof.checker.check.audit.steps_for", lambda _: 1)
+        if not request.path.name.startswith("test_kernel") and not is_thorough():
+            patch.setattr("clusterproof.checker.check.complete.needs_kernel", lambda *_: False)
         yield
+
+
+@pytest.fixture
+def as_in_clusters(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let the clock always jump, and keep no order among Serials: partial-order reduction has more to get wrong."""
+    monkeypatch.setattr("clusterproof.runtime.compiled.reads_time_left", lambda _: False)
+    monkeypatch.setattr("clusterproof.runtime.schema.Schema._keep_order_of_serials", lambda _: None)
 
 
 @pytest.fixture(scope="session")

@@ -2,43 +2,35 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any
-
 from clusterproof.assumption_kinds import BudgetAssumption
 from clusterproof.checker.search.shared.answers import has_clock, plain
 from clusterproof.checker.search.shared.marks import marks_named_by
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.external_inputs import purity_assumptions
-from clusterproof.system import System
 
 TIMED_ASSUMPTIONS = (
     "every component acts as soon as it can",
     "faults happen, and end, only at moments when something else is due",
 )
+SLOW_STEPS = "steps that are not urgent happen only at moments when something is due"
 
 
 def assumptions_of(compiled: Compiled) -> tuple[str, ...]:
     """The assumptions of every verdict: those of the system, its constraint, its timing and its budgets."""
     system = compiled.system
-    lines = [*system.assumptions, *purity_assumptions(functions_of(system))]
+    lines = [*system.assumptions, *purity_assumptions(system.functions)]
     if system.constraint is not None:
         lines.append(f"the search stops where the constraint {system.constraint.name} does not hold")
     if has_clock(compiled):
-        lines += TIMED_ASSUMPTIONS
+        lines += TIMED_ASSUMPTIONS[:1] if compiled.ticks else TIMED_ASSUMPTIONS
+        is_slow = any(not (each.urgent or each.fault) for each in compiled.instances)
+        lines += [SLOW_STEPS] if is_slow and compiled.schema.is_own and not compiled.ticks else []
     budgets = system.budgets.items()
     lines += (
         BudgetAssumption(f"budget {plain(action.name)}: {getattr(budget, 'value', budget)}")
         for action, budget in budgets
     )
     return tuple(dict.fromkeys(lines))
-
-
-def functions_of(system: System[Any]) -> list[Callable[..., Any]]:
-    """The functions of the actions and properties of a system."""
-    actions = (action.function for component in system.components for action in component.actions)
-    properties = [*system.properties, *([] if system.constraint is None else [system.constraint])]
-    return [*actions, *(each.function for each in properties)]
 
 
 def declared_marks(compiled: Compiled) -> list[str]:

@@ -10,8 +10,10 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.check.assumptions import assumptions_of, declared_marks
+from clusterproof.checker.check.mistakes import likely_mistakes, stopped_clock
+from clusterproof.checker.check.obligations import unchecked_warnings
 from clusterproof.checker.check.run import Run
-from clusterproof.checker.check.selection import OnRefuted, unchecked_warnings
+from clusterproof.checker.check.selection import OnRefuted
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import joined_statistics
@@ -23,6 +25,7 @@ from clusterproof.checker.search.shared.checkpoints import Checkpoints
 from clusterproof.checker.search.shared.memory import peak_mib
 from clusterproof.checker.search.shared.options import Options, Progress
 from clusterproof.errors import SpecError
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds, System
 
 AUTO_ORDERS, ALL_ORDERS, MERGED_ORDERS = "auto", "all", "merged"
@@ -65,7 +68,7 @@ def check_system(
         reductions: False searches every state in every order, whatever the other arguments say.
         symmetry: whether the learned engine may use symmetry reduction; default: as the system says.
         orders: "auto" uses partial-order reduction. "all" turns it off, and so does `sliced=False`.
-        audit: whether to test proofs that used a reduction by random runs without any.
+        audit: whether to test the proofs, with the kernel and with random runs without reductions.
         verify: how many states the reference engine searches again, calling functions twice. A difference is an ERROR.
         memo: whether to cache the calls of functions, which changes no result.
         machine_code: whether the learned engine, with its compiled loops, may be used.
@@ -98,7 +101,7 @@ def check_system(
         system=system, engine=engine_named(engine), options=options, on_refuted=on_refuted, fewer_faults=fewer_faults
     )
     result = _run_check(run, properties, engine, checkpoints, verify)
-    return with_audit(result, system, attrs.evolve(options.bounds, seconds=run.time.left())) if audit else result
+    return _tested(result, run, system) if audit else result
 
 
 def _run_check(
@@ -115,12 +118,34 @@ def _run_check(
     return _result_of(run, results, verified, engine=run.summary.engine or engine, seconds=seconds)
 
 
+def _tested(result: CheckResult, run: Run, system: System[Any]) -> CheckResult:
+    """The result after the kernel and the audit have tried its proofs. A complete second proof replaces the audit."""
+    if needs_kernel(result, run.whole) and not _was_interrupted(result):
+        from clusterproof.checker.check.second_opinion import with_second_opinion  # noqa: PLC0415  (not for clusters)
+
+        bounds = attrs.evolve(run.options.bounds, seconds=run.time.left())
+        result = with_second_opinion(result, run.whole, run.answers, bounds)
+    if result.second_opinion is not None and result.second_opinion.is_complete:
+        return result
+    return with_audit(result, system, attrs.evolve(run.options.bounds, seconds=run.time.left()))
+
+
+def needs_kernel(result: CheckResult, compiled: Compiled) -> bool:
+    """Whether something is proved about a user's specification. Tests compare the built-in models with the kernel."""
+    return compiled.schema.is_own and any(one.verdict is Verdict.PROVED for one in result.properties)
+
+
+def _was_interrupted(result: CheckResult) -> bool:
+    reasons = [*(one.cut for one in result.explorations), *(one.reason for one in result.properties)]
+    reasons += [result.second_opinion.cut] if result.second_opinion else []
+    return StoppedBy.USER in map(stopped_by, reasons)
+
+
 def with_audit(result: CheckResult, system: System[Any], bounds: Bounds) -> CheckResult:
     """The result after an audit, if a proof needs one. bounds: the memory, and the seconds that are left."""
     if not any(one.needs_audit for one in result.properties):
         return result
-    reasons = [*(one.cut for one in result.explorations), *(one.reason for one in result.properties)]
-    if StoppedBy.USER not in map(stopped_by, reasons):
+    if not _was_interrupted(result):
         with suppress(KeyboardInterrupt):
             from clusterproof.checker.check.audit import audited  # noqa: PLC0415  (small systems use no reduction)
 
@@ -132,7 +157,9 @@ def _result_of(
     run: Run, results: list[PropertyResult], verified: Verification | None, *, engine: str, seconds: float
 ) -> CheckResult:
     """The result of a check that has ended."""
-    warnings = (*run.summary.warnings, *run.whole.schema.types.warnings, *unchecked_warnings(run.system, results))
+    warnings = [*run.summary.warnings, *run.whole.schema.types.warnings, *unchecked_warnings(run.system, results)]
+    if any(one.verdict is Verdict.PROVED and one.rests_on_every_state for one in results):
+        warnings[:0] = [*likely_mistakes(run.whole), *stopped_clock(run.whole, run.summary.fired)]
     return CheckResult(
         engine=engine,
         timing=run.system.timing,

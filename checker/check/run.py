@@ -18,17 +18,15 @@ from clusterproof.checker.check.constraint import (
     with_leaving,
     without_leaving,
 )
+from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.check.omitted_states import for_all_initial_states
 from clusterproof.checker.check.selection import (
     OnRefuted,
     instances_of,
-    out_of_scope,
     report_refuted,
     result_for,
     selected,
-    undetermined_if_unchecked,
     with_traces,
-    without_instances,
 )
 from clusterproof.checker.check.single_faults import TIME_SHARE, SingleFaults
 from clusterproof.checker.check.stepwise import Results, search_stepwise
@@ -82,6 +80,8 @@ class Run:
     summary: SearchSummary = field(factory=SearchSummary)
     unmerged: list[str] = field(factory=list)
     """The obstacles to partial-order reduction."""
+    answers: Results = field(factory=dict)
+    """The result for each obligation, once the check has ended."""
     time: TimeLeft = field(init=False)
     single_faults: SingleFaults = field(init=False)
 
@@ -116,23 +116,18 @@ class Run:
             self.single_faults.are_several and self.options.bounds.seconds and self.options.checkpoints is None
         ):
             self.time.share = 1.0 - TIME_SHARE
-        wanted = instances_of(self.whole, selected(self.system, chosen))
-        results = {instance: out for instance in wanted if (out := out_of_scope(self.whole, instance)) is not None}
-        inside = [instance for instance in wanted if instance not in results]
-        if inside or not wanted:
+        obligations = Obligations.of(self.whole, chosen)
+        results: Results = {}
+        if obligations.open or not any(result.needs for result in obligations.skipped.values()):
             with contextlib.suppress(UserCodeError):  # the search finds it too, and says after which steps
                 # A checkpoint depends on which values were met, and the time limit may end this test.
                 tested = self.whole if self.options.checkpoints is None else Compiled(self.system)
                 check_symmetry(tested, until=self.options.until)
-            results |= self._answer(inside)
-        if not wanted and self.summary.error:  # with a property, the property reports it
+            results = self._answer(obligations.open)
+        if not obligations.open and self.summary.error:  # with a property, the property reports it
             return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=self.summary.error)]
-        results = for_all_initial_states(self.whole, results)
-        found = [*(results[a] for a in wanted), *without_instances(selected(self.system, chosen), wanted)]
-        checked = {one.name for one in found if one.verdict is not None}
-        return [
-            one if one.name in checked else undetermined_if_unchecked(one, by_name=chosen is not None) for one in found
-        ]
+        self.answers = obligations.results(for_all_initial_states(self.whole, results).get)
+        return list(self.answers.values())
 
     @property
     def _is_stepwise(self) -> bool:
@@ -259,14 +254,14 @@ class Run:
 
     def verify(self, chosen: Sequence[str] | None, states: int, engine: str) -> Verification:
         """Compare an engine with the reference engine on the first states, without partial-order reduction."""
-        wanted = instances_of(self.whole, selected(self.system, chosen))
-        inside = [instance for instance in wanted if out_of_scope(self.whole, instance) is None]
+        inside = Obligations.of(self.whole, chosen).open
         options = attrs.evolve(self.options, until=math.inf, postpones=False)
         return verify_engine(self.whole, inside, options, states=states, engine=engine_named(engine), called=engine)
 
     def never_fired(self, *, fault: bool) -> tuple[str, ...]:
         """The actions (or faults) that never changed anything."""
-        names = dict.fromkeys(f"{i.component}.{i.name}" for i in self.whole.instances if i.fault is fault)
+        own = (each for each in self.whole.instances if each.fault is fault and not each.is_expiry)
+        names = dict.fromkeys(f"{each.component}.{each.name}" for each in own)
         for action in (action for component in self.system.components for action in component.actions):
             if action.fault is fault and self.system.budgets.get(action) != 0 and not is_built_in(action.function):
                 empty = any(self.system.domains.get(hint) == () for hint in action.parameters.values())

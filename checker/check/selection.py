@@ -20,7 +20,6 @@ from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.claims import Property
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.system import Representatives, System
 
@@ -87,27 +86,6 @@ def result_for(instance: PropertyInstance, verdict: Verdict | None, reason: str)
         verdict=verdict,
         reason=reason,
     )
-
-
-def without_instances(properties: Iterable[Property[Any]], wanted: Iterable[PropertyInstance]) -> list[PropertyResult]:
-    """A result for each property of the user that has no instance, so that it does not vanish from the report."""
-    names = {instance.prop.name for instance in wanted}
-    missing = (prop for prop in properties if prop.name not in names and not is_built_in(prop.function))
-    return [result_for(PropertyInstance(prop=prop), None, "one of its parameters has no values") for prop in missing]
-
-
-def unchecked_warnings(system: System[Any], results: Sequence[PropertyResult]) -> list[str]:
-    """A warning for each property of the user that was checked for no object."""
-    own = {prop.name for prop in system.properties if not (is_built_in(prop.function) or prop.timed_only)}
-    unchecked = own - {one.name for one in results if one.verdict is not None}
-    return [f"{one.name} was not checked: {one.reason}" for one in results if one.name in unchecked]
-
-
-def undetermined_if_unchecked(result: PropertyResult, *, by_name: bool) -> PropertyResult:
-    """The result, as UNDETERMINED if it was not checked although the user named it, or although it is a goal."""
-    if (by_name or (result.kind == "reachable" and result.vacuous)) and result.verdict is None:
-        return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=f"vacuous: {result.reason}")
-    return result
 
 
 def with_traces(part: Compiled, answer: Answer, states_seen: int, *, fewer_faults: bool = False) -> PropertyResult:

@@ -16,7 +16,6 @@ from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.answers import Answer, Counterexample, EngineRun, plain
 from clusterproof.checker.search.shared.fixed_claims import may_claim_more
-from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
@@ -79,11 +78,7 @@ class SingleFaults:
         harmless: dict[PropertyInstance, list[str]] = {}
         proved: set[str] = set()
         for number, fault in enumerate(self._slots, start=1):
-            left = [
-                instance
-                for instance in property_instances
-                if instance not in decided and instance.prop is not NO_DEADLOCK
-            ]
+            left = [instance for instance in property_instances if instance not in decided]
             if not left:
                 break
             run = search(self.only([fault]), left, len(self._slots) - number)

@@ -16,6 +16,12 @@ from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 
 
+class SpeedWarning(str):
+    """A warning that says nothing against a verdict, so tests do not show it."""
+
+    __slots__ = ()
+
+
 @define(eq=False)
 class SearchSummary:
     """A summary of the searches of a check. CheckResult explains the fields that it shares."""
@@ -94,7 +100,7 @@ def unused_symmetry(part: Compiled, run: EngineRun, options: Options) -> list[st
         why = "the properties need every state, or the time ran out before"
     else:
         why = "merging states would take longer here; --symmetry on does it anyway"
-    return [f"symmetric=[{', '.join(names)}] was not used: {why}"]
+    return [SpeedWarning(f"symmetric=[{', '.join(names)}] was not used: {why}")]
 
 
 def _declared(part: Compiled, run: EngineRun, *, merged: bool) -> list[str]:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import enum
 import typing
 from collections import deque
 from collections.abc import Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
+from numbers import Number
 from types import GenericAlias
 from typing import Any, Literal
 
@@ -13,7 +15,7 @@ import attrs
 
 from clusterproof.checker.conformance.driver import DriverError
 from clusterproof.checker.inputs.targets.errors import unknown
-from clusterproof.checker.logs.values import can_be_paired, is_same, key_names
+from clusterproof.checker.logs.values import can_be_paired, is_same, key_names, records_in
 from clusterproof.containers import Map, Table
 from clusterproof.data_classes import define, frozen
 from clusterproof.runtime.instances import text_of
@@ -51,9 +53,11 @@ class Comparison:
         if hint in (Serial, HeldSerial) or isinstance(specified, SerialNumber) or is_fresh(specified):
             message = f"{path} is a serial number, of which a specification knows only the order.\n"
             raise DriverError(message + '  count in a NewType of int, and write fresh_ids={ThatType: "order"}')
+        is_equal, is_of_class = True, self._is_of_class(specified, real, hint, path)
         hint = without_none(hint)
-        is_equal = True
-        if specified is not None and real is not None and hint in self.fresh_ids:
+        if not is_of_class:
+            is_equal = False
+        elif specified is not None and real is not None and hint in self.fresh_ids:
             yield from (f"{path} is {real!r}, {why}" for why in self._pair(hint, specified, real))
         elif (members := self._members(specified, real, hint)) is not None:
             is_equal = self._have_same_members(*members, path)
@@ -64,6 +68,30 @@ class Comparison:
             is_equal = is_same(specified, real)
         if not is_equal:
             yield f"{path} is {real!r}, the specification says {specified!r}"
+
+    def _is_of_class(self, specified: Any, real: Any, hint: Any, path: str) -> bool:
+        """Whether a value stands for the same alternative of a union: by the name of its class, else by its fields."""
+        cls, records = type(specified), records_in(hint)
+        if cls not in records:
+            return True
+        name = real.name if isinstance(real, enum.Enum) else real if isinstance(real, str) else type(real).__name__
+        if named := [each for each in records if each.__name__.lower() == name.lower()]:
+            return cls in named
+        if real is None or isinstance(real, (str, Number, enum.Enum)):
+            return False
+
+        def has(field: str) -> bool:
+            return field in real if isinstance(real, Mapping) else hasattr(real, field)
+
+        fitting = [each for each in records if all(map(has, hints_of_fields(each)))]
+        most = max((len(hints_of_fields(each)) for each in fitting), default=0)
+        best = [each for each in fitting if len(hints_of_fields(each)) == most]
+        if cls in best and len(best) > 1:
+            message = f"{path} is {real!r}, which could be a {' or a '.join(each.__name__ for each in best)}.\n"
+            raise DriverError(message + "  return an object whose class has one of these names")
+        return cls in best or (
+            self.partial and isinstance(real, Mapping) and real.keys() <= hints_of_fields(cls).keys()
+        )
 
     def _members(self, specified: Any, real: Any, hint: Any) -> tuple[list[Any], list[Any], Any] | None:
         """The members of both values and their type, if the members must be matched; else None."""

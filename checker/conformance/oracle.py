@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import typing
 from collections.abc import Iterable, Iterator, Sequence
-from functools import cache
 from typing import Any, NamedTuple
 
 from attrs import field
@@ -121,7 +119,7 @@ class Oracle:
         for each in now:
             for step in self.machine.take(each.state, call):
                 comparison = Comparison(self.fresh_ids, self._ids_after(step, each.ids))
-                hint = result_type(call.action)
+                hint = call.action.result_type
                 found = [*comparison.differences(step.result, answer.value, hint, "the result")] if hint else []
                 differences += found[:1]
                 if not found:
@@ -187,9 +185,3 @@ def _created(step: Step[Any]) -> Iterator[tuple[Any, Any]]:
         for identity, entry in table.children.items():
             if schema.value_at(step.after.row, entry.slot) and not schema.value_at(step.before.row, entry.slot):
                 yield table.key_type, identity
-
-
-@cache
-def result_type(action: Action[Any]) -> Any:
-    """The annotation of an action's result; None if it has none."""
-    return typing.get_type_hints(action.function, include_extras=True)["return"] if action.has_result else None

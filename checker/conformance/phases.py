@@ -114,6 +114,7 @@ def _tester(
     skipped = actions_named(system, "skip", [each for each in skip if each != WAIT])
     unseen = actions_named(system, "hidden", hidden)
     machine = Machine(evolve(system, budgets={**system.budgets, **dict.fromkeys(skipped, 0)}), constraint=False)
+    unseen |= {call.action for call in machine.calls() if call.action and call.instance.is_expiry}
     with Session(make, timeout) as session:
         driver = session.driver
         moves = moves_of(machine, driver, unseen)

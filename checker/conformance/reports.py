@@ -10,7 +10,7 @@ from attrs import Factory
 
 from clusterproof.checker.conformance.comparison import without_none
 from clusterproof.checker.conformance.moves import Move
-from clusterproof.checker.conformance.oracle import Explanations, Oracle, Outcome, result_type
+from clusterproof.checker.conformance.oracle import Explanations, Oracle, Outcome
 from clusterproof.checker.conformance.session import Answer, own_line
 from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.render.escape import printable
@@ -105,7 +105,7 @@ def raised_rows(answer: Answer) -> tuple[str, list[Row]]:
 
 
 def _allowed(oracle: Oracle, action: Action[Any], result: Any) -> str:
-    kind = without_none(result_type(action))
+    kind = without_none(action.result_type)
     if kind in oracle.fresh_ids and result is not None:
         return f"the code's {kind.__name__} for {result!r}"
     return repr(result) if action.has_result else "ok"

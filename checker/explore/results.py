@@ -10,14 +10,9 @@ from typing import TYPE_CHECKING
 import attrs
 
 from clusterproof.checker.check.assumptions import assumptions_of, declared_marks
-from clusterproof.checker.check.selection import (
-    instances_of,
-    out_of_scope,
-    result_for,
-    selected,
-    undetermined_if_unchecked,
-    with_traces,
-)
+from clusterproof.checker.check.mistakes import likely_mistakes
+from clusterproof.checker.check.obligations import Obligations, unchecked_warnings
+from clusterproof.checker.check.selection import result_for, with_traces
 from clusterproof.checker.explore.database import StoredCounterexample
 from clusterproof.checker.explore.findings import Finding, Key, key_of
 from clusterproof.checker.explore.tally import Tally
@@ -47,23 +42,25 @@ def result_of(exploration: Exploration, *, profile_name: str) -> CheckResult:
     first = exploration.context(0).compiled
     tallies = dict(sorted(exploration.tallies.items()))
     faults = {f"{i.component}.{i.name}" for i in first.instances if i.fault}
-    taken = Counter({f"{i.component}.{i.name}": 0 for i in first.instances})
+    taken = Counter({f"{i.component}.{i.name}": 0 for i in first.instances if not i.is_expiry})
     marks = Counter(dict.fromkeys(declared_marks(first), 0))
     for scope, tally in tallies.items():
         marks.update(tally.marks)
         for instance in exploration.context(scope).compiled.instances:
             if (name := f"{instance.component}.{instance.name}") in taken:
                 taken[name] += tally.taken[instance.number]
+    results = _results(exploration)
+    mistakes = [*likely_mistakes(first), *unchecked_warnings(first.system, results)]
     return CheckResult(
         engine="explore",
         timing=first.system.timing,
-        properties=tuple(_results(exploration)),
+        properties=tuple(results),
         explorations=tuple(_explored(tally, exploration.cut) for tally in tallies.values()),
         assumptions=assumptions_of(first),
         never_fired=tuple(name for name, count in taken.items() if not count and name not in faults),
         never_struck=tuple(name for name, count in taken.items() if not count and name in faults),
         marks=tuple(sorted(+marks)),
-        warnings=_warnings([*exploration.warnings, *first.schema.types.warnings]),
+        warnings=(*_warnings([*exploration.warnings, *first.schema.types.warnings]), *dict.fromkeys(mistakes)),
         marks_missing=tuple(mark for mark, count in marks.items() if not count),
         seconds=time.monotonic() - exploration.stop.started,
         peak_mib=peak_mib(),
@@ -96,21 +93,15 @@ def _explored(tally: Tally, cut: StopReason | None) -> Explored:
 
 def _results(exploration: Exploration) -> list[PropertyResult]:
     """A result for each property and object: first those of the first scope, then those that only exist in others."""
-    results: dict[Key, PropertyResult] = {}
-    first = exploration.context(0).compiled
-    for instance in instances_of(first, selected(first.system, exploration.chosen)):
-        outside = out_of_scope(first, instance)
-        if outside is not None:
-            results[key_of(instance)] = outside
-        else:
-            results[key_of(instance)] = PropertyResult(name="")  # keeps the declared order
-    for key, statuses in exploration.findings.statuses():
-        results[key] = _result(exploration, key, statuses)
-    if not results and exploration.error:  # with a property, the property reports it
+    obligations = Obligations.of(exploration.context(0).compiled, exploration.chosen)
+    found = {key: _result(exploration, key, statuses) for key, statuses in exploration.findings.statuses()}
+    if not found and exploration.error:  # with a property, the property reports it
         return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=exploration.error)]
-    checked = {one.name for one in results.values() if one.verdict is not None}
-    by_name = exploration.chosen is not None
-    return [undetermined_if_unchecked(one, by_name=by_name and one.name not in checked) for one in results.values()]
+    first = {key_of(each): each for each in obligations.listed}
+    others = [statuses[0].instance for key, statuses in exploration.findings.statuses() if key not in first]
+    skipped = {each: result for each, result in obligations.skipped.items() if key_of(each) not in found}
+    obligations = attrs.evolve(obligations, listed=[*first.values(), *others], skipped=skipped)
+    return list(obligations.results(lambda each: found.get(key_of(each))).values())
 
 
 def _result(exploration: Exploration, key: Key, statuses: Sequence[PropertyStatus]) -> PropertyResult:

@@ -8,7 +8,7 @@ from typing import Any
 
 from attrs import Factory
 
-from clusterproof.checker.check.selection import instances_of, out_of_scope, selected
+from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.search.symmetry.declared import check_symmetry
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.data_classes import define, frozen
@@ -58,5 +58,4 @@ class ScopeContexts:
                 self._made[scope] = self._context(Compiled(context.compiled.system))
 
     def _context(self, compiled: Compiled) -> WalkContext:
-        wanted = instances_of(compiled, selected(compiled.system, self.chosen))
-        return WalkContext(compiled, [instance for instance in wanted if out_of_scope(compiled, instance) is None])
+        return WalkContext(compiled, Obligations.of(compiled, self.chosen).open)

@@ -113,5 +113,6 @@ def _seconds(state: State[Any], slot: int) -> int | None:
 
 
 def _with_timers(state: State[Any], slots: Iterable[int], seconds: int) -> State[Any]:
-    schema = state.tables.compiled.schema
-    return State(state.tables, patch(state.row, tuple((slot, schema.encode(slot, Timer(seconds))) for slot in slots)))
+    compiled = state.tables.compiled
+    row = patch(state.row, tuple((slot, compiled.schema.encode(slot, Timer(seconds))) for slot in slots))
+    return State(state.tables, compiled.with_deadlines(row))

@@ -80,6 +80,14 @@ class Position(NamedTuple):
     unread: tuple[Entry | None, ...]
     """For each stream, the first entry that cannot come yet."""
 
+    def holds_back(self, entry: Entry) -> bool:
+        """Whether an earlier call of the same process has to happen first. Calls that only touch do not overlap."""
+        event = entry.event
+        if not entry.by_time or event.process is None or event.start is None:
+            return False
+        own = (_span(each.event) for each in self.calls if each.event.process == event.process)
+        return any(span < _span(event) and span[1] <= event.start for span in own)
+
     def after(self, entry: Entry) -> Position:
         """The position after one of the entries has happened."""
         if entry.event.ok is None:
@@ -113,6 +121,12 @@ def _filled(calls: list[Entry], unanswered: tuple[Entry, ...], unread: Sequence[
                 limit = min(limit, first.ends)
             rest[stream] = first.following
     return Position(tuple(sorted(calls, key=_by_end)), unanswered, tuple(rest))
+
+
+def _span(event: Event) -> tuple[float, float, int]:
+    start = -math.inf if event.start is None else event.start
+    end = event.start if event.end is None and event.ok is not None else event.end
+    return start, math.inf if end is None else end, event.line
 
 
 def _by_end(entry: Entry) -> tuple[Moment, int]:

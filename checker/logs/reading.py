@@ -24,6 +24,7 @@ from attrs import field
 from clusterproof.checker.inputs.targets.errors import MAX_WORD_LENGTH, UsageError, one_line
 from clusterproof.checker.logs.events import NOT_LOGGED, Event
 from clusterproof.checker.logs.names import Names
+from clusterproof.checker.logs.values import CLASS
 from clusterproof.data_classes import define
 from clusterproof.errors import UserCodeError
 from clusterproof.runtime.instances import text_of
@@ -95,19 +96,21 @@ def _parsed(parse: Parse, line: str, place: str) -> Any:
         raise UsageError(f"{place}: {one_line(raised)}; return None for a line that is no event") from None
 
 
-def plain(value: Any) -> Any:
-    """A Python value, converted to the types of JSON."""
+def plain(value: Any, *, is_result: bool = False) -> Any:
+    """A Python value, converted to the types of JSON. The objects in a result keep the names of their classes."""
     if isinstance(value, enum.Enum):
         return value.name
     if value is None or isinstance(value, bool | int | float | str):
         return value
+    named = {CLASS: type(value).__name__} if is_result else {}
     if attrs.has(type(value)):
-        value = attrs.asdict(value, recurse=False)
+        value = named | attrs.asdict(value, recurse=False)
     elif dataclasses.is_dataclass(type(value)):
-        value = {each.name: getattr(value, each.name) for each in dataclasses.fields(value)}
+        value = named | {each.name: getattr(value, each.name) for each in dataclasses.fields(value)}
     if isinstance(value, Mapping):
-        return {text_of(key): plain(inner) for key, inner in value.items()}
-    return [plain(each) for each in value] if isinstance(value, list | tuple | deque | AbstractSet) else str(value)
+        return {text_of(key): plain(inner, is_result=is_result or key == "result") for key, inner in value.items()}
+    is_collection = isinstance(value, list | tuple | deque | AbstractSet)
+    return [plain(each, is_result=is_result) for each in value] if is_collection else str(value)
 
 
 @define(eq=False)

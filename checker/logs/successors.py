@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from attrs import field
@@ -11,9 +11,11 @@ from clusterproof.checker.logs.clock import Clock
 from clusterproof.checker.logs.events import NOT_LOGGED, Event
 from clusterproof.checker.logs.names import Names
 from clusterproof.checker.logs.nodes import Guesses, Node
-from clusterproof.checker.logs.values import differences, fits
+from clusterproof.checker.logs.orders import Entry
+from clusterproof.checker.logs.values import CLASS, differences, fits, records_in
 from clusterproof.data_classes import define
 from clusterproof.runtime.evaluation import Evaluation
+from clusterproof.runtime.records import hints_of_fields
 from clusterproof.stepping import Call, Machine, State, Step
 
 
@@ -31,17 +33,21 @@ class Successors:
     _has_pools: bool = field(init=False)
 
     def __attrs_post_init__(self) -> None:
+        self.hidden = [*self.hidden, *(call for call in self.machine.calls() if call.instance.is_expiry)]
         self._has_pools = any(slot.role == "presence" for slot in self.machine.initial[0].tables.compiled.schema.slots)
 
     def logged(self, node: Node) -> Iterator[Node]:
         """The nodes after one more line, and the one in which the clock is at the next line."""
         for entry in node.position.calls:
-            children = list(self._explaining(node, entry.event)) if self.clock.allows(node, entry) else []
+            children = list(self._explaining(node, entry.event)) if self._may_happen(node, entry) else []
             position = node.position.after(entry) if children else node.position
             for child in children:
                 child.position, child.lines, child.depth = position, node.lines + 1, 0
                 yield child
         yield from self.clock.to_next_call(node)
+
+    def _may_happen(self, node: Node, entry: Entry) -> bool:
+        return self.clock.allows(node, entry) and not node.position.holds_back(entry)
 
     def may_be_unlogged(self, node: Node) -> bool:
         """Whether `unlogged` may find anything."""
@@ -54,7 +60,7 @@ class Successors:
         for entry in node.position.unanswered:
             event = entry.event
             same = event.action, repr((event.args, event.result, event.after))
-            if same not in tried and self.clock.allows(node, entry):  # of equal calls it does not matter which happens
+            if same not in tried and self._may_happen(node, entry):  # of equal calls it does not matter which happens
                 tried.add(same)
                 for child in self._explaining(node, event):
                     child.position = node.position.after(entry)
@@ -102,8 +108,15 @@ class Successors:
 
 def has_result(step: Step[Any], event: Event) -> bool:
     """Whether a step has the logged result. An action that returns nothing matches any result."""
-    is_compared = event.result is not NOT_LOGGED and step.action is not None and step.action.has_result
-    return not is_compared or fits(step.result, event.result)
+    if event.result is NOT_LOGGED or step.action is None or not step.action.has_result:
+        return True
+    if isinstance(event.result, Mapping) and CLASS not in event.result:  # all fields of a record identify its class
+        whole = [
+            cls for cls in records_in(step.action.result_type) if hints_of_fields(cls).keys() == event.result.keys()
+        ]
+        if whole and type(step.result) not in whole:
+            return False
+    return fits(step.result, event.result)
 
 
 def has_fields(state: State[Any], event: Event) -> bool:

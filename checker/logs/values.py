@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import enum
+import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from numbers import Number
@@ -14,8 +15,13 @@ from typing import Any
 import attrs
 
 from clusterproof.containers import Table
+from clusterproof.runtime.declared_types import alternatives
 from clusterproof.runtime.instances import text_of
+from clusterproof.state_class import is_state_class
 from clusterproof.values import Timer
+
+CLASS = "__class__"
+"""The key of a logged record for the name of its class."""
 
 
 def fits(value: Any, logged: Any) -> bool:
@@ -33,12 +39,25 @@ def differences(value: Any, logged: Any, path: str) -> Iterator[tuple[str, Any, 
         for key, inner in logged.items():
             name = text_of(key)
             below = f"{path}[{name}]" if isinstance(value, Mapping) else f"{path}.{name}".lstrip(".")
-            if name in parts:
+            if name == CLASS:
+                yield from [(path, value, logged)] if _names_another_class(inner, type(value)) else ()
+            elif name in parts:
                 yield from differences(parts[name], inner, below)
             else:
                 yield path, value, logged
     elif not _fits_whole(value, logged):
         yield path, value, logged
+
+
+def _names_another_class(name: object, cls: type) -> bool:
+    """Whether a name is that of another state class. The real system may have its own names for the same records."""
+    return name != cls.__name__ and is_state_class(getattr(sys.modules.get(cls.__module__), str(name), None))
+
+
+def records_in(hint: Any) -> list[Any]:
+    """The state classes among the alternatives of a union; none for another type."""
+    found = list(alternatives(hint))
+    return [each for each in found if is_state_class(each)] if len(found) > 1 else []
 
 
 def key_names(key: Any) -> tuple[str, ...]:
@@ -73,6 +92,8 @@ def is_same(value: Any, real: Any) -> bool:
     if isinstance(value, enum.Enum):
         name = real.name if isinstance(real, enum.Enum) else real
         return name in (value.name, text_of(value)) or fits(value.value, real)
+    if is_state_class(type(value)) and isinstance(real, str):
+        return real == type(value).__name__ and not attrs.fields(type(value))
     if isinstance(value, Timer) and not isinstance(real, Timer):
         return is_same(value.seconds, real)
     if isinstance(value, Number) and isinstance(real, Number) and isinstance(value, bool) != isinstance(real, bool):

@@ -38,7 +38,7 @@ from clusterproof.checker.running.checking import check_subject, prepare_subject
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.processes.tasks import cores
-from clusterproof.checker.testing import WIDTH, PropertyFailed
+from clusterproof.checker.testing import WIDTH, PropertyFailed, warn_of_mistakes
 from clusterproof.runtime.compiled import Compiled
 
 Key = tuple[str, str]
@@ -154,6 +154,10 @@ class PropertyItem(pytest.Item):
         allowed = one.verdict is Verdict.UNDETERMINED and self.parent.subject.request.allow_undetermined
         if one.verdict is not Verdict.PROVED and not allowed:
             raise PropertyFailed(self._failure(one))
+        if self.key == next(
+            (key for key, each in self.parent.verdicts.items() if each.verdict is Verdict.PROVED), None
+        ):
+            warn_of_mistakes(self.parent.result)
 
     def _failure(self, one: PropertyResult) -> str:
         if one.verdict is Verdict.REFUTED and one.traces:

@@ -53,3 +53,5 @@ def write_explained_prefix(result: LogResult, subject: Subject, directory: Path)
     yield "wrote", f"{html} and {path}, with {counted(len(trace.steps), 'step')}"
     if replay:
         yield "next", replay
+    else:
+        yield "note", "`replay` cannot run this trace: a check has other moments, budgets or first states than the log"

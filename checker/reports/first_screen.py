@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 
 from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.checker.check.obligations import skipped_without_warning
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.acceptance import accepted_lines
@@ -126,6 +127,9 @@ def _scope(outcome: Outcome) -> Iterator[tuple[str, list[str]]]:
         yield heading, [printable(text)]
     yield "rests on", [*rests_on(result)]
     yield "audit", [*audit_lines(result)]
+    skipped = skipped_without_warning(subject.system, result.properties)
+    named = (f"{one.name} [{one.object_name}]" if one.object_name else one.name for one in skipped)
+    yield "skipped", [printable(f"{listed(dict.fromkeys(named), MAX_NAMES)}: {one.reason}") for one in skipped[:1]]
     yield "note", limits_of_proofs(result) if subject.is_cluster else []
     assumed = [line for line in outcome.assumed if line not in subject.warnings]
     specific = [line for line in assumed if isinstance(line, SpecificAssumption)]

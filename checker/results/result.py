@@ -10,6 +10,7 @@ import attrs
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
+from clusterproof.checker.results.second_opinion import SecondOpinion
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.trace import Trace
@@ -126,7 +127,7 @@ class CheckResult:
     diagnostics: tuple[str, ...] = ()
     """Findings that influence no verdict."""
     warnings: tuple[str, ...] = ()
-    """Values outside the type of their field."""
+    """Likely mistakes, such as values outside the type of their field."""
     seconds: float = 0.0
     peak_mib: float = 0.0
     coverage: Coverage | None = None
@@ -139,6 +140,8 @@ class CheckResult:
     """The actions that prevented partial-order reduction."""
     audit: Audit | None = None
     """None if no proof needed an audit."""
+    second_opinion: SecondOpinion | None = None
+    """None if the kernel was not asked."""
 
     @property
     def states(self) -> int:
@@ -277,6 +280,7 @@ class CheckResult:
                 for one in self.properties
                 if one.verdict is not None
             ],
+            **({"kernel": self.second_opinion.to_json()} if self.second_opinion else {}),
             **covered,
             **verified,
             **({"warnings": list(self.warnings)} if self.warnings else {}),

@@ -5,13 +5,8 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.checker.check.assumptions import assumptions_of
-from clusterproof.checker.check.selection import (
-    instances_of,
-    out_of_scope,
-    result_for,
-    selected,
-    undetermined_if_unchecked,
-)
+from clusterproof.checker.check.obligations import Obligations
+from clusterproof.checker.check.selection import result_for
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StopReason
@@ -34,14 +29,11 @@ def without_proofs(result: CheckResult, why: str) -> CheckResult:
 def unexplored(subject: Subject) -> CheckResult:
     """The result if no initial state was found in time: every property in scope is UNDETERMINED."""
     compiled = Compiled(subject.system)
-    wanted = instances_of(compiled, selected(subject.system, subject.named or None))
-    results = [out_of_scope(compiled, a) or result_for(a, Verdict.UNDETERMINED, subject.incomplete) for a in wanted]
-    said = {one.name for one in results if one.verdict is not None}
+    obligations = Obligations.of(compiled, subject.named or None)
+    results = obligations.results(lambda each: result_for(each, Verdict.UNDETERMINED, subject.incomplete))
     return CheckResult(
         engine=subject.request.engine,
         timing=subject.system.timing,
-        properties=tuple(
-            undetermined_if_unchecked(one, by_name=bool(subject.named) and one.name not in said) for one in results
-        ),
+        properties=tuple(results.values()),
         assumptions=assumptions_of(compiled),
     )

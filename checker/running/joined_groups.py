@@ -7,7 +7,7 @@ from typing import Self
 
 import attrs
 
-from clusterproof.checker.check.selection import undetermined_if_unchecked
+from clusterproof.checker.check.obligations import expecting_verdict
 from clusterproof.checker.inputs.clusters.cluster_facts import start_text
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.results.audit import Audit
@@ -167,5 +167,5 @@ def _in_requested_order(result: CheckResult, subject: Subject) -> CheckResult:
     missing = set(subject.named) - said
     silent = {each.name for each in properties if each.vacuous or each.name not in subject.elsewhere} & missing
     return attrs.evolve(
-        result, properties=tuple(undetermined_if_unchecked(each, by_name=each.name in silent) for each in properties)
+        result, properties=tuple(expecting_verdict(each) if each.name in silent else each for each in properties)
     )

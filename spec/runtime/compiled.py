@@ -6,7 +6,6 @@ and `judge`.
 
 from __future__ import annotations
 
-import enum
 import itertools
 import typing
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -20,12 +19,13 @@ from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.fairness import Fairness, FairnessGroup, groups_of
 from clusterproof.runtime.evaluation import Evaluation, Evaluator, Judgement
-from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step, Steps, text_of
 from clusterproof.runtime.outcomes import Outcome
 from clusterproof.runtime.renumbering import Renumbering
 from clusterproof.runtime.schema import Schema, patch
 from clusterproof.runtime.shared_cache import SharedCache
+from clusterproof.runtime.slot_roles import enumerated
+from clusterproof.runtime.timers import expiries, reads_time_left
 from clusterproof.system import System
 from clusterproof.values import Timer
 
@@ -67,6 +67,8 @@ class Compiled:
     """The sets of instances that share one fairness condition."""
     divisible: bool = field(init=False, default=True)
     """Whether actions may be evaluated in parts; see `action_parts`."""
+    ticks: bool = field(init=False, default=False)
+    """Whether timers count down second by second, because a function may read the time that is left."""
     _serials: Renumbering = field(init=False)
     _with_deadline: tuple[Instance, ...] = field(init=False)
     _some_act_last: bool = field(init=False)
@@ -74,6 +76,10 @@ class Compiled:
     def __attrs_post_init__(self) -> None:
         states = self.system.initial_states
         self.schema = Schema(states[0])
+        has_timers = self.schema.is_own and any(slot.role == "timer" for slot in self.schema.slots)
+        self.ticks = has_timers and reads_time_left(self.system.functions)
+        if self.ticks:
+            self.schema.longest_untimed = None
         self.instances = self._instances()
         # The instances come first: budgets and deadlines are slots too, and the evaluator needs the number of slots.
         self.evaluator = Evaluator(self.schema, timed=self.system.timing == "timed")
@@ -121,6 +127,12 @@ class Compiled:
             for action in component.actions:
                 if self.system.budgets.get(action, 1) != 0:
                     found += self._instances_of(component, action, budget_slots.get(action, -1), len(found))
+        for action, ids in expiries(self.schema) if self.system.timing == "untimed" and self.schema.is_own else ():
+            expiry = Instance(
+                number=len(found), action=action, component="clock", name=action.name, arguments=ids, lane="clock",
+                fairness=Fairness.WEAK, is_expiry=True,
+            )  # fmt: skip
+            found.append(expiry)
         return tuple(found)
 
     def _instances_of(self, component: Component, action: Action[Any], budget: int, first: int) -> list[Instance]:
@@ -164,14 +176,13 @@ class Compiled:
         """
         if hint in self.system.domains:
             return tuple(self.system.domains[hint])
-        if hint in self.schema.universes and hint not in self.schema.ambiguous:
-            return self.schema.universes[hint]
-        if hint is bool:
-            return (False, True)
-        if isinstance(hint, type) and issubclass(hint, enum.Enum):
-            return tuple(hint)
-        if typing.get_origin(hint) is typing.Literal:
-            return typing.get_args(hint)
+        members, ids = enumerated(hint), self.schema.universes.get(hint)
+        is_id_type = ids is not None and hint not in self.schema.ambiguous
+        if members is not None and not (is_id_type and not self.schema.is_own):
+            first = [each for each in (ids if ids and is_id_type else ()) if each in members]  # in the state's order
+            return tuple(dict.fromkeys((*first, *members)))
+        if ids is not None and is_id_type:
+            return ids
         name = getattr(hint, "__name__", hint)
         if hint is self.schema.root.cls:
             raise SpecError(f"{where}: only a property with @step takes two states.\n  write @step above it")
@@ -224,18 +235,25 @@ class Compiled:
         rows: dict[str, None] = {}
         for state in states:
             row = self._untimed(self.schema.row(state))
-            if not is_built_in(type(state)):
+            if self.schema.is_own:
                 self.schema.check_types(enumerate(row), {}, "the initial state")
             for slot in extra:
                 value = budgets[slot.field_path[1:]] if slot.role == "budget" else None
                 row += self.schema.encode(slot.number, value)
-            rows[self._update_deadlines(self.renumber(row), None)] = None
+            rows[self.with_deadlines(self.renumber(row))] = None
         return list(rows)
 
     def _untimed(self, row: str) -> str:
-        """Make every running timer due, if the system is untimed."""
+        """The row with its timers as an untimed system stores them."""
         if self.evaluator.timed:
             return row
+        schema = self.schema
+        return patch(
+            row, tuple((s, schema.encode(s, schema.untimed(schema.value_at(row, s)))) for s in self.timer_slots)
+        )
+
+    def with_timers_due(self, row: str) -> str:
+        """The row after all running timers have run out."""
         armed = [s for s in self.timer_slots if (timer := self.schema.value_at(row, s)) is not None and timer.armed]
         return patch(row, tuple((slot, self.schema.encode(slot, Timer(0))) for slot in armed))
 
@@ -324,7 +342,7 @@ class Compiled:
         if not self.derived_slots:
             return Step(instance, outcome.label, raw, raw, outcome.marks)
         numbered = outcome.fresh_slots or not self._serials.slots.keys().isdisjoint(dict(outcome.writes))
-        settled = self._update_deadlines(self.renumber(raw) if numbered else raw, (row, instance))
+        settled = self.with_deadlines(self.renumber(raw) if numbered else raw, instance)
         return Step(instance, outcome.label, settled, raw, outcome.marks)
 
     def is_awaited(self, row: str, step: Step) -> bool:
@@ -362,10 +380,10 @@ class Compiled:
         """Whether the deadline of an instance has come."""
         return instance.deadline_slot >= 0 and self.schema.value_at(row, instance.deadline_slot) == 0
 
-    def _update_deadlines(self, row: str, step: tuple[str, Instance] | None) -> str:
+    def with_deadlines(self, row: str, taken: Instance | None = None) -> str:
         """Start, restart or stop the deadlines of `within_seconds`. A deadline runs while its step stays enabled.
 
-        step: the previous row and the instance that led to this row; None for an initial row.
+        taken: the instance that led to this row, if any.
         """
         if not self._with_deadline:
             return row
@@ -374,10 +392,9 @@ class Compiled:
             outcomes = self.evaluate_with(row, instance).outcomes
             enabled = any(self.apply(row, instance, outcome) is not None for outcome in outcomes)
             left = self.schema.value_at(row, instance.deadline_slot)
-            taken = step is not None and step[1] is instance
             if not enabled:
                 left = None
-            elif left is None or taken:
+            elif left is None or taken is instance:
                 left = instance.action.within_seconds if instance.action else None
             writes.append((instance.deadline_slot, self.schema.encode(instance.deadline_slot, left)))
         return patch(row, tuple(writes))
@@ -400,10 +417,10 @@ class Compiled:
         waits = [seconds for _, seconds in running + deadlines] + ([] if at_most is None else [at_most])
         if not waits:
             return None
-        jump = min(waits)
+        jump = 1 if self.ticks and running else min(waits)
         writes = [(slot, schema.encode(slot, Timer(seconds - jump))) for slot, seconds in running]
         writes += [(slot, schema.encode(slot, seconds - jump)) for slot, seconds in deadlines]
-        return f"+{jump}s", patch(row, tuple(writes))
+        return f"+{jump}s", self.with_deadlines(patch(row, tuple(writes)))
 
     # ---------------------------------------------------------------- properties
     def judge(
@@ -438,7 +455,7 @@ class Compiled:
         part.system, part.schema, part.evaluator, part.clock = self.system, self.schema, self.evaluator, self.clock
         part.instances = tuple(instances)
         part.observe, part.starts = None, ()
-        part.divisible = False
+        part.divisible, part.ticks = False, self.ticks
         part.shared_cache, part.constraint, part.groups = self.shared_cache, self.constraint, self.groups
         part._prepare()
         return part

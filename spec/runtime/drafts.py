@@ -58,8 +58,9 @@ class Node:
                 yield key, child
 
     def text(self) -> str:
-        """The text of its view: its path, which reads nothing, or the value of a draft."""
-        return repr(self.value({})) if isinstance(self.reader, _DraftReader) else self.shape.path
+        """The text of its view: its value, as in Python. In labels and outside an evaluation, it is its path."""
+        is_path = self.reader.recorder.prints_paths or self.reader.row is None
+        return self.shape.path if is_path and not isinstance(self.reader, _DraftReader) else repr(self.value({}))
 
     def value(self, copied: dict[Node, Any]) -> Any:
         """Read all of it, and return its current value. copied: gets the value of each node that is visited."""

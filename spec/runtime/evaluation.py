@@ -6,15 +6,16 @@ runs once for each option of `choose`, so one evaluation contains all outcomes.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Generator, Iterator
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from types import GeneratorType
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from attrs import evolve, field
 
 from clusterproof.claims import RESPONSES, Claim, Property, StepInfo, Whenever
 from clusterproof.data_classes import define, frozen
-from clusterproof.errors import DroppedClaimError, SpecError, UserCodeError
+from clusterproof.errors import DroppedClaimError, MissingIdError, SpecError, UserCodeError
 from clusterproof.runtime.action_parts import IndivisibleError
 from clusterproof.runtime.action_results import result_of
 from clusterproof.runtime.declared_writes import DeclaredWrites
@@ -33,12 +34,15 @@ from clusterproof.runtime.purity_check import PurityCheck
 from clusterproof.runtime.pushdown import with_pushdown
 from clusterproof.runtime.recorder import NO_SLOTS, Disabled, PoolExhausted, Reader, Recorder, recording
 from clusterproof.runtime.schema import Schema
+from clusterproof.runtime.slot_roles import enumerated
 from clusterproof.runtime.source_lines import at, line_of
 from clusterproof.runtime.split_sets import SplitReader
 from clusterproof.runtime.views import make_node
 
 if TYPE_CHECKING:
     from clusterproof.components import Action
+
+T = TypeVar("T")
 
 
 @frozen
@@ -149,7 +153,7 @@ class Evaluator:
     _with_pushdown: dict[Callable[..., Any], Callable[..., Any]] = field(init=False, factory=dict)
 
     def __attrs_post_init__(self) -> None:
-        self.recorder = Recorder(timed=self.timed, state_class=self.schema.root.cls)
+        self.recorder = Recorder(timed=self.timed, has_expiries=self.schema.is_own, state_class=self.schema.root.cls)
         self.declared_writes = DeclaredWrites(self.schema)
         self._before = self._reader(offset=0)
         self._after = self._reader(offset=len(self.schema.slots))
@@ -168,7 +172,21 @@ class Evaluator:
     ) -> Evaluation:
         """Evaluate an action. Raises SpecError or UserCodeError, naming the step."""
         evaluate = partial(self._run_action, action, arguments, row, who, budget_slot)
-        return self.purity.evaluate(action.function, who, evaluate, Evaluation.result)
+        found = self.purity.evaluate(action.function, who, evaluate, Evaluation.result)
+        if self.recorder.has_printed_serial and self.schema.is_own:
+            self._refuse_digits(found, evaluate, lambda one: [(o.writes, o.fresh_slots) for o in one.outcomes])
+        return found
+
+    def _refuse_digits(self, found: T, evaluate: Callable[[], T], effect: Callable[[T], object]) -> None:
+        """Raise SpecError if other digits in the texts of serial numbers give another effect."""
+        self.recorder.serial_offset = 1001
+        try:
+            other = evaluate()
+        finally:
+            self.recorder.serial_offset = 0
+        if effect(other) != effect(found):
+            message = f"{self.recorder.who} uses the text of a serial number, but only its order is known.\n"
+            raise SpecError(message + "  store the number itself in a HeldSerial, and compare the numbers")
 
     def _run_action(
         self, action: Action[Any], arguments: tuple[Any, ...], row: str, who: str, budget_slot: int
@@ -212,7 +230,7 @@ class Evaluator:
             return True
         lane = arguments[:1] if action.component.each is not None else ()
         try:
-            return bool(self._call(runs_when, lane))
+            return bool(self._call(runs_when, lane, action))
         except Disabled:
             return False
         finally:
@@ -223,7 +241,7 @@ class Evaluator:
     ) -> None:
         recorder, enabled, returned = self.recorder, True, None
         try:
-            returned = self._call(action.function, arguments)
+            returned = self._call(action.function, arguments, action)
         except (Disabled, PoolExhausted) as stop:
             enabled = False
             if self.stops is not None:
@@ -248,22 +266,31 @@ class Evaluator:
         refuse_open_latches(self.schema, recorder)
         self.declared_writes.refuse_others(recorder.writes, action, arguments, recorder.who)
         outcome = outcome_of(self.schema, recorder, returned)
+        if recorder.tracks_lines and not (recorder.comparisons.assigned or NO_SLOTS).isdisjoint(outcome.fresh_slots):
+            recorder.comparisons.assigned = None  # `fresh` is a change, whatever the field held
         if not recorder.comparisons.allows(row, outcome.writes):
             return
         outcomes.append(outcome)
         if recorder.tracks_lines:
             self.schema.check_types(outcome.writes, recorder.lines, recorder.who)
 
-    def _call(self, function: Callable[..., Any], arguments: tuple[Any, ...]) -> Any:
+    def _call(self, function: Callable[..., Any], arguments: tuple[Any, ...], action: Action[Any]) -> Any:
         try:
             try:
                 return self._called(function)(self._view, *arguments)
             finally:
                 self._raise_caught()
         except SpecError as error:
+            if self._is_left_out(action, arguments):
+                raise Disabled from None
             raise self._named(error) from error
         except (Exception, SystemExit) as error:
             raise UserCodeError(self.recorder.who, error, at(line_of(error))) from error
+
+    def _is_left_out(self, takes: Action[Any] | Property[Any], arguments: tuple[Any, ...]) -> bool:
+        """Whether a function has failed on a member of an Enum or a Literal that is its argument, but no id."""
+        places = [number for number, each in enumerate(arguments) if each in self.recorder.unknown_ids[-1:]]
+        return any(enumerated(list(takes.parameters.values())[number]) for number in places)
 
     def _raise_caught(self) -> None:
         """Raise the first error of the language again, in case the function has caught it."""
@@ -278,10 +305,11 @@ class Evaluator:
 
     def _called(self, function: Callable[..., Any]) -> Callable[..., Any]:
         """The function to call: the given one, or a recompiled version of it."""
-        recompiled = self.purity.replacements.get(function)
-        if recompiled is None and self.pushdown:
-            recompiled = self._with_pushdown[function] = self._with_pushdown.get(function) or with_pushdown(function)
-        return recompiled or function
+        if not self.pushdown or self.purity.is_varying:
+            return function
+        if function not in self._with_pushdown:
+            self._with_pushdown[function] = with_pushdown(function)
+        return self._with_pushdown[function]
 
     def _named(self, error: SpecError) -> SpecError:
         """The error with the step or property in front and the line behind, unless they are already there."""
@@ -307,7 +335,10 @@ class Evaluator:
     ) -> Judgement:
         """Evaluate a property on a row, or on a pair of rows for a step property."""
         evaluate = partial(self._judge, prop, arguments, row, after, step)
-        return self.purity.evaluate(prop.function, prop.name, evaluate, Judgement.verdict)
+        found = self.purity.evaluate(prop.function, prop.name, evaluate, Judgement.verdict)
+        if self.recorder.has_printed_serial and self.schema.is_own:
+            self._refuse_digits(found, evaluate, Judgement.verdict)
+        return found
 
     def _judge(
         self, prop: Property[Any], arguments: tuple[Any, ...], row: str, after: str | None, step: StepInfo | None
@@ -316,20 +347,23 @@ class Evaluator:
         recorder.begin(prop.name, may_write=False)
         self._before.row, self._after.row = row, after
         views: tuple[Any, ...] = (self._view,)
-        info = None
+        info, given = None, arguments
         if prop.kind == "step":
             if self._after_view is None:
                 self._after_view = make_node(self.schema.root, self._after, self._drafts).view
             views = (self._view, self._after_view)
             if prop.wants_step:
-                info, arguments = step, prop.with_step_info(arguments, step)
+                info, given = step, prop.with_step_info(arguments, step)
         try:
             with recording(recorder):
-                made = self._called(prop.function)(*views, *arguments)
+                made = self._called(prop.function)(*views, *given)
+                made = self._until_left_out(made, prop, arguments) if isinstance(made, GeneratorType) else made
                 judgement = self._response(prop, made) if prop.kind in RESPONSES else self._claims(prop, made, info)
                 self._raise_caught()
                 return judgement
         except SpecError as error:
+            if prop.kind in RESPONSES and self._is_left_out(prop, arguments):
+                return self._response(prop, Whenever(given=False, then=False))
             raise self._named(error) from error
         except Disabled:
             raise SpecError(
@@ -340,6 +374,17 @@ class Evaluator:
         finally:
             self._drafts.reset()
             self._before.row = self._after.row = None
+
+    def _until_left_out(
+        self, claims: Any, prop: Property[Any], arguments: tuple[Any, ...]
+    ) -> Generator[Any, None, Any]:
+        """The claims of a property, until it looks up an argument that a collection leaves out."""
+        try:
+            return (yield from claims)
+        except MissingIdError:
+            if not self._is_left_out(prop, arguments):
+                raise
+        return None
 
     def _response(self, prop: Property[Any], made: Any) -> Judgement:
         if not isinstance(made, Whenever):

@@ -114,7 +114,7 @@ def external_inputs_of(function: Callable[..., Any]) -> ExternalInputs:
         tree = _tree(one)
         known = _outer_objects(one, tree)
         for name, value in _names_in(tree, known):
-            if _is_nondeterministic(value):
+            if is_nondeterministic(value):
                 nondeterministic[name] = None
             elif any(value is each for each in _ENVIRONMENT):
                 used[name] = None
@@ -149,7 +149,8 @@ def purity_assumptions(functions: Iterable[Callable[..., Any]]) -> tuple[str, ..
     return tuple(found)
 
 
-def _is_nondeterministic(value: Any) -> bool:
+def is_nondeterministic(value: Any) -> bool:
+    """Whether a function of Python gives varying results."""
     owner, name = getattr(value, "__self__", None), getattr(value, "__name__", "")
     if isinstance(value, FunctionType) and value.__module__ == "secrets":
         return True

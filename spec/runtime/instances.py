@@ -42,6 +42,8 @@ class Instance:
     urgent: bool = False
     last: bool = False
     """Whether it runs only when no other urgent step is possible."""
+    is_expiry: bool = False
+    """Whether it lets a timer of an untimed system run out."""
     queued: bool = False
     """Whether it also waits for earlier instances with this flag, because their order makes no difference."""
     only: frozenset[int] | None = None
@@ -65,6 +67,8 @@ class Instance:
     @cached_property
     def info(self) -> StepInfo:
         """The step as step properties see it."""
+        if self.is_expiry:
+            return StepInfo(component="clock", action="advance")
         return StepInfo(component=self.component, action=self.name, arguments=self.arguments, fault=self.fault)
 
 
@@ -107,3 +111,9 @@ class Steps:
     """The pools without a free id."""
     beyond: bool = False
     """Whether the row violates the state constraint, so that its steps were not computed."""
+
+    def is_deadlock(self, row: str) -> bool:
+        """Whether their row has no way out. A fault is none, because it need never happen."""
+        return not (self.exhausted or self.beyond) and all(
+            step.row == row or step.instance.fault for step in self.steps
+        )

@@ -51,8 +51,8 @@ def outcome_of(schema: Schema, recorder: Recorder, result: Any) -> Outcome:
     fresh_slots: list[int] = []
     for number in sorted(recorder.writes):
         slot, value = schema.slots[number], recorder.writes[number]
-        if slot.role == "timer" and not recorder.timed and isinstance(value, Timer) and value.armed:
-            value = Timer(0)
+        if slot.role == "timer" and not recorder.timed:
+            value = schema.untimed(value)
         try:
             if slot.role == "timer" and not (value is None or isinstance(value, Timer)):
                 _refuse_no_timer(slot, value, recorder.who)

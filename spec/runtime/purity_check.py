@@ -15,7 +15,9 @@ from clusterproof.data_classes import define
 from clusterproof.errors import SpecError, UserCodeError, impure
 from clusterproof.linearizability import answered, called, linearizable
 from clusterproof.runtime.external_inputs import external_inputs_of, is_built_in
-from clusterproof.runtime.set_orders import in_other_orders
+from clusterproof.runtime.source_lines import at
+from clusterproof.runtime.user_code import running
+from clusterproof.runtime.variations import Variation, variations_of
 from clusterproof.state_class import evolve
 
 T = TypeVar("T")
@@ -27,30 +29,34 @@ FIRST_REPEATS = 7
 MAX_REPEATED = 12
 """The first evaluations of each function are repeated, up to this many."""
 
-MAX_REORDERED = 500
-"""If a function uses sets, up to this many evaluations are repeated with the sets in other orders."""
+MAX_VARIED = 500
+"""If a function uses sets or the clock, up to this many evaluations are repeated with `variations`."""
+
+_YIELD_IT = "in a property, write yield claim(...) or yield from other(...)"
 
 
 @define(eq=False)
 class PurityCheck:
     """Repeats the first evaluations of each function of a system, and compares the results."""
 
-    replacements: dict[Function, Function] = field(init=False, factory=dict)
-    """The version of a function that the evaluator must call while its sets are reordered."""
+    is_needed: bool = True
+    """False if an earlier search has checked the same functions."""
+    is_varying: bool = field(init=False, default=False)
+    """Whether a variation is running, so that the evaluator must call the original function."""
     _evaluated: dict[Function, int] = field(init=False, factory=dict)
 
     def evaluate(self, function: Function, who: str, evaluate: Callable[[], T], summary: Callable[[T], object]) -> T:
         """Return the result of `evaluate`, after checking that repeated calls agree. Built-in functions run once.
 
-        summary: extracts the part of a result that must not depend on the order of a set.
+        summary: extracts the part of a result that must be the same in every variation.
 
         Raises ImpureError for a function whose results differ.
         """
         before = self._evaluated.get(function, 0)
-        if before >= MAX_REORDERED:
+        if before >= MAX_VARIED or not self.is_needed:
             return evaluate()
         if not before and is_built_in(function):
-            self._evaluated[function] = MAX_REORDERED
+            self._evaluated[function] = MAX_VARIED
             return evaluate()
         found = evaluate()
         if not before:
@@ -58,16 +64,26 @@ class PurityCheck:
         self._evaluated[function] = before + 1
         if before < MAX_REPEATED and any(evaluate() != found for _ in range(1 if before else FIRST_REPEATS)):
             raise impure(who)
-        for recompiled in in_other_orders(function):
-            self.replacements[function] = recompiled
-            try:
-                other = found
-                with suppress(SpecError, UserCodeError):
-                    other = evaluate()
-            finally:
-                del self.replacements[function]
-            if summary(other) != summary(found):
-                raise impure(who, "depends on the order of a set")
+        for variation in variations_of(function):
+            other = self._varied(variation, who, evaluate)
+            if other is not None and summary(other) != summary(found):
+                raise impure(who, f"depends on {variation.cause}") if variation.cause else impure(who)
+        return found
+
+    def _varied(self, variation: Variation, who: str, evaluate: Callable[[], T]) -> T | None:
+        """The result in a variation; None after an error, which the instrumentation may have caused."""
+        variation.cause = variation.random_call = variation.dropped = ""
+        found, self.is_varying = None, True
+        try:
+            with running(variation.codes), suppress(SpecError, UserCodeError):
+                found = evaluate()
+        finally:
+            self.is_varying = False
+        if variation.random_call:
+            raise impure(who, f"calls {variation.random_call}")
+        if variation.dropped:
+            message = f"{who}: a claim or a generator is not used, so the statement has no effect.\n"
+            raise SpecError(f"{message}  {_YIELD_IT}{at(variation.dropped)}")
         return found
 
 
@@ -90,7 +106,7 @@ def _refuse_mistakes_in_source(function: Function, who: str) -> None:
 def _use_of_result(callee: Function) -> str:
     """Say how to use the result of a function that has no other effect; empty for other functions."""
     if callee in (claim, linearizable) or inspect.isgeneratorfunction(callee):
-        return "in a property, write yield claim(...) or yield from other(...)"
+        return _YIELD_IT
     if callee in (evolve, attrs.evolve, called, answered):
         return "assign it to a field of the state"
     return "write def instead of async def" if inspect.iscoroutinefunction(callee) else ""

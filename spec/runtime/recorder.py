@@ -131,6 +131,16 @@ class Recorder:
     explaining: bool = False
     """Whether `claim` calls the functions that compute the objects to blame."""
     timed: bool = True
+    has_expiries: bool = False
+    """Whether a timer of an untimed system runs out by a step. Otherwise it is due as soon as it starts."""
+    prints_paths: bool = False
+    """Whether the text of a view is its path, which reads nothing, instead of its value."""
+    has_printed_serial: bool = False
+    """Whether this evaluation has turned a serial number into text."""
+    serial_offset: int = 0
+    """Is added to the serial numbers in texts, to find out whether their digits matter."""
+    unknown_ids: list[Any] = Factory(list)
+    """The keys of this run that were no ids of their collections."""
     pool_order: Any = None
     """A function that reorders the ids of a pool. The symmetry check sets it."""
     pools: set[tuple[str, Any, tuple[Any, ...]]] = Factory(set)
@@ -192,7 +202,7 @@ class Recorder:
         self.who = who
         self.may_write = may_write
         self.reads = {}
-        self.needs_id = self.indivisible = False
+        self.needs_id = self.indivisible = self.has_printed_serial = False
         self.picks = []
         self.folds = []
         self._in_folds = set()
@@ -213,6 +223,7 @@ class Recorder:
         self.labels = []
         self.option_counts = []
         self.language_errors.clear()
+        self.unknown_ids.clear()
         self.exhausted = ""
         self.folds_begun = self.changes = 0
         self.divided = self.part_is_empty = False

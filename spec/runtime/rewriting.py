@@ -41,16 +41,16 @@ class Rewriter:
         self._made[function] = made
         for name, cell in called.items():
             cell.cell_contents = self.function(known[name])
-        for name in _names_in(function.__code__):
+        for name in names_in(function.__code__):
             if _is_of(names.get(name), self.module):
                 names[name] = self.function(names[name])
         return made
 
     def _compiled(self, tree: ast.FunctionDef, function: FunctionType) -> CodeType:
-        return _compiled(self.change().visit(copy.deepcopy(tree)), function)
+        return compiled_like(self.change().visit(copy.deepcopy(tree)), function)
 
 
-def _compiled(tree: ast.FunctionDef, function: FunctionType) -> CodeType:
+def compiled_like(tree: ast.FunctionDef, function: FunctionType) -> CodeType:
     """Compile a definition, with the closure variables of an existing function."""
     tree.decorator_list = []
     around = ast.parse(f"def around({', '.join(function.__code__.co_freevars)}): pass")
@@ -87,25 +87,12 @@ def outer_names(function: FunctionType) -> Mapping[str, Any]:
     return {**function.__globals__, **{name: cell.cell_contents for name, cell in closure if cell != type(cell)()}}
 
 
-def with_callees(function: FunctionType) -> Iterator[FunctionType]:
-    """The function and, recursively, the functions of its module that it calls."""
-    pending, seen = [function], set[FunctionType]()
-    while pending:
-        one = pending.pop()
-        if one not in seen:
-            seen.add(one)
-            yield one
-            known = outer_names(one)
-            called = [known.get(name) for name in (*_names_in(one.__code__), *one.__code__.co_freevars)]
-            pending += [each for each in called if isinstance(each, FunctionType) and _is_of(each, function.__module__)]
-
-
-def _names_in(code: CodeType) -> Iterator[str]:
+def names_in(code: CodeType) -> Iterator[str]:
     """The names that a function uses from outside, also in its comprehensions."""
     yield from code.co_names
     for inner in code.co_consts:
         if isinstance(inner, CodeType):
-            yield from _names_in(inner)
+            yield from names_in(inner)
 
 
 def _is_of(value: Any, module: str) -> bool:
@@ -124,4 +111,4 @@ def definition(function: FunctionType) -> ast.FunctionDef | None:
     first = tree.body[0].body[0] if indented else tree.body[0]
     if not isinstance(first, ast.FunctionDef) or "__class__" in function.__code__.co_freevars:
         return None
-    return first if _are_alike(_compiled(copy.deepcopy(first), function), function.__code__) else None
+    return first if _are_alike(compiled_like(copy.deepcopy(first), function), function.__code__) else None

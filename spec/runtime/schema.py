@@ -85,7 +85,12 @@ class Schema:
         if not is_state_class(type(initial)):
             raise SpecError(_no_state(initial))
         self.root = self._object(type(initial), initial, path="", object_name="", field_path="")
+        self.is_own = not is_built_in(type(initial))
+        """Whether the state class is the user's. The built-in models are tested to need fewer states."""
+        self.longest_untimed: int | None = int(self.is_own)
+        """The time left on every running timer of an untimed system: 0 is due at once. None keeps the lengths."""
         self._link_references()
+        self._keep_order_of_serials()
 
     # ---------------------------------------------------------------- values <-> characters
     def encode(self, slot: int, value: Any) -> str:
@@ -122,9 +127,14 @@ class Schema:
     def _serial(self, slot: Slot, rank: int) -> SerialNumber:
         """A serial number as functions see it. Even ranks are those that no HeldSerial holds; see `renumbering`."""
         number = SerialNumber(rank)
-        if slot.role == "serial" and rank % 2 == 0 and not is_built_in(self.root.cls):
+        if slot.role == "serial" and rank % 2 == 0 and self.is_own:
             number.unheld_in = slot.path
         return number
+
+    def untimed(self, timer: Any) -> Any:
+        """A timer as an untimed system stores it, so that its length makes no states."""
+        is_running = isinstance(timer, Timer) and timer.seconds and self.longest_untimed is not None
+        return Timer(self.longest_untimed) if is_running else timer
 
     def check_types(self, writes: Iterable[tuple[int, str]], lines: Mapping[int, str], otherwise: str) -> None:
         """Add warnings for values outside the type of their field.
@@ -309,14 +319,33 @@ class Schema:
                     about.setdefault((shape.key_type, key), []).append(child.slot)
             if shape.kind == "table":
                 tables.append(shape)
-            for id_type in self.ids_in.get(shape.slot, ()) if shape.kind == "scalar" else ():
-                holders.setdefault(id_type, []).append(shape.slot)
         for table in tables:
+            if table.key_type not in holders:
+                holders[table.key_type] = [slot for slot in self.ids_in if self._can_hold(slot, table.key_type)]
             for key, entry in table.children.items():
                 inside = {below.slot for below in entry.walk()}
                 yes_no = [(s, False) for s in about[table.key_type, key] if s not in inside]
-                named = [(s, True) for s in holders.get(table.key_type, ()) if s not in inside]
+                named = [(s, True) for s in holders[table.key_type] if s not in inside]
                 entry.references = tuple(yes_no + named)
+
+    def _can_hold(self, slot: int, id_type: Any) -> bool:
+        """Whether a slot keeps ids of a type in use. A plain `str` and a NewType of it do so both ways."""
+        if not self.is_own:
+            return id_type in self.ids_in[slot]
+        is_text = getattr(id_type, "__supertype__", None) is str
+        return any(
+            hint == id_type
+            or (is_text and hint is str)
+            or (id_type is str and getattr(hint, "__supertype__", 0) is str)
+            for hint in types_in(self.slots[slot].hint)
+        )
+
+    def _keep_order_of_serials(self) -> None:
+        """Treat several Serials as held if any number is held, because it may be compared with each of them."""
+        serials = [slot for slot in self.slots if slot.role == "serial"]
+        if self.is_own and len(serials) > 1 and any(slot.role == "held serial" for slot in self.slots):
+            for slot in serials:
+                self.slots[slot.number] = attrs.evolve(slot, role="held serial")
 
 
 def _no_state(initial: object) -> str:

@@ -21,10 +21,12 @@ class SerialNumber(int):
     __hash__ = int.__hash__
 
     def __repr__(self) -> str:
-        return SerialText(int.__repr__(self))
+        return format(self)
 
     def __format__(self, how: str) -> str:
-        return SerialText(int.__format__(self, how))
+        if (recorder := current_recorder()) is not None:
+            recorder.has_printed_serial = True
+        return SerialText(format(int.__int__(self) + (0 if recorder is None else recorder.serial_offset), how))
 
     __str__ = __repr__
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import enum
 import types
 import typing
 from collections.abc import Iterator
@@ -56,6 +57,15 @@ def _is_special(hint: Any) -> bool:
 
 def _is_collection(hint: Any) -> bool:
     return typing.get_origin(hint) in (Map, Table, SetOf)
+
+
+def enumerated(hint: Any) -> tuple[Any, ...] | None:
+    """All values of bool, an Enum or a Literal; None for other types."""
+    if hint is bool:
+        return (False, True)
+    if isinstance(hint, type) and issubclass(hint, enum.Enum):
+        return tuple(hint)
+    return typing.get_args(hint) if typing.get_origin(hint) is Literal else None
 
 
 def id_type_of(hint: Any) -> Any:

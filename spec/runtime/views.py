@@ -1,7 +1,7 @@
 """Views: the state as functions see it during an evaluation. They record every read and write.
 
 A view stands for one record or collection: after `pod = c.pods[p]`, assigning `pod.node` changes that pod, wherever it
-is moved; see `drafts`. A view cannot be kept after the evaluation, and printing it reads nothing.
+is moved; see `drafts`. A view cannot be kept after the evaluation.
 """
 
 from __future__ import annotations
@@ -179,6 +179,7 @@ class _MapView(_Place, Map[Any, Any]):
         return child
 
     def _unknown(self, key: Any) -> str:
+        self._reader.recorder.unknown_ids.append(key)
         hint = "\n  guard it first: `x = require(...)` turns None into 'not enabled'" if key is None else ""
         return f"{self._place.path}[{key}]: no such id (there are {ids_text(self._place.children) or 'none'}){hint}"
 
@@ -316,6 +317,7 @@ class _SetView(_Place, SetOf[Any]):
     def _child(self, key: Any) -> Shape:
         child = self._place.children.get(key)
         if child is None:
+            self._reader.recorder.unknown_ids.append(key)
             known = ids_text(self._place.children)
             raise SpecError(f"{self._place.path}: {key!r} is not in its universe ({known})")
         return child

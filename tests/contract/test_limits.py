@@ -251,7 +251,7 @@ def test_durations_mean_nothing_without_a_clock(check):
     timed = check(lease(nobody_notices, notices_in_time, a_loss_is_noticed))
     untimed = check(lease(nobody_notices, notices_in_time, a_loss_is_noticed, timing="untimed"))
 
-    assert [one.verdict for one in timed.properties] == [REFUTED, PROVED, PROVED]
+    assert [one.verdict for one in timed.properties] == [REFUTED, REFUTED, PROVED]
     assert [one.verdict for one in untimed.properties] == [REFUTED, None, PROVED]
 
 

@@ -160,13 +160,13 @@ def test_a_property_that_says_nothing_after_one_fault_is_not_called_proved(check
     assert "PROVED" not in result.reason
 
 
-def test_a_state_without_steps_is_no_deadlock_if_another_fault_is_possible(check):
-    """Faults that were used up for the search are no reason for a deadlock."""
+def test_a_fault_is_no_way_out_of_a_deadlock(check):
+    """A state in which only faults can happen is a deadlock."""
     system = attrs.evolve(tanks(first_has_room), deadlock="forbidden")
 
     found = {one.name: one.verdict for one in check(system, bounds=LITTLE).properties}
 
-    assert found == {"first-has-room": Verdict.REFUTED, "no-deadlock": Verdict.UNDETERMINED}
+    assert found == {"first-has-room": Verdict.REFUTED, "no-deadlock": Verdict.REFUTED}
 
 
 def test_a_complete_search_says_nothing_about_single_faults(check):

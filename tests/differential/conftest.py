@@ -7,5 +7,6 @@ import pytest
 
 @pytest.fixture(autouse=True)
 def without_audit(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Leave proofs as they are: the audit would correct a wrong one before a test sees it."""
+    """Leave proofs as they are: the audit or the kernel would correct a wrong one before a test sees it."""
     monkeypatch.setattr("clusterproof.checker.results.result.PropertyResult.needs_audit", False)
+    monkeypatch.setattr("clusterproof.checker.check.complete.needs_kernel", lambda *_: False)

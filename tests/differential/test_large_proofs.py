@@ -21,6 +21,8 @@ from clusterproof.checker.search.engines import choice, single_orders
 from clusterproof.checker.search.engines.partial_order import proving, refutations
 from clusterproof.checker.search.engines.searches import CONTRADICTION
 
+pytestmark = pytest.mark.usefixtures("as_in_clusters")
+
 TURNS = 12
 
 

@@ -76,6 +76,8 @@ from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 
+pytestmark = pytest.mark.usefixtures("as_in_clusters")
+
 MAX_STATES = 300
 """Larger random systems are left out, because searching them in all orders takes too long."""
 

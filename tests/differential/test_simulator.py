@@ -5,6 +5,7 @@ from __future__ import annotations
 import random
 from typing import Any, NewType
 
+import attrs
 import pytest
 from differential.alias_programs import program
 from differential.shadowed_simulator import Shadowed
@@ -35,7 +36,8 @@ CLUSTERS = (
 @given(worlds.worlds(), st.integers(0, 1000))
 def test_random_systems(plan: worlds.Plan, seed: int) -> None:
     """Systems with Tables, sets, serial numbers, timers, choices, lanes and budgets are simulated as checked."""
-    Shadowed(worlds.system_of(plan)).wander(random.Random(seed), 25)
+    timed = attrs.evolve(plan, timed=True)  # without a clock, the simulator has the timers of clusters: due at once
+    Shadowed(worlds.system_of(timed)).wander(random.Random(seed), 25)
 
 
 @pytest.mark.slow

@@ -70,7 +70,7 @@ LAYERS = {
         confirming examples
     """,
     "checker": """
-        atomic_files results stages
+        atomic_files kernel results stages
         render
         search
         check
@@ -271,6 +271,15 @@ def test_no_files_import_each_other(checkout: Checkout) -> None:
                 needs[name].add(module)
 
     TopologicalSorter(needs).prepare()  # raises CycleError with the files of a circle
+
+
+def test_the_kernel_shares_no_code_with_the_engines(checkout: Checkout) -> None:
+    """The kernel imports only itself and the declarations of the language: nothing of `runtime` or the searches."""
+    imported = {found.name for file, found in imports_of_the_package(checkout) if file.startswith("checker/kernel/")}
+    others = {name for name in imported if not name.startswith("clusterproof.checker.kernel.")}
+
+    assert len(imported - others) > 10
+    assert [name for name in others if name.startswith(("clusterproof.runtime", "clusterproof.checker"))] == []
 
 
 def test_classes_share_their_repr(checkout: Checkout) -> None:

@@ -162,4 +162,4 @@ def test_the_constraint_causes_no_deadlock(constraint: Any) -> None:
     machine = to_state_machine(System(Lamp(on=True), constraint=constraint, deadlock="forbidden"))()
 
     with pytest.raises(PropertyFailed) if constraint is None else nullcontext():
-        machine.nothing_happens()
+        machine.is_no_deadlock()

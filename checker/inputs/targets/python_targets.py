@@ -17,7 +17,6 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.check.assumptions import functions_of
 from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
 from clusterproof.checker.inputs.targets.request import FaultChoice, Request, is_number, times
 from clusterproof.checker.inputs.targets.subject import Subject
@@ -51,7 +50,7 @@ def python_subject(title: str, request: Request, make: Any) -> Subject:
         facts=facts,
         scope="; ".join(f"{heading}: {text}" for heading, text in facts if heading not in ("components", "start")),
         named=request.properties,
-        file_warnings=purity_assumptions(functions_of(system)),
+        file_warnings=purity_assumptions(system.functions),
     )
 
 

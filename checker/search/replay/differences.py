@@ -90,7 +90,9 @@ class Differences:
         if not then.armed and now.armed:
             yield self._named(number, "off", str(now) if timed else "armed")
         elif then.seconds == 0 and not now.armed:
-            yield self._named(number, "due" if timed else "armed", "off")
+            yield self._named(number, "due" if timed or self.compiled.schema.is_own else "armed", "off")
+        elif not timed and then.seconds and now.seconds == 0:
+            yield self._named(number, "armed", "due")
 
 
 def _shown_changes(before: Shown, after: Shown) -> Iterator[Change]:

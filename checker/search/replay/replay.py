@@ -60,6 +60,9 @@ def _take(compiled: Compiled, row: str, step_name: StepName, wanted: str | None,
     named = f"step {number}, {step_text(instance, label)},"
     enabled = compiled.steps(row).steps
     matching = [step for step in enabled if step.instance is instance and step.label == label]
+    if not matching and not compiled.evaluator.timed:  # older traces have no steps by which timers run out
+        later = compiled.steps(compiled.with_timers_due(row)).steps
+        matching = [step for step in later if step.instance is instance and step.label == label]
     if not matching:
         raise ReplayError(f"{named} is not enabled; enabled are {_listed(enabled)}")
     if wanted is None:

@@ -80,7 +80,7 @@ class Observer(Protocol):
         """Observe one step from a state that is being expanded."""
 
     def on_deadlock(self, search: Search, state: int) -> None:
-        """Observe a state without steps."""
+        """Observe a state without steps, except faults."""
 
 
 @define(eq=False)
@@ -245,7 +245,7 @@ class Search:
         self.stuttering += stuttering
         if found.exhausted:
             self.exhausted |= dict.fromkeys(found.exhausted)
-        elif not edges:
+        elif found.is_deadlock(row):
             self.observer.on_deadlock(self, state)
         if self.graph is not None:
             self.graph.expand(state, edges + self._bound_hits(row, found.exhausted))

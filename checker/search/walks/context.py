@@ -59,9 +59,10 @@ class WalkContext:
     budgets: frozenset[int] = field(init=False)
     """The slots that hold the remaining budgets."""
     _not_last: frozenset[int] = field(init=False)
+    _has_deadlines: bool = field(init=False)
     _timers: Projection = field(init=False, factory=Projection)
     _jumps: dict[object, tuple[str, tuple[tuple[int, str], ...]] | None] = field(init=False, factory=dict)
-    """For the values of all timers and deadlines: the label and the writes of the clock's next step."""
+    """For the values of all timers: the label and the writes of the clock's next step."""
     _named: dict[tuple[str, StepName], Step | None] = field(init=False, factory=dict)
 
     def __attrs_post_init__(self) -> None:
@@ -75,7 +76,8 @@ class WalkContext:
         self.promised = frozenset(i.number for i in compiled.instances if compiled.is_fair(i) and not i.fault)
         self.budgets = frozenset(i.budget_slot for i in compiled.instances if i.budget_slot >= 0)
         self._not_last = frozenset(number for number in self.urgent if not self.instances[number].last)
-        self._timers.widen([*compiled.timer_slots, *(i.deadline_slot for i in self.instances if i.deadline_slot >= 0)])
+        self._timers.widen(compiled.timer_slots)
+        self._has_deadlines = any(i.deadline_slot >= 0 for i in self.instances)
         self.reset()
 
     def reset(self) -> None:
@@ -130,7 +132,7 @@ class WalkContext:
             return None
         compiled = self.compiled
         timers = self._timers.of(row)
-        if timers not in self._jumps:
+        if self._has_deadlines or timers not in self._jumps:  # any field may decide whether a deadline starts
             later = compiled.advance_clock(row)
             self._jumps[timers] = later and (later[0], tuple((s, later[1][s]) for s in differing_slots(row, later[1])))
         jump = self._jumps[timers]
@@ -149,9 +151,8 @@ class WalkContext:
         return any(self.compiled.holds_up_clock(row, instance, evaluation) for instance, evaluation in possible)
 
     def is_stuck(self, row: str) -> bool:
-        """Whether nothing at all is possible, not even a step that needs an id from an exhausted pool."""
-        found = self.compiled.steps(row)
-        return not (found.exhausted or found.beyond) and all(step.row == row for step in found.steps)
+        """Whether only faults are possible, and not even a step that needs an id from an exhausted pool."""
+        return self.compiled.steps(row).is_deadlock(row)
 
     def trim_caches(self) -> None:
         """Clear the caches of actions and properties if they have grown too large."""

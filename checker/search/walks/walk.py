@@ -101,8 +101,9 @@ class Walker:
         monitor.begin_walk()
         for _ in range(schedule.length):
             found = context.next_step(enabled, schedule)
-            if found is None:
+            if found is None or found[0].instance.fault:
                 self._check_deadlock(walk, row)
+            if found is None:
                 return
             step, changed = found
             if monitor.of_steps:
@@ -138,7 +139,7 @@ class Walker:
         return True
 
     def _check_deadlock(self, walk: Walk, row: str) -> None:
-        """Record a deadlock if no step is enabled, not even one that the configuration excludes."""
+        """Record a deadlock if only faults are enabled, and not even a step that the configuration excludes."""
         for status in self.context.monitor.statuses:
             wanted = status.instance.prop is NO_DEADLOCK and not status.broken
             if wanted and self.context.is_stuck(row):

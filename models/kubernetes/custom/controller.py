@@ -21,7 +21,8 @@ from clusterproof.models.kubernetes.custom.reconcile import Reconcile
 from clusterproof.models.kubernetes.state import Cluster, Value
 from clusterproof.models.kubernetes.state.names import ControllerId, CustomObjectId
 from clusterproof.runtime.external_inputs import external_inputs_of, function_behind, purity_assumptions
-from clusterproof.runtime.set_orders import in_other_orders
+from clusterproof.runtime.user_code import running
+from clusterproof.runtime.variations import variations_of
 
 _OWNED = ("Pod",)
 _WATCHED = tuple(kind.__name__ for kind in watch.KINDS)
@@ -92,9 +93,10 @@ class CustomController:
         if function is not None and (calls := external_inputs_of(function).nondeterministic):
             raise impure(who, f"calls {calls}")
         found = self._converged(self._call(c, o))
-        others = in_other_orders(function) if function is self._converged else ()
-        if any(turned(self._call(c, o)) != found for turned in others):
-            raise impure(who, "depends on the order of a set")
+        for variation in variations_of(function) if function is not None else ():
+            with running(variation.codes):
+                if self._converged(self._call(c, o)) != found:
+                    raise impure(who, f"depends on {variation.cause or 'something else'}")
         return found
 
     @property

@@ -300,7 +300,7 @@ def nobody_notices(x: Lease) -> Claims:
 @always(timed_only=True)
 def notices_in_time(x: Lease) -> Claims:
     """A property of durations."""
-    yield claim(x.timer.seconds != 1, "the clock jumps")
+    yield claim(x.timer.seconds != 1, "the last second never comes")
 
 
 @leads_to

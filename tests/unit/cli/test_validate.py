@@ -210,11 +210,12 @@ def test_json_and_the_explained_beginning(validate, command) -> None:
 
 
 def test_beginning_beyond_the_budgets(validate) -> None:
-    """A beginning that no check could take is saved too, without the advice to replay it."""
+    """A beginning that no check could take is saved too, with a note that it does not replay."""
     _, text = validate([*[{"action": "steal"}] * 3, TEA, TEA], "--out", "out", system="free")
 
     assert len(json.loads(Path("out/explained-beginning.json").read_text())["states"]) == 5
-    assert ("replay" in text, "UNEXPLAINED" in Path("out/explained-beginning.html").read_text()) == (False, True)
+    assert ("clusterproof replay" in text, "`replay` cannot run this trace" in text) == (False, True)
+    assert "UNEXPLAINED" in Path("out/explained-beginning.html").read_text()
 
 
 def test_log_text_stays_text(validate) -> None:

@@ -238,11 +238,12 @@ def test_a_step_that_is_taken_again_has_its_time_again():
 
 
 def test_without_time_a_timer_fires_while_its_cause_lasts():
-    """In an untimed system there is no clock, and a timer that runs counts as due while its cause lasts."""
+    """In an untimed system there is no clock, and a timer may run out, and then is due while its cause lasts."""
     components = [bells(), office()]
     budgets = {components[1].actions[0]: 1}
     compiled = Compiled(System(Desk(first=Timer(10)), components=components, budgets=budgets, timing="untimed"))
-    row = start_row(compiled)
+    assert texts(compiled.steps(start_row(compiled))) == ["office.close()", "clock.first_runs_out()"]
+    row = take(compiled, start_row(compiled), "clock.first_runs_out")
 
     assert texts(compiled.steps(row)) == ["office.close()"]
     closed = take(compiled, row, "office.close")
@@ -267,7 +268,7 @@ def test_without_time_lengths_of_timers_make_no_states():
     def explored(timing: Any) -> int:
         return len(explore(Compiled(System(Desk(first=Timer(5)), components=[setter], timing=timing))))
 
-    assert explored("untimed") == 1
+    assert explored("untimed") == 2
     assert explored("timed") > 3
 
 

@@ -107,10 +107,10 @@ RECORDED: dict[str, tuple[Callable[[Any], object], list[str]]] = {
     "f(*set)": (lambda c: unpacked(*c.lit), LIT),
     "f(**map)": (lambda c: unpacked(**c.rooms), ROOMS),
     "str of the values": (lambda c: str(list(c.rooms.values())), ROOMS),
-    "repr of the items": (lambda c: repr(c.rooms.items()), []),
-    "format": (lambda c: format(c.hall.size, "03") + format(c.hall), ["hall.size"]),
-    "%": (lambda c: "%s %d" % (c.hall, c.rooms[B]), ["rooms[b]"]),  # noqa: UP031
-    "reprlib": (lambda c: reprlib.repr(c.rooms), []),
+    "repr of the items": (lambda c: repr(c.rooms.items()), ROOMS),
+    "format": (lambda c: format(c.hall.size, "03") + format(c.hall), ["hall.size", "hall.color", "hall.room"]),
+    "%": (lambda c: "%s %d" % (c.hall, c.rooms[B]), ["rooms[b]", *HALL]),  # noqa: UP031
+    "reprlib": (lambda c: reprlib.repr(c.rooms), ROOMS),
     "attrs.astuple": (lambda c: attrs.astuple(c.hall), HALL),
     "attrs.asdict of the state": (attrs.asdict, [*HALL, "owner", "door", "notes"]),
     "attrs.fields": (lambda c: [getattr(c.hall, each.name) for each in attrs.fields(Lamp)], HALL),
@@ -289,7 +289,7 @@ REMEMBERED: contextvars.ContextVar[tuple[int, ...]] = contextvars.ContextVar("re
 @pytest.fixture
 def called_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Switch off the early check that calls functions twice, which would find most of these first."""
-    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_REORDERED", 0)
+    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_VARIED", 0)
 
 
 @pytest.mark.parametrize(

@@ -92,9 +92,9 @@ EXACT: dict[str, tuple[Callable[[Any], object], list[str]]] = {
     "Map == Map": (lambda c: c.rooms == HOUSE.rooms, ROOMS),
     "Map == Map, reflected": (lambda c: HOUSE.rooms == c.rooms, ROOMS),
     "keys == set": (lambda c: c.lamps.keys() == {A}, PRESENT),
-    "repr": (lambda c: repr((c, c.hall, c.lamps, c.rooms, c.lit, c.lamps[A])), ["lamps[a]"]),
-    "str": (lambda c: str(c.hall), []),
-    "f-string of an object": (lambda c: f"{c.hall} {c.rooms!r}", []),
+    "repr": (lambda c: repr((c.rooms, c.lit, c.lamps[A])), ["lamps[a]", *ROOMS, *LIT, *A_LAMP]),
+    "str": (lambda c: str(c.lamps[A]), ["lamps[a]", *A_LAMP]),
+    "f-string of an object": (lambda c: f"{c.lit} {c.rooms!r}", [*LIT, *ROOMS]),
     "f-string of a field": (lambda c: f"{c.hall.size} {c.rooms[A]}", ["hall.size", "rooms[a]"]),
     "dict(Map)": (lambda c: dict(c.rooms), ROOMS),
     "{**Map}": (lambda c: {**c.rooms}, ROOMS),
@@ -306,7 +306,7 @@ def grow(c: House) -> None:
 def test_reads_that_depend_on_a_global_are_found_out(monkeypatch: pytest.MonkeyPatch):
     """A function that reads another slot in an equal state is impure, and refused."""
     monkeypatch.setattr(
-        "clusterproof.runtime.purity_check.MAX_REORDERED", 0
+        "clusterproof.runtime.purity_check.MAX_VARIED", 0
     )  # calling functions twice would find it earlier
     CALLS.clear()
     compiled = Compiled(system_of(grow, look_elsewhere))

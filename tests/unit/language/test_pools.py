@@ -88,12 +88,11 @@ def test_an_id_is_not_recycled_while_something_refers_to_it(start: Place):
     "start",
     [
         Place(per_pod=Map({A: 3, B: 0, C: 0})),
-        Place(text="a"),
         Place(elsewhere=Node("a")),
         Place(queue=(B,)),
         Place(leader=C),
     ],
-    ids=["entry of a Map", "text", "another id type", "another id in a tuple", "another id"],
+    ids=["entry of a Map", "another id type", "another id in a tuple", "another id"],
 )
 def test_what_does_not_refer_does_not_hold_an_id(start: Place):
     """Fields of other types, and Maps with an entry for every id, do not keep an id in use."""
@@ -129,8 +128,8 @@ def test_references_are_soft_reads():
     evaluation = compiled.evaluate(compiled.initial_rows()[0], compiled.instances[0])
     soft = {compiled.schema.slots[slot].path for slot in evaluation.soft_reads}
 
-    assert {"leader", "marked[a]", "marked[b]", "containers[a]"} <= soft
-    assert not soft & {"pods[a]", "pods[b]", "per_pod[a]", "text"}
+    assert {"leader", "text", "marked[a]", "marked[b]", "containers[a]"} <= soft
+    assert not soft & {"pods[a]", "pods[b]", "per_pod[a]"}
     assert evaluation.soft_reads <= set(evaluation.reads)
 
 

@@ -153,10 +153,6 @@ def a_plain_number_is_a_serial(s: Disks) -> None:
     s.primary = 2  # here
 
 
-def two_serials_are_compared(s: Disks) -> None:
-    require(s.replica < s.primary)  # here
-
-
 def a_serial_is_masked(s: Disks) -> None:
     s.log = s.primary & 1  # here
 
@@ -168,7 +164,6 @@ def a_serial_is_masked(s: Disks) -> None:
         *(a_record_goes_into_an_ordinary_object, a_combined_set_has_two_names, fresh_goes_into_a_tuple),
         *(a_serial_goes_into_an_ordinary_object, a_plain_number_is_held, a_plain_number_is_a_serial),
         *(a_serial_is_masked, a_new_object_is_also_a_message, a_number_is_a_timer, a_serial_is_required),
-        two_serials_are_compared,
     ],
 )
 def test_the_error_names_the_line(act: Callable[[Any], None]):

@@ -96,7 +96,7 @@ def test_there_are_finitely_many_states(store: Compiled):
     rows = explore(store)
 
     assert len(rows) < 500
-    assert max(max(serials(store, row)) for row in rows) <= 2 * 2 + 1
+    assert max(max(serials(store, row)) for row in rows) < 2 * 5  # five fields hold numbers
 
 
 def test_fresh_is_larger_than_all_before(store: Compiled):

@@ -61,8 +61,16 @@ class LevelExpansion:
                 done = kernel.ROW_DONE if any_faults else ALL_DONE
                 self._take_steps(ends[faults], ends[faults + 1], done)
             if faults > 0:
-                self._take_steps(ends[faults - 1], ends[faults], kernel.FAULTS_DONE)
+                self._take_faults(ends[faults - 1], ends[faults])
             yield output.new - before
+
+    def _take_faults(self, start: int, end: int) -> None:
+        """Take the faults from a range of rows. They are no way out of a deadlock, so they set no mark for one."""
+        moved = self.search.marks[-1][start:end] & np.uint8(kernel.MOVED)
+        try:
+            self._take_steps(start, end, kernel.FAULTS_DONE)
+        finally:
+            self.search.marks[-1][start:end] &= moved | np.uint8(ALL_DONE)
 
     def _take_steps(self, start: int, end: int, done: int) -> None:
         """Take the faults from a range of rows if `done` is FAULTS_DONE, else all other steps, and mark the rows."""

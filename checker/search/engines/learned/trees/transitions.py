@@ -100,13 +100,15 @@ class Transitions:
         return Transition(all_reads, effects, evaluation.exhausted, evolve(folds, exact=tuple(reads)))
 
     def _of_clock(self, row: str) -> Transition:
-        """The transition of the clock, which reads all timers and deadlines."""
+        """The transition of the clock, which reads all timers and deadlines, and what decides whether these start."""
         reads = (*self.compiled.timer_slots, *(instance.deadline_slot for instance in self._with_deadline))
         later = self.compiled.advance_clock(row)
         if later is None:
             return Transition(reads, ())
         label, after = later
-        return Transition(reads, (Effect(0, label, _differences(row, after, ())),))
+        writes = _differences(row, after, ())
+        reads = tuple(dict.fromkeys((*reads, *self._deciding_deadlines(after, {slot for slot, _ in writes}))))
+        return Transition(reads, (Effect(0, label, writes),))
 
     def _effect(self, row: str, instance: Instance, number: int, outcome: Outcome, reads: dict[int, None]) -> Effect:
         """The effect of one outcome with its consequences. Adds the slots that these depend on to `reads`."""
@@ -126,14 +128,14 @@ class Transitions:
             if any(row[slot] != step.row[slot] or row[slot] != step.raw[slot] for slot in self._held):
                 reads |= dict.fromkeys(self._serials)
         if self._with_deadline:
-            reads |= dict.fromkeys(self._deciding_deadlines(step, {slot for slot, _ in writes}))
+            reads |= dict.fromkeys(self._deciding_deadlines(step.row, {slot for slot, _ in writes}))
         awaited = instance.urgent or self.compiled.is_overdue(row, instance)
         return Effect(number, outcome.label, writes, self._raw(step, outcome), outcome.marks, awaited, instance.part)
 
-    def _deciding_deadlines(self, step: Step, written: set[int]) -> Iterable[int]:
+    def _deciding_deadlines(self, after: str, written: set[int]) -> Iterable[int]:
         """The slots that decide which deadlines run after a step, except the slots that it has written."""
         for timed in self._with_deadline:
-            footprint = _footprint(self._memo.evaluate(step.row, timed))
+            footprint = _footprint(self._memo.evaluate(after, timed))
             yield from (slot for slot in footprint if slot not in written)
             yield timed.deadline_slot
 

@@ -1,0 +1,279 @@
+"""Finds the conditions of a specification that never changed, because a proof may hold only for that reason.
+
+Many are harmless, such as a guard that a correct protocol never needs. A mistake is nearly certain if the two sides of
+a comparison cannot be equal, or if the tested value cannot be false.
+"""
+
+from __future__ import annotations
+
+import ast
+import difflib
+import enum
+import typing
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Set as AbstractSet
+from contextlib import suppress
+from numbers import Number
+from pathlib import Path
+from types import FunctionType, UnionType
+from typing import Any
+
+from attrs import Factory
+
+from clusterproof.checker.search.engines.reference import engine as reference
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.data_classes import define
+from clusterproof.errors import SpecError
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.runtime.recorder import FUNCTIONS_AND_ITERATORS
+from clusterproof.runtime.records import everything_in, types_in
+from clusterproof.runtime.rewriting import definition, names_in
+from clusterproof.runtime.serial_numbers import SerialNumber
+from clusterproof.runtime.user_code import instrumented, probe_call, reached_from, running, user_functions
+from clusterproof.system import Bounds, System
+from clusterproof.values import Timer
+
+MAX_STATES, MAX_CALLS = 2_000, 2_000
+"""The limits of the search. A function is called only if a field that it reads has a new value."""
+
+MAX_LINES = 10
+
+_KINDS = {
+    str: "a text",
+    Number: "a number",
+    tuple: "a tuple",
+    list: "a list",
+    AbstractSet: "a set",
+    Mapping: "a mapping",
+}
+
+
+@define(eq=False)
+class Condition:
+    """A comparison, or an expression that is tested for truth."""
+
+    place: str
+    node: ast.expr
+    is_demanded: bool
+    """Whether a claim demands it, so that it is meant to be constant."""
+    values: set[bool] = Factory(set)
+    kinds: set[tuple[str, str]] = Factory(set)
+    """The kinds of the two values that it has compared."""
+    texts: set[str] = Factory(set)
+    """The texts that it has compared with those in its source."""
+    tested: set[type] = Factory(set)
+    """The classes of the values that it has tested for truth."""
+
+
+def constant_conditions(
+    system: System[Any], obligations: Sequence[PropertyInstance], until: float
+) -> tuple[list[str], list[str]]:
+    """Search a system again with watched conditions. Return the likely mistakes, and the other constant conditions.
+
+    until: the time at which the search has to end.
+    """
+    compiled, probe, functions = Compiled(system), _Probe(), user_functions(system.functions)
+    compiled.evaluator.purity.is_needed = False
+    codes = {each: code for each in functions if (code := instrumented(each, _Watch(probe.conditions, each), probe))}
+    options = Options(bounds=Bounds(states=MAX_STATES), max_calls=MAX_CALLS, until=until)
+    is_complete = False
+    with running(codes), suppress(SpecError):  # the probe may use a value in a way that the language refuses
+        is_complete = reference.run(compiled, obligations, options).exhaustive
+    words = _words_of(compiled, functions)
+    mixed = list(_mixed_kinds(compiled.schema.root.cls))
+    mistakes, constant = dict[str, None](), dict[str, None]()
+    for each in probe.conditions:
+        text = f"{each.place}: `{ast.unparse(each.node)}`"
+        if why := _unknown_text(each, words, is_complete=is_complete) or _never_changes(each, mixed):
+            mistakes[f"{text} {why}"] = None
+        elif is_complete and len(each.values) == 1 and not each.is_demanded:
+            constant[f"{text} was always {str(True in each.values).lower()}"] = None
+    return list(mistakes), list(constant)[:MAX_LINES]
+
+
+# ---------------------------------------------------------------- likely mistakes
+
+
+def _never_changes(condition: Condition, mixed: Iterable[Collection[str]]) -> str:
+    """Why a condition cannot change, by the types of its values; empty if it can."""
+    if len(condition.values) != 1:
+        return ""
+    if condition.kinds and not any(a == b or any(a in u and b in u for u in mixed) for a, b in condition.kinds):
+        return "compares {} with {}, which are never equal".format(*min(condition.kinds))
+    if condition.tested == {Timer}:
+        return "is always true; write .due() or .armed"
+    if condition.tested and all(issubclass(each, FUNCTIONS_AND_ITERATORS) for each in condition.tested):
+        return "is always true; call the function, or write any(...)"
+    node = condition.node
+    is_member = any(getattr(node, "attr", None) in getattr(cls, "__members__", ()) for cls in condition.tested)
+    is_literal = bool(getattr(node, "elts", ())) or isinstance(getattr(node, "value", None), str)
+    return "is always true; write a comparison" if condition.tested and (is_member or is_literal) else ""
+
+
+def _unknown_text(condition: Condition, words: Collection[str], *, is_complete: bool) -> str:
+    """The reason if a condition compares texts with one that the specification never produces."""
+    for text in _compared_texts(condition.node) if condition.texts else ():
+        if text and text not in words and text not in condition.texts:
+            near = difflib.get_close_matches(text, sorted({*words, *condition.texts}), 1, 0.7)
+            is_built = any(each.isdigit() for each in text)  # as by f"n{number}", perhaps in a state that was left out
+            if is_complete or (near and not is_built):
+                return f"looks for {text!r}, which never occurs" + (f"; did you mean {near[0]!r}?" if near else "")
+    return ""
+
+
+def _compared_texts(node: ast.AST) -> Iterator[str]:
+    for constant in _compared_constants(node):
+        if isinstance(constant.value, str):
+            yield constant.value
+
+
+def _compared_constants(node: ast.AST) -> list[ast.Constant]:
+    sides = [node.left, *node.comparators] if isinstance(node, ast.Compare) else []
+    return [each for side in sides for each in getattr(side, "elts", [side]) if isinstance(each, ast.Constant)]
+
+
+def _words_of(compiled: Compiled, functions: Sequence[FunctionType]) -> set[str]:
+    """The texts that may become values: those of the states, types and names, and of the code outside comparisons."""
+    system, schema = compiled.system, compiled.schema
+    values: list[Any] = ["clock", "advance", *(each for values in system.domains.values() for each in values)]
+    values += [name for each in system.components for name in (each.name, *(a.name for a in each.actions))]
+    values += [*types_in(schema.root.cls), *schema.decode, *schema.universes.values()]
+    for function in functions:
+        nodes = list(ast.walk(definition(function) or ast.Pass()))
+        compared = {constant for node in nodes for constant in _compared_constants(node)}
+        compared |= {node.value for node in nodes if isinstance(node, ast.MatchValue)}
+        values += [node.value for node in nodes if isinstance(node, ast.Constant) and node not in compared]
+        values += [function.__globals__.get(name) for name in names_in(function.__code__)]
+    values += [typing.get_args(each) or each for function in system.functions for each in reached_from(function)]
+    return {part for part in everything_in(values) if isinstance(part, str)}
+
+
+def _mixed_kinds(cls: type) -> Iterator[set[str]]:
+    """The kinds of values that each union in a state class allows."""
+    for hint in types_in(cls):
+        if typing.get_origin(hint) in (typing.Union, UnionType, typing.Literal):
+            parts = [getattr(each, "__supertype__", typing.get_origin(each) or each) for each in types_in(hint)]
+            yield {_kind(each if isinstance(each, type) else type(each)) for each in parts}
+
+
+def _kind(cls: type) -> str:
+    """A name that the classes of equal values share."""
+    return next((name for base, name in _KINDS.items() if issubclass(cls, base)), f"a {cls.__name__}")
+
+
+# ---------------------------------------------------------------- measuring
+
+
+class _Probe:
+    """Receives the values of conditions, and returns them unchanged."""
+
+    def __init__(self) -> None:
+        self.conditions: list[Condition] = []
+
+    def value(self, number: int, value: Any) -> Any:
+        """Note the result of a comparison."""
+        self.conditions[number].values.add(value is True)
+        return value
+
+    def truth(self, number: int, value: Any) -> Any:
+        """Note a value that is tested for truth."""
+        self.conditions[number].tested.add(type(value))
+        self.conditions[number].values.add(isinstance(value, SerialNumber) or bool(value))
+        return value
+
+    def equal(self, number: int, left: Any, right: Any) -> Any:
+        """Evaluate `left == right`, and note its sides."""
+        self._note(number, left, [right])
+        return left == right
+
+    def within(self, number: int, left: Any, right: Any) -> bool:
+        """Evaluate `left in right`, and note its sides."""
+        self._note(number, left, right if isinstance(right, (tuple, list, AbstractSet, Mapping)) else ())
+        return left in right
+
+    def subject(self, number: int, value: Any) -> Any:
+        """Note the subject of a `match` statement."""
+        constants = [each.value for each in _compared_constants(self.conditions[number].node)]
+        self.value(number, self.within(number, value, constants))
+        return value
+
+    def _note(self, number: int, left: Any, others: Iterable[Any]) -> None:
+        condition, written = self.conditions[number], self.conditions[number].node
+        for other in others:
+            if left is not None and other is not None and _is_plain(left) and _is_plain(other):
+                condition.kinds.add((_kind(type(left)), _kind(type(other))))
+            value = other if isinstance(getattr(written, "left", None), ast.Constant) else left
+            if isinstance(value, str) and isinstance(left, str) and isinstance(other, str):
+                condition.texts.add(value)
+
+
+def _is_plain(value: Any) -> bool:
+    """Whether it is known which kinds of values it can equal. Records of several classes often share a set."""
+    return isinstance(value, (*_KINDS, enum.Enum, *FUNCTIONS_AND_ITERATORS))
+
+
+class _Watch(ast.NodeTransformer):
+    """Passes the comparisons of a function to the probe, and the expressions that it tests for truth."""
+
+    def __init__(self, conditions: list[Condition], function: FunctionType) -> None:
+        self.conditions, self.file = conditions, Path(function.__code__.co_filename).name
+        self.tested, self.demanded = set[ast.AST](), set[ast.AST]()
+
+    def visit(self, node: ast.AST) -> ast.AST:
+        """Transform a node. Its parent has said whether it is tested."""
+        self._mark_parts(node)
+        if isinstance(node, ast.Match):
+            return self._match(node)
+        is_compound = isinstance(node, ast.BoolOp) or isinstance(getattr(node, "op", None), ast.Not)
+        if not isinstance(node, ast.expr) or is_compound or not (isinstance(node, ast.Compare) or node in self.tested):
+            return self.generic_visit(node)
+        number = self._number(node, ast.parse(f"({ast.unparse(node)})", mode="eval").body)
+        self.generic_visit(node)
+        match node:
+            case ast.Compare(left, [ast.Eq() | ast.NotEq() | ast.In() | ast.NotIn() as operator], [right]):
+                made = probe_call(
+                    "equal" if isinstance(operator, (ast.Eq, ast.NotEq)) else "within", number, left, right
+                )
+                is_negated = isinstance(operator, (ast.NotEq, ast.NotIn))
+                return probe_call("value", number, ast.UnaryOp(ast.Not(), made) if is_negated else made)
+        return probe_call("value" if isinstance(node, ast.Compare) else "truth", number, node)
+
+    def _number(self, node: Any, shown: ast.expr) -> ast.Constant:
+        self.conditions.append(Condition(f"{self.file}:{node.lineno}", shown, node in self.demanded))
+        return ast.Constant(len(self.conditions) - 1)
+
+    def _match(self, node: ast.Match) -> ast.AST:
+        """A `match` statement compares its subject with the constants of its cases."""
+        patterns = [case.pattern for case in node.cases]
+        patterns += [each for pattern in patterns if isinstance(pattern, ast.MatchOr) for each in pattern.patterns]
+        values = [each.value for each in patterns if isinstance(each, ast.MatchValue)]
+        constants = [each.value for each in values if isinstance(each, ast.Constant)]
+        shown = ast.parse(f"({ast.unparse(node.subject)}) in {constants!r}", mode="eval").body
+        self.generic_visit(node)
+        if constants:
+            node.subject = probe_call("subject", self._number(node, shown), node.subject)
+        return node
+
+    def _mark_parts(self, node: ast.AST) -> None:
+        """Note which parts of a node are tested for truth, and which a claim demands."""
+        is_tested, is_demanded = node in self.tested, node in self.demanded
+        match node:
+            case ast.If(test) | ast.IfExp(test):
+                self.tested.add(test)
+            case ast.comprehension(ifs=tests):
+                self.tested.update(tests)
+            case ast.UnaryOp(ast.Not(), operand):
+                self.tested.add(operand)
+                self.demanded.update([operand] * is_demanded)
+            case ast.BoolOp(operator, values):
+                is_condition = is_tested or (isinstance(values[0], ast.Compare) and isinstance(operator, ast.Or))
+                self.tested.update(values if is_condition else values[:-1])
+                self.demanded.update(values * is_demanded)
+            case ast.Call(ast.Name("require" | "bool"), [argument]):
+                self.tested.add(argument)
+            case ast.Call(ast.Name("claim"), [argument, *_]):
+                self.demanded.add(argument)
+            case ast.Call(ast.Name("all" | "any"), [ast.GeneratorExp(element) | ast.ListComp(element)]):
+                self.tested.add(element)
+                self.demanded.update([element] * is_demanded)

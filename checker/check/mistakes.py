@@ -1,0 +1,66 @@
+"""Warnings about a specification whose proofs may say less than they seem to. `conditions` finds others."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Collection, Iterator
+
+from clusterproof.checker.search.shared.answers import has_clock
+from clusterproof.networks import Network
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.rewriting import definition
+from clusterproof.runtime.shapes import ids_text
+from clusterproof.runtime.user_code import reached_from, user_functions
+
+STOPPED_CLOCK = "time never passes: an urgent step is always possible while a timer runs; give one urgent=False"
+
+
+def likely_mistakes(compiled: Compiled) -> list[str]:
+    """The warnings that need no search."""
+    return [*_unlisted_networks(compiled), *_guessed_ranges(compiled)] if compiled.schema.is_own else []
+
+
+def _unlisted_networks(compiled: Compiled) -> Iterator[str]:
+    system = compiled.system
+    used = {each: None for f in system.functions for each in reached_from(f) if isinstance(each, Network)}
+    for network in used:
+        if network.actions and network not in system.components:
+            faults = " or ".join(action.name for action in network.actions)
+            yield f"the network of {network.field} is not in components, so it will never {faults} a message"
+
+
+def _guessed_ranges(compiled: Compiled) -> Iterator[str]:
+    """A parameter of a plain type takes the ids of a collection. That is a guess if nothing uses it as an id."""
+    system, universes = compiled.system, compiled.schema.universes
+    guessed = {hint for hint in (str, int, float) if hint in universes and hint not in system.domains}
+    trees = (definition(each) or ast.Pass() for each in (user_functions(system.functions) if guessed else ()))
+    keys = {
+        each.id for tree in trees for node in ast.walk(tree) for each in _keys_in(node) if isinstance(each, ast.Name)
+    }
+    for action in dict.fromkeys(each.action for each in compiled.instances if each.action and not each.is_expiry):
+        for name, hint in list(action.parameters.items())[action.component.each is not None :]:
+            if hint in guessed and name not in keys:
+                taken = f"{action}({name}) takes only the ids of a collection ({ids_text(universes[hint])})"
+                yield f"{taken}; write domains={{{hint.__name__}: [...]}}, or a NewType for the ids"
+
+
+def _keys_in(node: ast.AST) -> list[ast.expr]:
+    """The parts of an expression that it uses as ids."""
+    match node:
+        case ast.Subscript(slice=key) | ast.Compare(key, [ast.In() | ast.NotIn()]):
+            return [key]
+        case ast.Call(ast.Attribute(attr="get" | "add" | "discard"), [key, *_]):
+            return [key]
+        case ast.Set(members):
+            return members
+    return []
+
+
+def stopped_clock(compiled: Compiled, fired: Collection[str]) -> list[str]:
+    """A warning if timers were started, but time has not passed in any run. fired: of a complete search."""
+    if not compiled.schema.is_own or not has_clock(compiled) or "clock.advance" in fired:
+        return []
+    timers = (timer for slot in compiled.timer_slots for timer in compiled.schema.decode[slot])
+    if not any(timer is not None and timer.seconds for timer in timers):
+        return []
+    return [STOPPED_CLOCK]

@@ -1,0 +1,92 @@
+"""The list of what a check or a random search has to decide: each selected property for each of its objects.
+
+The list is made before the search, and the results are made from it. So no search can lose a property: exit code 0
+means that each obligation was proved, or is named as not checked.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any, Self
+
+import attrs
+
+from clusterproof.checker.check.selection import instances_of, out_of_scope, result_for, selected
+from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.data_classes import frozen
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.system import System
+
+
+@frozen(kw_only=True)
+class Obligations:
+    """The properties and objects of one check, in their declared order."""
+
+    listed: Sequence[PropertyInstance]
+    skipped: dict[PropertyInstance, PropertyResult]
+    """The results for those that do not apply to the scope, or that have no object."""
+    are_named: bool
+    """Whether the user has named the properties, and so expects a verdict for each."""
+
+    @classmethod
+    def of(cls, compiled: Compiled, chosen: Sequence[str] | None) -> Self:
+        """The obligations for the properties with these names, or for all. Raises SpecError for an unknown name."""
+        properties = selected(compiled.system, chosen)
+        listed = instances_of(compiled, properties)
+        skipped = {each: result for each in listed if (result := out_of_scope(compiled, each)) is not None}
+        with_objects = {each.prop for each in listed}
+        for prop in properties:
+            if prop not in with_objects and not is_built_in(prop.function):
+                listed.append(PropertyInstance(prop=prop))
+                skipped[listed[-1]] = result_for(listed[-1], None, "one of its parameters has no values")
+        return cls(listed=listed, skipped=skipped, are_named=chosen is not None)
+
+    @property
+    def open(self) -> list[PropertyInstance]:
+        """Those that a search has to decide."""
+        return [each for each in self.listed if each not in self.skipped]
+
+    def results(
+        self, answer: Callable[[PropertyInstance], PropertyResult | None]
+    ) -> dict[PropertyInstance, PropertyResult]:
+        """A result for each obligation. answer: returns that of the search, or None if it has none."""
+        found = {
+            each: self.skipped.get(each) or answer(each) or result_for(each, Verdict.UNDETERMINED, "it got no answer")
+            for each in self.listed
+        }
+        checked = {each.key for each, result in found.items() if result.verdict is not None}
+        names = {name for name, _ in checked}
+
+        def is_expected(instance: PropertyInstance, result: PropertyResult) -> bool:
+            is_goal = result.kind == "reachable" and result.vacuous
+            if result.name not in names:
+                return self.are_named or is_goal
+            return is_goal and instance.key not in checked and not is_built_in(instance.prop.function)
+
+        return {each: expecting_verdict(one) if is_expected(each, one) else one for each, one in found.items()}
+
+
+def expecting_verdict(result: PropertyResult) -> PropertyResult:
+    """The result, as UNDETERMINED if it was not checked."""
+    if result.verdict is not None:
+        return result
+    about = f" for {result.object_name}" if result.kind == "reachable" and result.object_name else ""
+    return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=f"vacuous: {result.reason}{about}")
+
+
+def unchecked_warnings(system: System[Any], results: Sequence[PropertyResult]) -> list[str]:
+    """A warning for each property of the user that was checked for no object."""
+    own = {prop.name for prop in system.properties if not (is_built_in(prop.function) or prop.timed_only)}
+    unchecked = own - {one.name for one in results if one.verdict is not None}
+    return [f"{one.name} was not checked: {one.reason}" for one in results if one.name in unchecked]
+
+
+def skipped_without_warning(system: System[Any], results: Sequence[PropertyResult]) -> list[PropertyResult]:
+    """The obligations of the user's other properties that were not checked."""
+    checked = {(one.name, one.object_name) for one in results if one.verdict is not None}
+    names = {name for name, _ in checked}
+    own = {p.name for p in system.properties if not is_built_in(p.function) and (p.name in names or p.timed_only)}
+    return [one for one in results if one.name in own and (one.name, one.object_name) not in checked]

@@ -1,0 +1,190 @@
+"""Asks the kernel about the proofs of a user's specification: see docs/adr/kernel.md."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from itertools import groupby
+
+import attrs
+
+from clusterproof.checker.check.conditions import constant_conditions
+from clusterproof.checker.check.mistakes import STOPPED_CLOCK
+from clusterproof.checker.kernel.graph import Graph, Node, Obligation, text_of
+from clusterproof.checker.kernel.steps import Call, Semantics
+from clusterproof.checker.kernel.verdicts import Verdicts, Violation
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.second_opinion import SecondOpinion
+from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.stopping import Cut, Watchdog, deferred_interrupts
+from clusterproof.errors import SpecError, UserCodeError
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.system import Bounds
+
+MAX_STATES, MAX_RUNS = 1_100, 100_000
+"""The limits of a complete search by the kernel: its states, and its runs of actions."""
+
+MIN_SAMPLE = 1_500
+"""The least number of runs of actions in a sample. They take a tenth of the time that a check needs to start."""
+
+OVERTIME = 0.05
+"""If the search for other properties has used up the time limit, the kernel may take this share of it in addition."""
+
+REPORT_IT = "please report this as a bug of clusterproof"
+
+_TIMELOCK, _ERROR = "a timelock", "an error"
+
+
+def with_second_opinion(
+    result: CheckResult, compiled: Compiled, answers: Mapping[PropertyInstance, PropertyResult], bounds: Bounds
+) -> CheckResult:
+    """The result after the kernel has tried its proofs. If it contradicts one, all of them are UNDETERMINED.
+
+    answers: the obligations of the check, with the results that `result` has for them.
+    bounds: only the seconds and the memory apply.
+    """
+    started, semantics = time.monotonic(), Semantics(compiled.system, reads_seconds=compiled.ticks)
+    proved = {
+        Obligation(each.prop, each.arguments): one for each, one in answers.items() if one.verdict is Verdict.PROVED
+    }
+    obligations = [each for each in proved if each.prop is not NO_DEADLOCK]
+    whole, sample = Graph(semantics, obligations), Graph(semantics, obligations)
+    seconds = None if bounds.seconds is None else max(bounds.seconds, OVERTIME * result.seconds)
+    options = Options(
+        bounds=attrs.evolve(bounds, seconds=seconds), until=math.inf if seconds is None else started + seconds
+    )
+    is_complete, cut = False, ""
+    with deferred_interrupts() as interrupted:
+        watchdog = Watchdog(options, interrupted)
+
+        def poll() -> None:
+            watchdog.poll(states=0, frontier=0, depth=0, refuted=False)
+
+        try:
+            is_small = all(max(one.states, one.full_states) <= MAX_STATES for one in result.explorations)
+            is_complete = is_small and whole.search(_has_ended(whole, poll), early=False)
+            if not (is_complete and whole.search(_has_ended(whole, poll), early=True)):
+                sample.sample(runs_for(result), poll)
+        except Cut as stop:
+            cut = NO_TIME if stop.why.by is StoppedBy.SECONDS else stop.why
+    opinion = _Opinion(compiled, proved)
+    opinion.read(whole, is_complete=is_complete)
+    opinion.read(sample, is_complete=False)
+    watched = [each for each, one in answers.items() if one.verdict is Verdict.PROVED or one.vacuous]
+    mistakes, constant = ([], []) if cut else constant_conditions(compiled.system, watched, options.until)
+    states = len(whole.visited) + len(sample.visited)
+    known = (line for line in result.warnings if line != STOPPED_CLOCK or _TIMELOCK not in opinion.warnings)
+    summary = SecondOpinion(states=states, is_complete=is_complete, failed=bool(opinion.contradicted), cut=cut)
+    return attrs.evolve(
+        result,
+        properties=tuple(map(opinion.corrected, result.properties)),
+        second_opinion=summary,
+        warnings=(*mistakes, *opinion.warnings.values(), *known),
+        diagnostics=(*result.diagnostics, *constant),
+        seconds=result.seconds + time.monotonic() - started,
+    )
+
+
+def runs_for(result: CheckResult) -> int:
+    """The runs of actions that take about a tenth of the time of a check, estimated from its counts."""
+    return MIN_SAMPLE + sum(one.calls for one in result.statistics) // 5 + 3 * math.isqrt(result.transitions)
+
+
+def _has_ended(graph: Graph, poll: Callable[[], None]) -> Callable[[], bool]:
+    def has_ended() -> bool:
+        poll()
+        return max(len(graph.visited), len(graph.starts)) > MAX_STATES or graph.semantics.runs > MAX_RUNS
+
+    return has_ended
+
+
+class _Opinion:
+    """What the graphs of the kernel say about some proofs."""
+
+    def __init__(self, compiled: Compiled, proved: Mapping[Obligation, PropertyResult]) -> None:
+        self.compiled, self.proved = compiled, proved
+        self.contradicted: dict[int, str] = {}
+        """The reason for each contradicted result, by its `id`."""
+        self.warnings: dict[str, str] = {}
+        """The warnings, by what they are about."""
+
+    def read(self, graph: Graph, *, is_complete: bool) -> None:
+        """Note the violations in a graph. Those that need an early step lie outside the printed assumptions."""
+        assumed = Verdicts(graph, early=False)
+        error = assumed.error()
+        for result, found in self._violations(assumed, is_complete=is_complete and error is None):
+            self.contradicted.setdefault(id(result), _text(found))
+        if error is not None:
+            self._note_error(error)
+        if (timelock := assumed.timelock()) is not None:
+            self.warnings.setdefault(_TIMELOCK, f"{_text(timelock)}. No timer runs out then; give a step urgent=False")
+        if any(edge.is_early for node in graph.visited for edge in node.edges):
+            for result, found in self._violations(Verdicts(graph, early=True), is_complete=False):
+                if id(result) not in self.contradicted:
+                    text = f"{result.name} does not hold if a fault or a slow step comes between two timers"
+                    self.warnings.setdefault(result.name, f"{text}: {_text(found)}")
+
+    def _violations(self, verdicts: Verdicts, *, is_complete: bool) -> Iterator[tuple[PropertyResult, Violation]]:
+        for obligation, result in self.proved.items():
+            if obligation.prop is NO_DEADLOCK:
+                found = verdicts.deadlock()
+            elif obligation.prop.kind == "reachable":
+                found = verdicts.missed_goal(obligation) if is_complete else None
+            else:
+                found = verdicts.violation(obligation)
+            if found is not None:
+                yield result, found
+
+    def _note_error(self, error: Violation) -> None:
+        """An error contradicts the proofs if the engines have it in this state, too, and so never came here."""
+        if error.end is not None and self._fails_in(error.end):
+            exhaustive = (result for result in self.proved.values() if result.rests_on_every_state)
+            self.contradicted |= {id(result): _text(error) for result in exhaustive}
+        else:
+            self.warnings[_ERROR] = f"the kernel could not repeat the proofs: {_text(error)}; {REPORT_IT}"
+
+    def _fails_in(self, node: Node) -> bool:
+        compiled = self.compiled
+        try:
+            (row,) = compiled.rows_of([node.state.copy.root])
+            for prop, arguments in (each for each in self.proved if each.prop.kind != "step"):
+                compiled.evaluator.judge(prop, arguments, row)
+            return bool(compiled.steps(row).exhausted)
+        except (SpecError, UserCodeError):
+            return True
+
+    def corrected(self, result: PropertyResult) -> PropertyResult:
+        """A result, as UNDETERMINED if it is a proof and the two implementations disagree."""
+        if not self.contradicted or not (id(result) in self.contradicted or _is_exhaustive_proof(result)):
+            return result
+        own = self.contradicted.get(id(result))
+        reason = "the kernel contradicts another proof of this check" if own is None else f"the kernel disagrees: {own}"
+        return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=reason, traces=())
+
+
+def _is_exhaustive_proof(result: PropertyResult) -> bool:
+    return result.verdict is Verdict.PROVED and result.rests_on_every_state
+
+
+def _text(found: Violation) -> str:
+    """A violation with its run, in one line."""
+    if found.end is None:
+        return found.says
+    steps: list[str] = []
+    for is_wait, group in groupby(found.steps, key=lambda step: step.seconds > 0):
+        taken = list(group)
+        named = [f"{text_of(step.call)} -> {step.choices}".removesuffix(" -> ") for step in taken]
+        steps += [f"+{sum(step.seconds for step in taken)}s"] if is_wait else named
+    where = f"after {', '.join(steps)}" if steps else "in the initial state"
+    return f"{found.says} {where}{_forever(found.loop)}"
+
+
+def _forever(loop: Sequence[Call] | None) -> str:
+    if loop is None:
+        return ""
+    return f", because {' and '.join(map(text_of, loop))} can repeat forever" if loop else ", if nothing more happens"

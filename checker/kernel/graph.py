@@ -1,0 +1,168 @@
+"""The graph of the states that the kernel has visited, with the values of the properties in them."""
+
+from __future__ import annotations
+
+import random
+from collections import deque
+from collections.abc import Callable, Hashable, Iterable, Sequence
+from contextlib import suppress
+from typing import Any, NamedTuple
+
+from attrs import Factory
+
+from clusterproof.checker.kernel.objects import UnknownIdError
+from clusterproof.checker.kernel.steps import Call, Semantics, State, Step, is_awaited
+from clusterproof.claims import RESPONSES, Property, Whenever
+from clusterproof.data_classes import define
+
+WALK_LENGTH = 200
+
+
+class Obligation(NamedTuple):
+    """A property with its arguments."""
+
+    prop: Property[Any]
+    arguments: tuple[Any, ...] = ()
+
+
+class Edge(NamedTuple):
+    """A step between two nodes."""
+
+    step: Step
+    target: Node
+    is_early: bool
+    """Whether a fault or a slow action happens while nothing is due. Proofs assume that there are no such steps."""
+    false: dict[Obligation, str]
+    """A false claim of each property about steps."""
+
+
+@define(eq=False)
+class Node:
+    """A state. It has edges and values once it is visited."""
+
+    state: State
+    is_visited: bool = False
+    is_open: bool = True
+    """Whether some of its steps are unknown: before its visit, beyond the constraint, or after an error."""
+    edges: list[Edge] = Factory(list)
+    values: dict[Obligation, Any] = Factory(dict)
+    """The claims or the `Whenever` of each property about states."""
+    error: str = ""
+    """The exception that a function raised here, or the call that found no free id."""
+
+
+class Graph:
+    """A growing part of the state graph of a system."""
+
+    def __init__(self, semantics: Semantics, obligations: Sequence[Obligation]) -> None:
+        self.semantics, self.obligations = semantics, obligations
+        self.starts: dict[Node, None] = {}
+        self.visited: list[Node] = []
+        self._nodes: dict[Hashable, Node] = {}
+        limit = semantics.system.constraint
+        self._constraint = [Obligation(limit, each) for each in semantics.arguments(limit)] if limit else []
+
+    def search(self, has_ended: Callable[[], bool], *, early: bool) -> bool:
+        """Visit states breadth-first, and return whether these were all. early: whether to follow early steps."""
+        initial = self.semantics.system.initial_states
+        queue = deque(dict.fromkeys(self._start(value) for value in initial if not has_ended()))
+        seen = set(queue)
+        while queue and not has_ended():
+            self._visit(node := queue.popleft())
+            new = dict.fromkeys(e.target for e in node.edges if (early or not e.is_early) and e.target not in seen)
+            seen.update(new)
+            queue.extend(new)
+        return not queue and not has_ended()
+
+    def sample(self, runs: int, poll: Callable[[], object]) -> None:
+        """Visit the states of seeded random walks, until actions have run this often. Time may pass in long steps."""
+        chance, semantics = random.Random(0), self.semantics  # noqa: S311  (a sample, not a secret)
+        until, taken = semantics.runs + runs, 0
+        while semantics.runs + taken < until:
+            node, early = self._start(chance.choice(semantics.system.initial_states)), chance.random() < 0.5
+            for _ in range(WALK_LENGTH):
+                poll()
+                self._visit(node, 1 if semantics.reads_seconds else chance.choice((1, 2, 5, 60, 10**9, 10**9)))
+                edges, taken = [edge for edge in node.edges if early or not edge.is_early], taken + 1
+                if not edges or semantics.runs + taken >= until:
+                    break
+                node = chance.choice(edges).target
+
+    def _start(self, value: Any) -> Node:
+        node = self._node(self.semantics.start(value))
+        self.starts[node] = None
+        return node
+
+    def _node(self, state: State) -> Node:
+        return self._nodes.setdefault((self.semantics.key(state), state.is_quiet), Node(state))
+
+    def _visit(self, node: Node, seconds: int = 1) -> None:
+        """Evaluate the properties in a state, and take its steps. seconds: how much time may pass at once."""
+        if node.is_visited:
+            return
+        node.is_visited = True
+        self.visited.append(node)
+        try:
+            node.values = {each: value_of(each, node.state) for each in self.obligations if each.prop.kind != "step"}
+            if all(made.holds for each in self._constraint for made in value_of(each, node.state)):
+                steps, without_id = self.semantics.steps(node.state, seconds)
+                node.edges, node.is_open = [self._edge(node, step) for step in steps], bool(without_id)
+                node.error = next((f"{text_of(call)} finds no free id" for call in without_id), "")
+        except Exception as error:  # noqa: BLE001  (the user's code may raise anything)
+            node.error = f"a function raises {type(error).__name__}: {error}"
+
+    def _edge(self, node: Node, step: Step) -> Edge:
+        false = {}
+        for each in self.obligations:
+            prop = each.prop if each.prop.kind == "step" else each.prop.kept_by
+            for made in () if prop is None else value_of(Obligation(prop, each.arguments), node.state, step):
+                false |= {} if made.holds else {each: made.says}
+        is_early = node.state.is_quiet and step.call.action is not None and not is_awaited(node.state, step.call)
+        return Edge(step, node if step.is_idle else self._node(step.after), is_early, false)
+
+
+def value_of(obligation: Obligation, state: State, step: Step | None = None) -> Any:
+    """The claims that a property makes about a state or a step from it, or its `Whenever`."""
+    prop, arguments = obligation
+    if step is not None:
+        arguments = (step.after.copy.root, *prop.with_step_info(arguments, step.call.info))
+
+    def evaluate(root: Any) -> Any:
+        if prop.kind in RESPONSES:
+            with suppress(UnknownIdError):
+                return prop.function(root, *arguments)
+            return Whenever(given=False, then=False)
+        claims = []
+        with suppress(UnknownIdError):  # it is about a member of an Enum or a Literal that a collection leaves out
+            claims += prop.function(root, *arguments)
+        return claims
+
+    return state.copy.run(evaluate)
+
+
+def text_of(call: Call) -> str:
+    """A call, as traces show it."""
+    if call.action is None:
+        return f"{call.arguments[0].lstrip('.')} runs out" if call.arguments else "time passes"
+    return f"{call.action}({', '.join(str(getattr(each, 'name', each)) for each in call.arguments)})"
+
+
+def paths_from(starts: Iterable[Node], allows: Callable[[Edge], bool]) -> dict[Node, tuple[Node, Edge] | None]:
+    """The visited nodes that allowed edges lead to, the nearest first, each with the last step of a shortest path."""
+    found: dict[Node, tuple[Node, Edge] | None] = dict.fromkeys(node for node in starts if node.is_visited)
+    queue = deque(found)
+    while queue:
+        node = queue.popleft()
+        for edge in node.edges:
+            if edge.target not in found and edge.target.is_visited and allows(edge):
+                found[edge.target] = node, edge
+                queue.append(edge.target)
+    return found
+
+
+def path_to(node: Node, paths: dict[Node, tuple[Node, Edge] | None]) -> tuple[Node, list[Step]]:
+    """The first node of a shortest path, and its steps. paths: the result of `paths_from`."""
+    steps: list[Step] = []
+    while (last := paths[node]) is not None:
+        node, steps = last[0], [last[1].step, *steps]
+    return node, steps

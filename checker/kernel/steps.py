@@ -1,0 +1,228 @@
+"""The steps of a system: actions with their budgets, urgency, deadlines, the clock, and serial numbers."""
+
+from __future__ import annotations
+
+import enum
+import itertools
+import typing
+from collections.abc import Hashable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from clusterproof.checker.kernel.calls import Copy, Disabled, NoFreeId, default_of, ids_of
+from clusterproof.checker.kernel.objects import Field, UnknownIdError, all_fields, fields_of, kind_of, resolved
+from clusterproof.claims import Property, StepInfo
+from clusterproof.components import Action, unbounded
+from clusterproof.system import System
+from clusterproof.values import Timer, fresh
+
+
+class Call(NamedTuple):
+    """An action with its arguments. The clock has no action; without timing, its argument is the path of a timer."""
+
+    action: Action[Any] | None
+    arguments: tuple[Any, ...] = ()
+
+    @property
+    def info(self) -> StepInfo:
+        """The call as `@step` properties see it."""
+        if (action := self.action) is None:
+            return StepInfo(component="clock", action="advance")
+        name = action.component.name
+        return StepInfo(component=name, action=action.name, arguments=self.arguments, fault=action.fault)
+
+
+class State(NamedTuple):
+    """Everything that decides which steps are possible."""
+
+    copy: Copy
+    """Holds the user's state. It never changes again."""
+    fields: list[Field]
+    used: Mapping[Action[Any], int]
+    """The number of steps that each action with a budget has taken."""
+    deadlines: Mapping[Call, int]
+    """The seconds that are left for each possible call with `within_seconds`."""
+    serial: int
+    """A number above all serial numbers so far."""
+    is_quiet: bool = False
+    """Whether the clock has just ticked, and nothing has become due."""
+
+
+class Step(NamedTuple):
+    """A step from a state."""
+
+    call: Call
+    choices: str
+    after: State
+    is_idle: bool = False
+    """Whether it changes only serial numbers, and not their order. Only `@step` properties see such a step."""
+    seconds: int = 0
+
+
+class Semantics:
+    """The states and steps of one system. reads_seconds: whether a function may read the time left on a timer."""
+
+    def __init__(self, system: System[Any], *, reads_seconds: bool = False) -> None:
+        self.system, self.timed, self.reads_seconds = system, system.timing == "timed", reads_seconds
+        self.runs = 0
+        """The number of times that an action was run: a measure of the work so far."""
+        self._ids: dict[Any, tuple[Any, ...]] = {}
+        self._holds_serials = False
+        self._survey(system.initial_states[0], type(system.initial_states[0]))
+        actions = [a for component in system.components for a in component.actions if system.budgets.get(a) != 0]
+        self.calls = [Call(action, arguments) for action in actions for arguments in self.arguments(action)]
+
+    def _survey(self, value: Any, hint: Any) -> None:
+        """Find the ids of each type, and whether the state holds serial numbers. value: None for a missing object."""
+        kind, inner = kind_of(hint), [*map(resolved, typing.get_args(hint))]
+        self._holds_serials |= kind == "held serial"
+        if kind == "record":
+            for name, of in fields_of(hint).items():
+                self._survey(default_of(hint, name) if value is None else getattr(value, name), of)
+        elif kind in ("map", "table", "set"):
+            self._ids[inner[0]] = self._ids.get(inner[0]) or ids_of(value)
+            for key in () if kind == "set" else ids_of(value):
+                self._survey(value.get(key), inner[1])
+
+    def arguments(self, function: Action[Any] | Property[Any]) -> list[tuple[Any, ...]]:
+        """Every combination of values for the parameters after the state."""
+        return list(itertools.product(*map(self._domain, function.parameters.values())))
+
+    def _domain(self, hint: Any) -> tuple[Any, ...]:
+        if hint in self.system.domains:
+            return tuple(self.system.domains[hint])
+        if hint is bool:
+            return False, True
+        if isinstance(hint, enum.EnumType):
+            return tuple(hint)
+        return typing.get_args(hint) if typing.get_origin(hint) is typing.Literal else self._ids[hint]
+
+    # ---------------------------------------------------------------- states
+    def start(self, value: Any) -> State:
+        """The state in which a run begins."""
+        copy = Copy(value, timed=self.timed, keeps_lengths=self.timed or self.reads_seconds)
+        fields = all_fields(copy.root)
+        serial = 1 + max((abs(each.value or 0) for each in fields if _is_serial(each)), default=0)
+        return self._with_deadlines(self._numbered(State(copy, fields, {}, {}, serial)))
+
+    def key(self, state: State) -> Hashable:
+        """What tells a state from others. Serial numbers count by their order, and only if the state holds some."""
+        numbers = {each.path: each.value for each in state.fields if _is_serial(each) and each.value is not None}
+        order = sorted(set(numbers.values()))
+        ranks = tuple((path, order.index(number) if self._holds_serials else 0) for path, number in numbers.items())
+        others = tuple(_values([each for each in state.fields if each.path not in numbers]))
+        return others, ranks, frozenset(state.used.items()), frozenset(state.deadlines.items())
+
+    def _numbered(self, state: State) -> State:
+        """Replace `fresh` by the next number, and a new object's 0 by one that is older than all others."""
+        new = [each for each in state.fields if _is_serial(each) and (each.value is fresh or each.value == 0)]
+        for each in new:
+            each.assign(state.serial if each.value is fresh else -state.serial if self._holds_serials else 0)
+        return state._replace(fields=all_fields(state.copy.root), serial=state.serial + 1) if new else state
+
+    def _with_deadlines(self, state: State, taken: Call | None = None) -> State:
+        """A deadline runs while its call is possible, whichever step has made it so. Taking the call restarts it."""
+        limits = {c: c.action.within_seconds for c in self.calls if c.action and c.action.within_seconds is not None}
+        if not (self.timed and limits):
+            return state
+        possible = [call for call, _, after in self._outcomes(state, list(limits)) if after is not None]
+        left = {call: seconds for call, seconds in state.deadlines.items() if call != taken}
+        return state._replace(deadlines={call: left.get(call, limits[call]) for call in possible})
+
+    # ---------------------------------------------------------------- actions
+    def _outcomes(self, state: State, calls: list[Call]) -> Iterator[tuple[Call, str, State | None]]:
+        """Run calls with every combination of choices. Yield those that change a field, or lack an id (None)."""
+        copy, values = state.copy.again(), _values(state.fields)
+        for call in calls:
+            limit = self.system.budgets.get(call.action, unbounded)  # type: ignore[arg-type]
+            used = state.used.get(call.action, 0)  # type: ignore[arg-type]
+            picks: list[int] | None = [] if limit is unbounded or used < limit else None
+            while picks is not None:
+                copy = state.copy.again() if copy.is_changed else copy
+                try:
+                    if self._run(copy, call, picks) and _values(fields := all_fields(copy.root)) != values:
+                        spent: Any = state.used if limit is unbounded else {**state.used, call.action: used + 1}
+                        after = State(copy, fields, spent, state.deadlines, state.serial)
+                        yield call, ", ".join(copy.labels), self._numbered(after)
+                except NoFreeId:
+                    yield call, "", None
+                picks = copy.next_picks()
+
+    def _run(self, copy: Copy, call: Call, picks: list[int]) -> bool:
+        """Run an action once, and return whether it was possible and has assigned something."""
+        action: Any = call.action
+        runs_when, lane = action.component.runs_when, call.arguments[: action.component.each is not None]
+
+        def act(root: Any) -> None:
+            if runs_when is None or runs_when(root, *lane):
+                action.function(root, *call.arguments)
+
+        self.runs += 1
+        try:
+            copy.run(act, picks)
+        except Disabled:
+            return False
+        except UnknownIdError as error:  # a member of an Enum or a Literal that a collection leaves out
+            if error.args[0] not in call.arguments:
+                raise
+            return False
+        return copy.is_changed
+
+    def steps(self, state: State, seconds: int = 1) -> tuple[list[Step], list[Call]]:
+        """All steps from a state, and the calls that lack an id. seconds: how much time may pass at once."""
+        steps, without_id, key = list[Step](), list[Call](), self.key(state)
+        for call, choices, outcome in self._outcomes(state, self.calls):
+            if outcome is None:
+                without_id.append(call)
+            else:
+                after = self._with_deadlines(outcome, call)
+                steps.append(Step(call, choices, after, is_idle=self.key(after) == key))
+        if not self.timed:
+            return steps + [self._run_out(state, each.path) for each in _running(state.fields)], without_id
+        possible = [step.call for step in steps if not step.is_idle] + without_id
+        awaited = [call.action for call in possible if call.action and is_awaited(state, call)]
+        if any(not action.last for action in awaited):
+            steps = [step for step in steps if not (step.call.action and step.call.action.last)]
+            without_id = [call for call in without_id if not (call.action and call.action.last)]
+        return steps + ([] if awaited else self._tick(state, seconds)), without_id
+
+    # ---------------------------------------------------------------- time
+    def _tick(self, state: State, seconds: int) -> list[Step]:
+        """Let time pass for all timers and deadlines, if any is running."""
+        waits = [*(each.value.seconds for each in _running(state.fields)), *state.deadlines.values()]
+        if not any(waits):
+            return []
+        seconds, copy = min(seconds, *filter(None, waits)), state.copy.again()
+        for each in _running(all_fields(copy.root)):
+            each.assign(Timer(each.value.seconds - seconds))
+        deadlines = {call: max(left - seconds, 0) for call, left in state.deadlines.items()}
+        after = State(copy, all_fields(copy.root), state.used, deadlines, state.serial, is_quiet=seconds not in waits)
+        return [Step(Call(None), "", self._with_deadlines(after), seconds=seconds)]
+
+    def _run_out(self, state: State, path: str) -> Step:
+        """Without a clock, each timer counts down by itself."""
+        copy = state.copy.again()
+        timer = next(each for each in all_fields(copy.root) if each.path == path)
+        timer.assign(Timer(timer.value.seconds - 1))
+        return Step(Call(None, (path,)), "", state._replace(copy=copy, fields=all_fields(copy.root)))
+
+
+def is_awaited(state: State, call: Call) -> bool:
+    """Whether the clock waits for a call while it is possible."""
+    return call.action is not None and (call.action.urgent or state.deadlines.get(call) == 0)
+
+
+def is_waiting(state: State) -> bool:
+    """Whether a timer is running."""
+    return bool(_running(state.fields))
+
+
+def _running(fields: list[Field]) -> list[Field]:
+    return [each for each in fields if isinstance(each.value, Timer) and each.value.seconds]
+
+
+def _is_serial(field: Field) -> bool:
+    return field.kind in ("serial", "held serial")
+
+
+def _values(fields: list[Field]) -> list[tuple[str, type, Any]]:
+    return [(each.path, type(each.value), each.value) for each in fields]

@@ -1,0 +1,157 @@
+"""Finds the code of a specification, in whichever file it is, and runs it with instrumented syntax trees."""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import copy
+import sys
+import sysconfig
+import typing
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from functools import cache, partial
+from types import CodeType, FunctionType, MethodType, ModuleType
+from typing import Any
+
+from clusterproof.runtime.external_inputs import BUILT_IN, is_built_in
+from clusterproof.runtime.records import SIMPLE
+from clusterproof.runtime.rewriting import compiled_like, definition, names_in
+
+_PROBE = "\0the probe"
+"""Stands for the probe in a syntax tree, which can hold only plain constants."""
+
+
+@cache
+def reached_from(function: Callable[..., Any]) -> tuple[Any, ...]:
+    """The objects that a function names, and those that the user's functions, classes and containers among them do."""
+    package = str(getattr(function, "__module__", "")).partition(".")[0]
+    found: dict[int, Any] = {}
+    pending: list[Any] = [function]
+    while pending:
+        value = pending.pop()
+        if type(value) not in SIMPLE and id(value) not in found:
+            found[id(value)] = value
+            pending += _named_by(value, package)
+    return tuple(found.values())
+
+
+def user_functions(roots: Iterable[Callable[..., Any]]) -> list[FunctionType]:
+    """These functions and all that they may call, except for those of clusterproof and of libraries."""
+    found: dict[FunctionType, None] = {}
+    for root in roots:
+        package = str(getattr(root, "__module__", "")).partition(".")[0]
+        found |= {each: None for each in reached_from(root) if type(each) is FunctionType and _is_own(each, package)}
+    return list(found)
+
+
+def is_of_library(value: object) -> bool:
+    """Whether a function or a class belongs to Python or to an installed package."""
+    return _is_installed(getattr(value, "__module__", None) or "builtins")
+
+
+@cache
+def _is_installed(module: str) -> bool:
+    if module not in sys.modules or f"{module}.".startswith(BUILT_IN):
+        return False
+    file = getattr(sys.modules[module], "__file__", None)
+    if file is None:
+        return module.partition(".")[0] in sys.stdlib_module_names
+    return "-packages" in file or file.startswith(sysconfig.get_path("stdlib"))
+
+
+def _is_own(value: Any, package: str) -> bool:
+    """Whether a function or a class is the user's. package: that of the specification, which may be installed."""
+    is_function = isinstance(value, FunctionType)
+    module = str(value.__globals__.get("__name__") if is_function else value.__module__)
+    is_generated = is_function and value.__code__.co_filename.startswith("<attrs")
+    if is_generated or f"{module}.".startswith(BUILT_IN):
+        return False
+    return module.partition(".")[0] == package or not _is_installed(module)
+
+
+def _named_by(value: Any, package: str) -> Iterable[Any]:
+    if isinstance(value, (tuple, list, set, frozenset)):
+        return list(value)
+    if isinstance(value, dict):
+        return list(value.values())
+    if isinstance(value, partial):
+        return [value.func, value.args, value.keywords]
+    if isinstance(value, (MethodType, staticmethod, classmethod)):
+        return [value.__func__, getattr(value, "__self__", None)]
+    if isinstance(value, property):
+        return [value.fget, value.fset]
+    if isinstance(value, FunctionType) and _is_own(value, package):
+        return _used_by(value)
+    if isinstance(value, FunctionType) and not f"{value.__module__}.".startswith(BUILT_IN) and not is_of_library(value):
+        return _closure(value)  # it wraps a function of the user, and has taken its name
+    if isinstance(value, type):
+        return [*value.__bases__, *vars(value).values(), _hints(value)] if _is_own(value, package) else ()
+    cls = type(value)
+    if _is_own(cls, package):
+        slots = (getattr(value, name, None) for name in getattr(cls, "__slots__", ()) if name[0] != "_")
+        return [cls, getattr(value, "__dict__", None), *slots]
+    wrapped = getattr(value, "__wrapped__", None) if callable(value) and not is_built_in(value) else None
+    return [wrapped, *typing.get_args(value)]
+
+
+def _used_by(function: FunctionType) -> list[Any]:
+    """The globals, closure variables, defaults and types of a function, and the attributes that it may ask them for."""
+    names = set(names_in(function.__code__))
+    known = {**sys.modules, **vars(builtins), **function.__globals__}  # a function may import a module itself
+    found = [known.get(name) for name in sorted(names)]
+    found += _closure(function)
+    owners: list[Any] = []
+    for each in found:  # it grows, as for `datetime.datetime.now`
+        if isinstance(each, (ModuleType, type)) and each not in owners:
+            owners.append(each)
+            found += [getattr(each, name, None) for name in sorted(names) if name in vars(each)]
+    return [*found, function.__defaults__, function.__kwdefaults__, _hints(function)]
+
+
+def _closure(function: FunctionType) -> list[Any]:
+    return [cell.cell_contents for cell in function.__closure__ or () if cell != type(cell)()]
+
+
+def _hints(annotated: Any) -> dict[str, Any]:
+    with suppress(Exception):  # an annotation is an arbitrary expression
+        return typing.get_type_hints(annotated)
+    return {}
+
+
+# ---------------------------------------------------------------- instrumenting
+
+
+def probe_call(method: str, *arguments: ast.expr) -> ast.expr:
+    """An expression that calls a method of the probe."""
+    return ast.Call(ast.Attribute(ast.Constant(_PROBE), method, ast.Load()), list(arguments), [])
+
+
+def instrumented(function: FunctionType, change: ast.NodeTransformer, probe: object) -> CodeType | None:
+    """The code of a function with a transformed syntax tree; None if its source is unknown."""
+    tree = definition(function)
+    if tree is None or function.__name__ == "__hash__":  # existing dicts need the hashes that they were made with
+        return None
+    return _with_probe(compiled_like(change.visit(copy.deepcopy(tree)), function), probe)
+
+
+def _with_probe(code: CodeType, probe: object) -> CodeType:
+    def replaced(constant: Any) -> Any:
+        if isinstance(constant, CodeType):
+            return _with_probe(constant, probe)
+        return probe if isinstance(constant, str) and constant == _PROBE else constant
+
+    return code.replace(co_consts=tuple(map(replaced, code.co_consts)))
+
+
+@contextmanager
+def running(codes: Mapping[FunctionType, CodeType]) -> Iterator[None]:
+    """A context in which functions have other code, however they are called."""
+    originals = {function: function.__code__ for function in codes}
+    try:
+        for function, code in codes.items():
+            function.__code__ = code
+        yield
+    finally:
+        for function, code in originals.items():
+            function.__code__ = code

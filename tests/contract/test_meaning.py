@@ -1,0 +1,287 @@
+"""Specifications that mean what they say, where an abstraction of the engines could make them mean less."""
+
+from __future__ import annotations
+
+import enum
+import importlib
+import textwrap
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any, NewType
+
+import attrs
+import pytest
+
+from clusterproof import (
+    Claims,
+    Component,
+    HeldSerial,
+    Map,
+    Serial,
+    SpecError,
+    System,
+    Table,
+    Timer,
+    always,
+    claim,
+    fresh,
+    reachable,
+    require,
+    require_change,
+    state,
+)  # fmt: skip
+from clusterproof.checker.check import check_system
+from clusterproof.checker.explore import explore_system
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.testing import replay
+from clusterproof.networks import Bag, Network
+
+Nobody = NewType("Nobody", str)
+
+
+class Role(enum.Enum):
+    """The Map of the state has no entry for a guest."""
+
+    ADMIN, GUEST = range(2)
+
+
+@state
+class Note:
+    """An object, or a message."""
+
+    sender: str = ""
+    to: str = ""
+
+
+@state
+class Desk:
+    """Fields for all these specifications."""
+
+    bad: bool = False
+    first: Timer = Timer()
+    second: Timer = Timer()
+    quota: Map[Role, int] = Map({Role.ADMIN: 1})
+    stock: Map[int, int] = Map({0: 0})
+    notes: Table[str, Note] = Table(("a", "b"))
+    text: str = ""
+    note: Note = Note()
+    sent: Bag[Note] = frozenset()
+    version: Serial = 0
+    other: Serial = 0
+    seen: HeldSerial = None
+
+
+@always
+def is_good(s: Desk) -> Claims:
+    yield claim(not s.bad, "it is good")
+
+
+def desk(*actions: Callable[..., None], start: Desk | None = None, **options: Any) -> System[Desk]:
+    """Return a system with these actions, which may each happen twice."""
+    clerk = Component("clerk", within_seconds=options.pop("within_seconds", None))
+    urgent = options.pop("urgent", None)
+    budgets = {clerk.action(urgent=urgent)(each): 2 for each in actions}
+    return System(start or Desk(), components=[clerk], properties=[is_good], budgets=budgets, **options)
+
+
+def late_write(s: Desk) -> None:
+    require(s.first.due() and not s.text)
+    s.text, s.bad = "done", s.second.due()
+
+
+def in_the_last_seconds(s: Desk) -> None:
+    s.bad = s.first.seconds == 3
+
+
+def while_it_runs(s: Desk) -> None:
+    s.bad = s.first.armed and not s.first.due()
+
+
+def without_quota(s: Desk, role: Role) -> None:
+    s.bad = role not in s.quota
+
+
+def with_quota(s: Desk, role: Role) -> None:
+    s.quota[role] = s.quota[role] + 1
+
+
+def replace(s: Desk) -> None:
+    del s.notes[s.text]
+    s.bad = s.notes.add(Note()) == "a" and s.text == "a"
+    s.notes = Table(("a", "b"))
+
+
+def prints(s: Desk) -> None:
+    before = str(s.note)
+    s.note.to = "ann"
+    s.bad = before != str(s.note)
+
+
+def write(s: Desk) -> None:
+    s.other = fresh
+
+
+def look(s: Desk) -> None:
+    s.seen = s.version
+    s.bad = s.seen < s.other
+
+
+def stamp(s: Desk) -> None:
+    s.version = fresh
+    require_change()
+    s.bad = True
+
+
+TIMERS = Desk(first=Timer(10), second=Timer(20))
+SYSTEMS = {
+    "a timer starts a deadline": (desk(late_write, start=TIMERS, within_seconds=5), Verdict.PROVED),
+    "urgent=False drops a deadline": (desk(late_write, start=TIMERS, within_seconds=5, urgent=False), Verdict.REFUTED),
+    "the time left is read": (desk(in_the_last_seconds, start=TIMERS), Verdict.REFUTED),
+    "an untimed timer runs": (desk(while_it_runs, start=TIMERS, timing="untimed"), Verdict.REFUTED),
+    "all members of an Enum": (desk(without_quota), Verdict.REFUTED),
+    "a member that is no id": (desk(with_quota), Verdict.PROVED),
+    "a plain id is held": (desk(replace, start=Desk(text="a")), Verdict.PROVED),
+    "a record as text": (desk(prints), Verdict.REFUTED),
+    "the order of two Serials": (desk(write, look), Verdict.REFUTED),
+    "fresh is a change": (desk(stamp), Verdict.REFUTED),
+}
+
+
+@pytest.mark.parametrize("name", SYSTEMS)
+def test_the_verdict_is_that_of_the_manual(check: Any, name: str) -> None:
+    """Each specification gets the verdict that plain Python and a clock that ticks would give."""
+    system, verdict = SYSTEMS[name]
+
+    assert check(system).verdict is verdict
+
+
+def test_an_untimed_trace_needs_no_step_for_a_timer() -> None:
+    """Traces in which a timer is due without a step of its own still replay."""
+    system = desk(late_write, start=TIMERS, timing="untimed")
+
+    assert replay(system, ["clerk.late_write()"])[-1].bad
+
+
+def test_the_text_of_a_serial_number_is_refused() -> None:
+    """A field cannot hold the digits of a serial number."""
+
+    def tag(s: Desk) -> None:
+        s.text = f"v{s.version}"
+
+    with pytest.raises(SpecError, match="uses the text of a serial number"):
+        check_system(desk(tag))
+
+
+def test_two_serials_without_a_held_one_cannot_be_compared() -> None:
+    """If the state holds no number, the order of its Serials is unknown."""
+
+    @Component("clerk").action
+    def compare(s: Versions) -> None:
+        require(s.one < s.two)
+
+    with pytest.raises(SpecError, match="the order of two Serials is not kept"):
+        compare.outcomes(Versions())
+
+
+@state
+class Versions:
+    """Serials, of which none is held."""
+
+    one: Serial = 0
+    two: Serial = 0
+
+
+NETWORK = Network("sent", loses=True)
+
+
+def send(s: Desk) -> None:
+    NETWORK.send(s, Note())
+
+
+def restock(s: Desk, amount: int) -> None:
+    s.stock[0] += amount + 1
+
+
+def spin(s: Desk) -> None:
+    s.text = "" if s.text else "x"
+
+
+@pytest.mark.parametrize(
+    ("system", "warning"),
+    [
+        (desk(send), "is not in components"),
+        (desk(restock), "takes only the ids of a collection (0)"),
+        (attrs.evolve(desk(spin, start=TIMERS), budgets={}), "time never passes"),
+    ],
+)
+def test_a_proof_that_says_little_has_a_warning(check: Any, system: System[Desk], warning: str) -> None:
+    """A network that is not listed, a guessed range and a clock that stands still cause a warning."""
+    assert [warning in line for line in check(system).warnings] == [True]
+
+
+@reachable
+def has_quota(s: Desk, role: Role) -> Claims:
+    if role in s.quota:
+        yield claim(s.quota[role] == 1, "it has a quota")
+
+
+@always
+def about_nobody(_s: Desk, _who: Nobody) -> Claims:
+    yield claim(False, "it is never asked")
+
+
+@pytest.mark.parametrize("search", [check_system, lambda system: explore_system(system, examples=1, steps=1)])
+def test_no_obligation_is_lost(search: Any) -> None:
+    """A goal needs a claim for each object, and a property without objects is named."""
+    result = search(attrs.evolve(desk(), properties=[has_quota, about_nobody], domains={Nobody: []}))
+
+    assert [(one.name, one.verdict) for one in result.properties][1:] == [
+        ("has-quota", Verdict.UNDETERMINED),
+        ("about-nobody", None),
+    ]
+    assert result.warnings == ("about-nobody was not checked: one of its parameters has no values",)
+
+
+HELPERS = {
+    "the order of a set": "return next(iter(itertools.islice({'a', 'b', 'c'}, 1)))",
+    "the clock": "return str(datetime.datetime.now().year)",
+    "the hash of a text": "return str(hash('a') % 1000)",
+    "calls random.random": "return 'rare' if random.random() < 1e-9 else 'usual'",
+    "": "began = time.perf_counter(); return min({'a', 'b'}) if time.perf_counter() >= began else ''",
+}
+
+
+@pytest.mark.parametrize("cause", HELPERS)
+def test_impurity_is_found_in_any_file(cause: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A method in another file is an error if its result depends on the process or the clock, and only then."""
+    name = f"helpers_{list(HELPERS).index(cause)}"
+    source = f"""
+        import datetime, itertools, random, time
+        class Rules:
+            def pick(self):
+                {HELPERS[cause]}
+    """
+    (tmp_path / f"{name}.py").write_text(textwrap.dedent(source))
+    monkeypatch.syspath_prepend(tmp_path)
+    rules = importlib.import_module(name).Rules()
+
+    def pick(s: Desk) -> None:
+        s.text = rules.pick()
+
+    (result,) = check_system(desk(pick)).properties
+
+    assert result.verdict is (Verdict.ERROR if cause else Verdict.PROVED)
+    assert cause in result.reason
+
+
+def test_a_forgotten_yield_from_is_refused() -> None:
+    """A property that drops the claims of another function is refused, however it calls that."""
+
+    @always
+    def forgets(s: Desk) -> Claims:
+        yield claim(True, "it is asked")
+        for other in [is_good]:
+            other.function(s)
+
+    with pytest.raises(SpecError, match="yield from"):
+        check_system(attrs.evolve(desk(), properties=[forgets]))

@@ -1,0 +1,138 @@
+"""The kernel compared with the engines: the sets of steps, and the verdicts. And laws that all verdicts obey."""
+
+from __future__ import annotations
+
+import random
+from typing import Any
+
+import attrs
+import pytest
+from support.harness.effort import THOROUGH_FACTOR, is_thorough
+from support.kubernetes.variety import SYSTEMS
+from support.strategies.services import CONDITIONS, service
+
+from clusterproof import Bounds, System
+from clusterproof.checker.check import check_system
+from clusterproof.checker.kernel.graph import Graph, Obligation
+from clusterproof.checker.kernel.steps import Semantics, State
+from clusterproof.checker.kernel.verdicts import Verdicts
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.shared.memo import remember
+from clusterproof.runtime.compiled import Compiled
+
+FOREVER = 10**9
+
+
+@pytest.fixture(autouse=True)
+def _without_purity_check(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The random functions are pure, and repeating their calls would take most of the time."""
+    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_VARIED", 0)
+
+
+def seeds(count: int) -> range:
+    return range(count * (THOROUGH_FACTOR if is_thorough() else 1))
+
+
+def row_of(compiled: Compiled, state: State) -> str:
+    """Return the row that stands for a state of the kernel."""
+    schema, budgets = compiled.schema, compiled.system.budgets
+    row = schema.row(state.copy.root)
+    rest = {
+        i.budget_slot: budgets[i.action] - state.used.get(i.action, 0) for i in compiled.instances if i.budget_slot >= 0
+    }
+    rest |= {i.deadline_slot: state.deadlines.get((i.action, i.arguments)) for i in compiled.instances}
+    return compiled.renumber(
+        row + "".join(schema.encode(slot, rest[slot]) for slot in range(len(row), len(schema.slots)))
+    )
+
+
+def steps_of_both(compiled: Compiled, semantics: Semantics, state: State) -> tuple[set[Any], set[Any]]:
+    """Return who acts and the next row, for each step of the engines and for each of the kernel."""
+    row = row_of(compiled, state)
+    ours = {(step.instance.info, step.row) for step in compiled.steps(row).steps}
+    theirs = {(step.call.info, row_of(compiled, step.after)) for step in semantics.steps(state, FOREVER)[0]}
+    return {each for each in ours if each[1] != row}, {each for each in theirs if each[1] != row}
+
+
+@pytest.mark.parametrize("timing", ["timed", "untimed"])
+def test_the_steps_are_the_same(timing: str) -> None:
+    """In the states of random runs, the kernel and the engines have the same steps."""
+    compared = 0
+    for seed in seeds(40 if timing == "timed" else 12):
+        system, draw = attrs.evolve(service(seed, actions=6), timing=timing), random.Random(seed)
+        compiled, semantics = Compiled(system), Semantics(system)
+        state = semantics.start(system.initial)
+        assert [row_of(compiled, state)] == compiled.initial_rows()
+        for _ in range(12):
+            ours, theirs = steps_of_both(compiled, semantics, state)
+            assert ours == theirs, (seed, state.copy.root)
+            compared += len(ours)
+            state = draw.choice([step.after for step in semantics.steps(state)[0]] or [state])
+    assert compared > 300
+
+
+def kernels_verdicts(system: System[Any]) -> dict[str, bool] | None:
+    """Return whether each property holds, or None for a system that is too large."""
+    obligations = [Obligation(prop) for prop in system.properties]
+    graph = Graph(Semantics(system), obligations)
+    if not graph.search(lambda: len(graph.visited) > 60, early=False) or any(node.error for node in graph.visited):
+        return None
+    verdicts = Verdicts(graph, early=False)
+    found = {"no-deadlock": verdicts.deadlock()}
+    for each in obligations:
+        found[each.prop.name] = (verdicts.missed_goal if each.prop.kind == "reachable" else verdicts.violation)(each)
+    return {name: violation is None for name, violation in found.items()}
+
+
+def verdicts_of(system: System[Any], **options: Any) -> dict[str, Verdict | None]:
+    return {one.name: one.verdict for one in check_system(system, bounds=Bounds(states=1000), **options).properties}
+
+
+def test_the_verdicts_are_the_same() -> None:
+    """The kernel and the engines agree on all kinds of properties, and each kind gets both verdicts."""
+    seen = set()
+    for seed in seeds(40):
+        system = attrs.evolve(service(seed, actions=3), timing="timed" if seed % 4 else "untimed")
+        if (holds := kernels_verdicts(system)) is not None:
+            for engine in ("reference", "learned"):
+                for name, verdict in verdicts_of(system, engine=engine).items():
+                    assert (verdict is not Verdict.REFUTED) == holds[name], (seed, engine, name)
+                    seen.add((name, verdict))
+    assert len({each for each in seen if each[1] is not None}) == 2 * 8
+
+
+def test_more_behaviours_prove_no_more() -> None:
+    """More faults, or no timing, never turn a refuted invariant or deadlock into PROVED."""
+    refuted = 0
+    for seed in seeds(25):
+        system = service(seed, actions=3, conditions=CONDITIONS)  # a cause promises that no timer is due without it
+        system = attrs.evolve(system, properties=[each for each in system.properties if each.kind == "always"])
+        none = attrs.evolve(system, budgets={a: 0 if a.fault else times for a, times in system.budgets.items()})
+        few, more = verdicts_of(none), verdicts_of(system)
+        untimed = verdicts_of(attrs.evolve(system, timing="untimed"))
+        for smaller, larger in ((few, more), (more, untimed)):
+            names = [name for name, verdict in smaller.items() if verdict is Verdict.REFUTED]
+            assert Verdict.PROVED not in map(larger.get, names), seed
+            refuted += len(names)
+    assert refuted > 20
+
+
+@pytest.mark.parametrize("name", list(SYSTEMS) if is_thorough() else ["apply second manifests", "node crashes"])
+def test_the_steps_of_clusters_are_the_same(name: str) -> None:
+    """In sampled states of clusters, the kernel and the engines have the same steps."""
+    system, draw = SYSTEMS[name](), random.Random(0)
+    compiled, semantics = Compiled(system), Semantics(system)
+    remember(compiled)
+    row = compiled.initial_rows()[0]
+    for number in range(40):
+        if number % 4 == 0:
+            value_at = compiled.schema.value_at
+            used = {
+                i.action: system.budgets[i.action] - value_at(row, i.budget_slot)
+                for i in compiled.instances
+                if i.budget_slot >= 0
+            }
+            state = semantics.start(compiled.schema.state(row))._replace(used=used)
+            ours, theirs = steps_of_both(compiled, semantics, state)
+            assert ours == theirs, number
+        row = draw.choice([step.row for step in compiled.steps(row).steps] or compiled.initial_rows())
