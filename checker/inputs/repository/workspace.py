@@ -103,7 +103,7 @@ class Workspace:
 
     def inside(self, path: Path) -> Path:
         """A path that the repository names, without links. Raises OutsideError, a ManifestError, if it leads out."""
-        return self.border.inside(path, self.shown(Path(os.path.normpath(path))))
+        return self.border.inside(path, "" if self.border.holds(path) else self.shown(Path(os.path.normpath(path))))
 
     def text(self, path: Path) -> str:
         """The text of a file. Raises ManifestError, also if it is outside the repository."""

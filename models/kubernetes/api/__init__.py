@@ -3,6 +3,8 @@
 `manifests/` creates them, and the decisions and the model use them. Field names are those of the API in snake_case.
 Quantities are integers with their unit in the name, and durations are seconds. Source:
 https://kubernetes.io/docs/reference/kubernetes-api/
+
+`rest/` has the same API on plain JSON values. Defaults, selectors and quantities stand here once, for both.
 """
 
 from clusterproof.models.kubernetes.api.manifests import Manifests

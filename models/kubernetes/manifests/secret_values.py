@@ -34,7 +34,7 @@ _MODELLED = {kind for _, kind in READERS}
 _LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 _SETTING = re.compile(r"true|false|null|[\d.]{1,3}(m|s|[KMGT]i)", re.IGNORECASE)
 """The values that hide nothing, and that other fields need."""
-_PASSWORD_IN_URL = re.compile(r"(?<=://)[^/@\s]+@")
+_PASSWORD_IN_URL = re.compile(r"(?<=://)(?!git@)[^/@\s]+@")
 _ROUTES = {"GRPCRoute", "Gateway", "HTTPRoute", "Ingress", "IngressRoute", "Route", "TLSRoute", "VirtualService"}
 _HOSTS = {"host", "hostname", "hostnames", "hosts"}
 _CUT = re.compile(r"\.\.\.")

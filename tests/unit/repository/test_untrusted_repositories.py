@@ -234,3 +234,17 @@ def test_sigterm_leaves_nothing_behind(tmp_path):
 
     assert (drill.returncode, [each.exists() for each in helms]) == (3, [False])
     assert [each.name for each in (tmp_path / "scratch").iterdir()] == [".keep"]
+
+
+@needs_kustomize
+def test_the_border_without_git(capsys):
+    """`-k` reads the bases of a folder, as kustomize does, and `-f` stays inside the folder."""
+    shutil.rmtree(".git")
+    write({"base/kustomization.yaml": "resources: [a.yaml]", "base/a.yaml": workload("web"), "token": MARKER})
+    write({"prod/kustomization.yaml": "resources: [../base]"})
+
+    assert main(["drill", "-k", "prod", "--list-units"]) == 0
+    main(["drill", "-f", "prod", "--list-units"])
+    assert "is outside of the given folder" in capsys.readouterr().out
+    write({"prod/kustomization.yaml": "configMapGenerator: [{name: a, files: [../token]}]"})
+    assert main(["drill", "-k", "prod", "--list-units"]) == 2

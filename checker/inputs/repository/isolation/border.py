@@ -7,7 +7,7 @@ import subprocess
 from contextlib import suppress
 from pathlib import Path
 
-from attrs import Factory
+from attrs import Factory, field
 
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -54,14 +54,15 @@ class Border:
     root: Path
     admitted: list[Path] = Factory(list)
     """Further files and folders, without links: those that the user typed, and those that clusterproof made."""
+    _targets: dict[Path, Path] = field(init=False, factory=dict)
 
     def holds(self, path: Path) -> bool:
         """Whether a path may be read. It need not exist."""
-        return self._has(_without_links(path))
+        return self._has(self._target(path))
 
     def inside(self, path: Path, shown: str) -> Path:
         """A path without links. Raises OutsideError, whether or not the path exists. shown: its name for the user."""
-        found = _without_links(path)
+        found = self._target(path)
         if self._has(found):
             return found
         what = "is a link to a place" if self._has(Path(os.path.normpath(path))) else "is"
@@ -70,6 +71,12 @@ class Border:
         else:
             message = f"{what} outside of the given folder, so it is not read; run git init in a folder that has both"
         raise OutsideError(shown, 1, "file", message)
+
+    def _target(self, path: Path) -> Path:
+        """A path without links, wherever it leads."""
+        if path not in self._targets:
+            self._targets[path] = _without_links(path)
+        return self._targets[path]
 
     def _has(self, path: Path) -> bool:
         tops = (each for each in (self.root, *self.admitted) if path.is_relative_to(each))
@@ -81,6 +88,6 @@ def _without_links(path: Path) -> Path:
     try:
         found = Path(os.path.realpath(path))
         # At a loop, realpath leaves the remaining links unresolved.
-        return found if found == Path(os.path.realpath(found)) else Path(GIT)
+        return found if found == path or found == Path(os.path.realpath(found)) else Path(GIT)
     except (OSError, ValueError, RecursionError):  # ValueError: a NUL in the name
         return Path(GIT)
