@@ -25,9 +25,9 @@ def report(found: dict[str, Any], screen: str) -> Iterator[str]:
     yield f"exit code {found['exit_code']}"
     yield from (line for line in screen.splitlines() if "right now" in line)
     yield from (f"not shown: {name}" for name in found["events"] if name not in found["shown_events"])
-    for service in found["services"]:
+    for service in (*found["entry_points"], *found["services"]):
         yield service["name"]
-        yield from (f"  {key}: {service[key]}" for key in ("broken", "lacks") if service[key])
+        yield from (f"  {key}: {service[key]}" for key in ("broken", "lacks") if service.get(key))
         for event, cell in service["events"].items():
             seconds = cell["seconds"] or cell["partly_seconds"]
             often = cell["likelihood"] and "in {placements} of {of}".format(**cell["likelihood"])

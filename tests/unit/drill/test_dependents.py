@@ -7,6 +7,7 @@ from collections.abc import Mapping
 import pytest
 from support.kubernetes.clusters import webhook
 from support.kubernetes.dependencies import app, env, init, probe
+from support.kubernetes.group_manifests import budget
 from support.kubernetes.notes import noted
 
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
@@ -21,6 +22,8 @@ from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
+from clusterproof.checker.reports.answers import findings
+from clusterproof.checker.reports.baseline import with_known
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.components.endpoints import Availability
@@ -83,6 +86,17 @@ def test_a_part_of_the_requests_fails_with_one_of_two_workloads() -> None:
     timeline = called("a c", workloads=("a", "canary")).timeline("Service/a", {"Service/c": ALWAYS_DOWN})
 
     assert timeline.changes == ((0, Availability.SOME_FAIL),)
+
+
+@pytest.mark.parametrize(("earlier", "new"), [((False,), [True]), ((True,), [False]), ((False, True), [])])
+def test_a_baseline_keeps_an_outage_and_a_stuck_event_apart(earlier: tuple[bool, ...], new: list[bool]) -> None:
+    """Neither finding of a cell makes the other one known."""
+    blocking = budget("web", at_least=2)
+    answers = drilled("upgrade", app("web", needs="db", **TWICE), app("db"), blocking).answers
+    own = [each for each in findings(answers) if each.about == "Service/web"]
+    known = with_known(own, {each.key: each for each in own if each.is_stuck in earlier})
+
+    assert [each.is_stuck for each in findings(known)] == new
 
 
 def test_a_guess_fails_no_build() -> None:

@@ -43,6 +43,7 @@ kind: PodDisruptionBudget
 metadata: {name: web}
 spec: {minAvailable: 15, selector: {matchLabels: {app: web}}}
 """
+TWIN = "---\n" + DEPLOYMENT.format(unavailable="25%", more="").replace("{name: web}", "{name: twin}")
 
 
 @pytest.mark.parametrize(
@@ -54,6 +55,10 @@ spec: {minAvailable: 15, selector: {matchLabels: {app: web}}}
         pytest.param("25%", BUDGET.replace("15", "90%"), 10, id="a budget that would let no pod of fewer go"),
         pytest.param("25%", APART, 20, id="pods keep apart"),
         pytest.param("25%", BUDGET, 20, id="a budget counts pods"),
+        pytest.param("25%", BUDGET.replace("15", "5%").replace("minAvailable", "maxUnavailable"), 8, id="one may go"),
+        pytest.param("25%", BUDGET.replace("15", "90%").replace("minAvailable", "maxUnavailable"), 10, id="one stays"),
+        pytest.param("25%", BUDGET.replace("15", "50%") + TWIN, 20, id="a shared budget"),
+        pytest.param("25%", SPREAD.replace("maxSkew: 1", "maxSkew: 9"), 20, id="the skew counts pods"),
         pytest.param("3", "", 20, id="the strategy counts pods"),
     ],
 )

@@ -13,6 +13,7 @@ from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
 from clusterproof.checker.drill.simulate import world
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.search.simulator import OutOfIdsError, Simulator, StepLimitError
+from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE
 from clusterproof.models.kubernetes.setup.constants import pod_templates
 
 WEB = """
@@ -99,6 +100,16 @@ def test_too_few_pod_names_give_no_answer(drill, monkeypatch, names) -> None:
 
     assert (code, cell["outcome"]) == (3, "no answer")
     assert "more pods at once" in cell["action"]
+
+
+def test_a_run_is_repeated_with_more_pod_names(drill, monkeypatch, tmp_path) -> None:
+    """A run that is out of names gets more, and its trace is replayed with as many."""
+    size = pod_templates.pool_size
+    monkeypatch.setattr(pod_templates, "pool_size", lambda pods, each: 3 if each == REPLACED_ONCE else size(pods, each))
+    code, cell = drill("worker-reboot", "--workers", "1", "--event", "rollout", "--out", str(tmp_path / "out"))
+
+    assert (code, cell["outcome"], cell["no_answer"]) == (1, "down", None)
+    assert main(["replay", str(tmp_path / "out/worker-reboot-1.itf.json")]) != 2
 
 
 def test_too_many_steps_give_no_answer(drill, monkeypatch) -> None:

@@ -9,6 +9,7 @@ from support.kubernetes.group_manifests import AWAY_FROM, budget, daemon_set, se
 from clusterproof.checker.drill.fixes import confirmation
 from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event
+from clusterproof.checker.drill.model.placement import WITH_SIZES
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.grouping import applications
@@ -78,6 +79,24 @@ def test_a_strike_that_is_skipped_wrongly_is_noticed(monkeypatch: pytest.MonkeyP
     quick = cells(cluster, events, Sampling(placements=0))
 
     assert quick != cells(cluster, events, Sampling(placements=0, skips_strikes=False))
+
+
+def test_one_placement_keeps_the_sizes_of_the_workers() -> None:
+    """A DaemonSet fills the small workers of one zone, so both pods go to the other, however crowded the cluster is."""
+    agent = daemon_set("agent").replace("image: main", "image: main, resources: {requests: {cpu: 1, memory: 2Gi}}")
+    documents = [agent, workload("web", replicas=2, cpu="200m"), service("web"), *(workload(f"w{n}") for n in range(6))]
+    manifests, topology = load_document_texts([("k8s.yaml", "---\n".join(documents))]), in_two_zones(4)
+    large = {"cpu": 64_000, "memory": 2**38, "pods": 110}
+    small = {"cpu": 3_000, "memory": 5 * 2**30, "pods": 110}
+    nodes = (
+        attrs.evolve(n, allocatable=large if i < 3 else small, labels={**n.labels, ZONE: f"z{i // 3}"})
+        for i, n in enumerate(topology.nodes)
+    )
+    cluster = drilled_cluster(manifests, applications(manifests), attrs.evolve(topology, nodes=tuple(nodes)))
+    row = drill_cluster(cluster, [BY_NAME["zone-lost"]], Sampling(placements=0), Runner()).rows["Service/web"]
+
+    assert Player(cluster).ignores_sizes
+    assert row.outcomes["zone-lost"].origin.placement == WITH_SIZES
 
 
 def test_confirming_only_what_changed_changes_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
