@@ -60,9 +60,8 @@ def drill_cluster(
     player = cluster if isinstance(cluster, Player) else Player(cluster)
     drill = _Drill(player, events, sampling, runner)
     chosen, first, max_drawn = _placements(player.cluster, drill.subjects, sampling)
-    if (
-        not (first or player.cluster.present.is_only_placement) and player.ignores_sizes
-    ):  # random placements have the real sizes, too
+    is_sized = first or player.cluster.present.is_only_placement  # random placements have the real sizes
+    if player.ignores_sizes and not is_sized:
         chosen.append(WITH_SIZES)
     drawn = [Placement(Source.RANDOM, sampling.seed * SEED_STRIDE + number) for number in range(max_drawn)]
     player.prepare(chosen[0])

@@ -64,11 +64,8 @@ def _smallest_equivalent(application: Application, workload: objects.Deployment)
 
 def _numbers(application: Application, workload: objects.Deployment) -> Iterator[int | str | None]:
     """The amounts of pods in the rules of a Deployment."""
-    yield from (
-        workload.max_surge,
-        workload.max_unavailable,
-        (quorum := application.quorum_for(workload)) and quorum.needed,
-    )
+    quorum = application.quorum_for(workload)
+    yield from (workload.max_surge, workload.max_unavailable, quorum.needed if quorum else None)
     yield from (n for each in hard_constraints(workload.template.spec) for n in (each.max_skew, each.min_domains))
     if (scaler := application.scalers.get(full_name(workload))) and scaler.reset_to != workload.replicas:
         yield scaler.reset_to

@@ -75,7 +75,9 @@ def _status(row: ServiceResult, event: str, names: Mapping[str, str], accepted: 
         level, text = "accepted", f"{text}, {word}"
     for verb, others in (("fails", outcome.fails_with), ("may fail", outcome.may_fail_with)):
         notes += [f"{verb} with {some_names([names.get(name, name) for name in others])}"] if others else []
-    notes += filter(None, map(reason_text, (outcome.stuck and outcome.stuck.why, outcome.unknown, outcome.excuse)))
+    notes += filter(
+        None, map(reason_text, (outcome.stuck.why if outcome.stuck else None, outcome.unknown, outcome.excuse))
+    )
     return Status(
         event=event, level=level, text=text, seconds=None if seconds == inf else int(seconds), note="; ".join(notes)
     )

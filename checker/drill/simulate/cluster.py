@@ -121,11 +121,8 @@ class DrilledCluster:
         """The applications, with fewer pods where their number changes nothing."""
         if not self.has_ample_capacity:
             return self.applications
-        counted = (
-            counted_namespaces(self._merged(self.applications), self.topology.nodes)
-            if self.rest.resource_quotas
-            else ()
-        )
+        nodes, has_quotas = self.topology.nodes, bool(self.rest.resource_quotas)
+        counted = counted_namespaces(self._merged(self.applications), nodes) if has_quotas else ()
         return tuple(
             each if self.present.counts_pods(map(full_name, each.workloads)) else with_fewer_pods(each, counted)
             for each in self.applications

@@ -176,10 +176,8 @@ class World:
         for batch in range(self._batches):
             self._follow(deque([EventStep(action=kubectl.apply)]), lambda _: False)
             if batch == 0 and self.cluster.finished_jobs:  # the first batch has no other pods
-                steps = (
-                    EventStep(action=application.complete, arguments=(p,), is_optional=True) for p in self.state.pods
-                )
-                self._follow(deque(steps), lambda _: False)
+                complete = EventStep(action=application.complete, is_optional=True)
+                self._follow(deque(map(complete.on, self.state.pods)), lambda _: False)
         if is_real and present.is_exact:
             self._real.release_other_pods()
             self._follow(deque(), lambda _: False)

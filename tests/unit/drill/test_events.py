@@ -7,6 +7,8 @@ from pathlib import Path
 
 from clusterproof.checker.cli.drill_options import drill_help
 from clusterproof.checker.drill.model.events import BY_NAME
+from clusterproof.checker.drill.model.story import Happening, Why
+from clusterproof.checker.drill.report.story import CLAUSES, REASONS
 
 MANUAL = Path(__file__).parents[3] / "docs" / "drill.md"
 
@@ -17,3 +19,8 @@ def test_the_manual_and_the_help_list_every_event() -> None:
 
     assert set(re.findall(r"^\| `([\w-]+)` \|", section, re.MULTILINE)) == BY_NAME.keys()
     assert all(f"\n  {name} " in drill_help() for name in BY_NAME)
+
+
+def test_every_record_has_words() -> None:
+    """Each kind of clause and of reason can be shown."""
+    assert (CLAUSES.keys(), REASONS.keys()) == (set(Happening), set(Why))

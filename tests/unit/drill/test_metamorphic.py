@@ -71,7 +71,7 @@ def cluster(seed: int, names: Sequence[str] = NAMES) -> list:
 
 
 def drilled(documents: list, *, workers: int = 4, skips_strikes: bool = True, has_fixes: bool = False) -> DrillResult:
-    """Return the drill in the worst placements. The random ones depend on the names of the pods."""
+    """Return the drill in the worst placements, because the random ones depend on the names of the pods."""
     request = Request(
         manifests=("all.yaml",),
         texts={"all.yaml": yaml.safe_dump_all(documents)},
@@ -152,7 +152,7 @@ def test_without_fewer_pods(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("seed", SEEDS)
 def test_without_fewer_nodes(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Fewer workers give the same kinds of outcome. The length of an outage may differ, as a note says."""
+    """Fewer workers give the same kinds of outcome, although the length of an outage may differ."""
     documents = application("api", random.Random(seed))
     many = cells(drilled(documents, workers=16), ["api"], timed=False)
     monkeypatch.setattr(building, "MAX_NODES", 4)
