@@ -118,6 +118,24 @@ def test_a_budget_that_allows_no_eviction_blocks_the_drain(tmp_path: Path, secon
     assert "A drain of n1" in found.said("budget-blocks-now")[0]
 
 
+def test_a_budget_of_pods_that_are_not_drilled_blocks_the_drain(tmp_path: Path) -> None:
+    """It fails the question about their node, and no other."""
+    others = [pod("queue-a", "n3", owner="Queue"), budget("queue", BLOCKED, minAvailable=1)]
+
+    found = (drill(tmp_path, [*NODES, *WEB, pod("web-b", "n2"), *others], f"--node={n}") for n in ("n1", "n3"))
+
+    assert [each.data["exit_code"] for each in found] == [0, 1]
+
+
+def test_a_rollout_that_repairs_pods_is_not_stuck(tmp_path: Path) -> None:
+    """The failing pod is of the older template."""
+    new = [pod(f"web-{each}", f"n{each}", revision="r2", age=HOUR) for each in (1, 3)]
+
+    found = drill(tmp_path, [*NODES, *workload("web"), *new, CRASHING], "--node=n1")
+
+    assert found.said("rollout-now") == ["A rollout of web is under way."]
+
+
 @pytest.mark.parametrize(
     ("other", "expected"),
     [

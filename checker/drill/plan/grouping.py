@@ -160,7 +160,7 @@ def applications(
     shared = frozenset(name for name, count in users.items() if count > 1)
     taken = frozenset(map(name_of, written.pod_disruption_budgets))
     plain = (cluster.application(*group) for group in groups.values())
-    uses = container_uses(index.workloads, manifests.status)
+    uses = container_uses(index.workloads, manifests)
     jobs, documents = job_labels(manifests), Documents.of(manifests, kinds or table_of())
     known = (attrs.evolve(each, job_labels=jobs, memory_uses=uses, documents=documents) for each in plain)
     named = (attrs.evolve(each, shared_namespaces=shared, budget_names=taken) for each in known)

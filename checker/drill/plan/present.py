@@ -51,11 +51,12 @@ def present_of(
     """The state of the workloads that are drilled, and of the nodes. Raises UsageError."""
     choice, status = request.drill or DrillChoice(), _joined(manifests.status, topology.status)
     date, is_now = _date(choice), bool(choice.now) or any(name.startswith(LIVE) for name in request.manifests)
-    taken = date if is_now or status.latest_time is None else status.latest_time
+    taken = date if is_now or status.latest_time is None else min(status.latest_time, date)
     workloads = [each for application in applications for each in application.workloads]
     names = {node.name for node in topology.nodes}
     dead = frozenset(name for name, node in status.nodes.items() if NOT_READY in node.problems and not choice.healthy)
-    observer, pods = Observer(status=status, dead_nodes=dead, taken=taken), pods_by_workload(workloads, status)
+    observer = Observer(status=status, dead_nodes=dead, of_operators=manifests.made, taken=taken)
+    pods = pods_by_workload(workloads, manifests)
     real = {full_name(each): observer.workload(each, pods.get(full_name(each), ())) for each in workloads}
     present = Present(
         status=status,
@@ -87,7 +88,7 @@ def _joined(status: ClusterStatus, of_nodes: ClusterStatus) -> ClusterStatus:
 def _date(choice: DrillChoice) -> int:
     try:
         return parse_time(choice.now) if choice.now else int(time.time())
-    except (ValueError, OverflowError):
+    except ValueError:
         raise UsageError(f"--now {choice.now}: write a date such as 2026-01-31, or 2026-01-31T12:00:00Z") from None
 
 

@@ -11,12 +11,19 @@ from statistics import median_high
 from typing import Literal
 
 from clusterproof.checker.drill.model.present import RealWorkload
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, kind_of, replicas_of, template_of
+from clusterproof.checker.inputs.clusters.workloads import (
+    Workload,
+    full_name,
+    kind_of,
+    replicas_of,
+    selector_of,
+    template_of,
+)
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.pods import MemoryUse
 from clusterproof.models.kubernetes.api.selectors import matches
-from clusterproof.models.kubernetes.api.status import ClusterStatus, PodStatus
+from clusterproof.models.kubernetes.api.status import ClusterStatus, Identity, PodStatus
 from clusterproof.models.kubernetes.components.initialization import long_running
 from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
 
@@ -29,31 +36,33 @@ MAX_STARTUP_SECONDS = 1800
 """A pod that became ready later than this has probably been ready before."""
 
 
-def pods_by_workload(workloads: Sequence[Workload], status: ClusterStatus) -> dict[str, list[PodStatus]]:
+def pods_by_workload(workloads: Sequence[Workload], manifests: objects.Manifests) -> dict[str, list[PodStatus]]:
     """The pods of each workload: by their owners or, for those of Argo Rollouts and operators, by their labels."""
-    named = {(kind_of(each), each.metadata.namespace, each.metadata.name): full_name(each) for each in workloads}
-    selecting: dict[str, list[objects.Deployment | objects.StatefulSet]] = {}
-    for each in workloads:
-        if isinstance(each, objects.Deployment | objects.StatefulSet):
-            selecting.setdefault(each.metadata.namespace, []).append(each)
+    named = {identity_of(each): full_name(each) for each in workloads}
+    by_labels = [each for each in workloads if isinstance(each, objects.Rollout) or identity_of(each) in manifests.made]
     found: dict[str, list[PodStatus]] = {}
-    for pod in status.pods:
-        if pod.workload not in named and pod.workload[0] not in ("DaemonSet", "Job", "Node", "Pod", "StatefulSet"):
-            owners = (each for each in selecting.get(pod.namespace, ()) if matches(each.selector, pod.labels))
-            is_own_kind = pod.workload[0] == "Deployment"
-            owners = (each for each in owners if not is_own_kind or each.metadata.name == pod.workload[2])
-            named[pod.workload] = next(map(full_name, owners), "")
-        if name := named.get(pod.workload):
+    for pod in manifests.status.pods:
+        name = named.get(pod.workload)
+        if name is None and pod.workload[0] != "Job":
+            near = (each for each in by_labels if each.metadata.namespace == pod.namespace)
+            name = next((full_name(each) for each in near if matches(selector_of(each), pod.labels)), None)
+        if name is not None:
             found.setdefault(name, []).append(pod)
     return found
 
 
-def container_uses(workloads: Sequence[Workload], status: ClusterStatus) -> dict[str, Counter[str]]:
+def identity_of(workload: Workload) -> Identity:
+    """The key under which a status has a workload."""
+    return kind_of(workload), workload.metadata.namespace, workload.metadata.name
+
+
+def container_uses(workloads: Sequence[Workload], manifests: objects.Manifests) -> dict[str, Counter[str]]:
     """The largest use of memory of each container, by workload."""
     found: dict[str, Counter[str]] = {}
-    for name, pods in pods_by_workload(workloads, status).items() if status.memory else ():
+    memory = manifests.status.memory
+    for name, pods in pods_by_workload(workloads, manifests).items() if memory else ():
         for pod in pods:
-            found[name] = found.get(name, Counter()) | Counter(status.memory.get((pod.namespace, pod.name), {}))
+            found[name] = found.get(name, Counter()) | Counter(memory.get((pod.namespace, pod.name), {}))
     return found
 
 
@@ -63,6 +72,8 @@ class Observer:
 
     status: ClusterStatus
     dead_nodes: Collection[str]
+    of_operators: Collection[Identity]
+    """The workloads that stand for the pods of operators."""
     taken: int
     """The time of the dump."""
 
@@ -73,7 +84,9 @@ class Observer:
         names = frozenset(each.name for each in healthy)
         others = [each for each in all_pods if each.name not in names and self._holds_its_place(each, workload)]
         others.sort(key=lambda each: not each.node)
-        wanted, ready, existing = self._counts(workload, len(healthy), len(healthy) + len(others))
+        wanted, ready, existing = self._counts(
+            workload, len(healthy), len(healthy) + len(others), has_pods=bool(all_pods)
+        )
         missing = max(wanted - ready, 0)
         if spec.memory_use is not None and is_killed_at_limit(spec.memory_use.anywhere, memory_limit(spec)):
             wanted = missing = wanted or replicas_of(workload) or 1
@@ -99,20 +112,20 @@ class Observer:
         is_waited_for = pod.is_terminating and isinstance(workload, objects.StatefulSet | objects.DaemonSet)
         return pod.is_active or is_waited_for
 
-    def _counts(self, workload: Workload, healthy: int, listed: int) -> tuple[int, int, int]:
+    def _counts(self, workload: Workload, healthy: int, listed: int, *, has_pods: bool) -> tuple[int, int, int]:
         """The wanted, the ready and the existing pods. The controller's counters stand in for unlisted pods."""
-        identity = kind_of(workload), workload.metadata.namespace, workload.metadata.name
+        identity, replicas = identity_of(workload), replicas_of(workload) or listed
         counted = self.status.workloads.get(identity)
-        if counted is None:
-            wanted = min(self.status.sizes.get(identity, replicas_of(workload) or listed), listed)
-            return wanted, healthy, listed
+        if counted is None:  # the replicas of a manifest that was never applied may differ from the real ones
+            size = replicas if identity in self.of_operators else self.status.sizes.get(identity, min(replicas, listed))
+            return size * has_pods, healthy, listed
         if listed < counted.pods:
             return counted.wanted, min(counted.ready, counted.pods - listed + healthy), counted.pods
         return counted.wanted, healthy, listed
 
     def _refused(self, workload: Workload, absent: int) -> int:
         """The pods that its controller could not create."""
-        counted = self.status.workloads.get((kind_of(workload), workload.metadata.namespace, workload.metadata.name))
+        counted = self.status.workloads.get(identity_of(workload))
         return max(absent, 0) if counted is not None and counted.cannot_create_pods else 0
 
     def _is_starting(self, pod: PodStatus, startup_seconds: int | None) -> bool:
@@ -142,7 +155,9 @@ class Observer:
         if any(each.revision in working for each in never_ran):
             return "all"
         startup = _startup_seconds(template_of(workload).spec, healthy)
-        if working and any(each.revision not in working and not self._is_starting(each, startup) for each in broken):
+        oldest = min((each.start_time or 0 for each in healthy), default=None)
+        newer = (each for each in broken if oldest is not None and (each.start_time or oldest) >= oldest)
+        if any(each.revision not in working and not self._is_starting(each, startup) for each in newer):
             return "released" if isinstance(workload, objects.Deployment) else "all"
         return ""
 

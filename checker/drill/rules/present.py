@@ -11,10 +11,10 @@ from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.real_workloads import CRASHING, STARTING
-from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.clusters.workloads import full_name
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import NOT_READY, ContainerStatus, PodStatus
 
 HOUR, DAY, WEEK = 3600, 86_400, 604_800
@@ -188,32 +188,50 @@ def _short(message: str) -> str:
     return message.strip().partition(". ")[0].removesuffix(".")[:MAX_MESSAGE]
 
 
+_BLOCKS = {
+    "": "The budget {0} allows no eviction now ({healthy} of {expected:#pod} healthy, {needed} needed)."
+    "[[ A drain of {nodes} waits.]]",
+    "failure": "The budget {0} allows no eviction now: {failure}.[[ A drain of {nodes} waits.]]",
+}
+
+
 @rule(
-    "budget-blocks-now",
-    Severity.WARNING,
-    "A budget allows no eviction right now",
-    {
-        "": "The budget {0} allows no eviction now ({healthy} of {expected:#pod} healthy, {needed} needed)."
-        "[[ A drain of {nodes} waits.]]",
-        "failure": "The budget {0} allows no eviction now: {failure}.[[ A drain of {nodes} waits.]]",
-    },
+    "drain-blocked",
+    Severity.ERROR,
+    "A budget of pods that were not drilled blocks the drain",
+    _BLOCKS,
     comes_first=True,
 )
+def drain_blocked(facts: Facts) -> Iterator[Note]:
+    """No row shows it, and the user has asked about this very drain."""
+    return (note for note, is_drilled in _blocking_budgets(facts) if facts.present.only_nodes and not is_drilled)
+
+
+@rule("budget-blocks-now", Severity.WARNING, "A budget allows no eviction right now", _BLOCKS, comes_first=True)
 def budget_blocks_now(facts: Facts) -> Iterator[Note]:
     """As its status says."""
+    return (note for note, is_drilled in _blocking_budgets(facts) if is_drilled or not facts.present.only_nodes)
+
+
+def _blocking_budgets(facts: Facts) -> Iterator[tuple[Note, bool]]:
+    """A note for each budget that protects a pod on the workers in question, and whether that pod is simulated."""
     present = facts.present
-    for application in facts.applications if present.is_exact else ():
-        for budget in application.manifests.pod_disruption_budgets:
-            status = present.status.blocked_budgets.get((budget.metadata.namespace, budget.metadata.name))
-            if status is None:
-                continue
-            real = [present.workloads[full_name(each)] for each in application.workloads if selects(budget, each)]
-            nodes = {pod.node for each in real for pod in each.pods if pod.name in each.healthy}
-            if present.only_nodes and not (nodes := nodes & present.only_nodes):
-                continue
-            counts = {"healthy": status.healthy, "expected": status.expected, "needed": status.needed}
-            data = counts | {"failure": _short(status.failure), "nodes": tuple(sorted(filter(None, nodes)))}
-            yield Note(objects=(Ref.to(budget),), case="failure" if status.failure else "", data=data)
+    drilled = {Ref.to(each) for one in facts.applications for each in one.manifests.pod_disruption_budgets}
+    for budget in facts.manifests.pod_disruption_budgets if present.is_exact else ():
+        namespace = budget.metadata.namespace
+        if (status := present.status.blocked_budgets.get((namespace, budget.metadata.name))) is None:
+            continue
+        pods = (each for each in present.status.pods if each.namespace == namespace and each.is_active)
+        is_short = status.healthy < status.needed  # otherwise a pod that is not ready may leave
+        nodes = {each.node for each in pods if (each.is_ready or is_short) and matches(budget.selector, each.labels)}
+        if present.only_nodes and not (nodes := nodes & present.only_nodes):
+            continue
+        counts = {"healthy": status.healthy, "expected": status.expected, "needed": status.needed}
+        data = counts | {"failure": _short(status.failure), "nodes": tuple(sorted(filter(None, nodes)))}
+        yield (
+            Note(objects=(Ref.to(budget),), case="failure" if status.failure else "", data=data),
+            Ref.to(budget) in drilled,
+        )
 
 
 @rule(

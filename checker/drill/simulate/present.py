@@ -64,8 +64,8 @@ class RealState:
             named = {qualified(pod.namespace, pod.name): NodeId(pod.node) for pod in real.pods}
             if not named.keys().isdisjoint(map(pod_name, self._pods_of[name])):
                 return named[pod_name(p)] if named.get(pod_name(p)) in nodes else None
-        bound = Counter(pod.node for q in self._pods_of[name] if (pod := c.pods.get(q)) is not None)
-        return min((n for n in Counter(nodes) - bound if n), key=bound.__getitem__, default=None)
+        bound = Counter(pod.node for q in self._pods_of[name] if q in c.pods and (pod := c.pods[q]).node is not None)
+        return min(Counter(nodes) - bound, key=bound.__getitem__, default=None)
 
     def damage(self, settle: Callable[[], None], *, is_real: bool) -> None:
         """Make a deployed cluster as bad as the real one. Raises LimitError.

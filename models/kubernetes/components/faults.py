@@ -272,7 +272,7 @@ def exceed_memory_limit(c: Cluster, p: PodId) -> None:
     """A container needs more memory than its limit, and the kernel kills it."""
     container, spec = require(c.containers.get(p)), _spec(c, p)
     require(container.state is ContainerState.RUNNING)
-    require(any(each.limits.get("memory") for each in (spec, *spec.containers)))
+    require(any(limits.get("memory") for limits in (spec.limits, *(each.limits for each in spec.containers))))
     container_runtime.exit_container(c, p)
 
 

@@ -109,7 +109,7 @@ class StatusReader:
                 ready = status.integer("availableReplicas", 0, minimum=0)
         conditions = self.fields.conditions(status)
         progress, failure = conditions.get("Progressing"), conditions.get("ReplicaFailure")
-        if pods or ready or conditions:  # otherwise no controller has seen it yet
+        if pods or ready or (failure is not None and failure.holds):  # otherwise no controller has counted yet
             self.workloads[identity] = WorkloadStatus(
                 wanted=wanted,
                 pods=max(pods, ready),

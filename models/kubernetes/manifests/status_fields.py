@@ -15,6 +15,9 @@ from clusterproof.models.kubernetes.manifests.fields import Fields
 
 T = TypeVar("T")
 
+UNSET = "0001-01-01T00:00:00Z"
+"""The zero value of a time in Go."""
+
 
 @frozen(kw_only=True)
 class Condition:
@@ -34,6 +37,8 @@ def parse_time(text: str) -> int:
     (86400, 30)
     """
     time = datetime.fromisoformat(text)
+    if not 1970 <= time.year < 9999:
+        raise ValueError(text)
     return int((time if time.tzinfo else time.replace(tzinfo=UTC)).timestamp())
 
 
@@ -63,8 +68,8 @@ class StatusFields:
         def read() -> int | None:
             text = fields.text(name, "")
             try:
-                return parse_time(text) if text else None
-            except (ValueError, OverflowError):
+                return None if text in ("", UNSET) else parse_time(text)
+            except ValueError:
                 fields.fail(name, f"must be a time such as 2026-01-31T12:00:00Z, not {quoted(text)}")
 
         return self.attempt(read, None)
