@@ -98,6 +98,8 @@ def add_drill_options(parser: argparse.ArgumentParser) -> None:
     )
     add_finding_options(results)
     results.add_argument("--out", metavar="DIR", help="save a trace of each outage, for replay, kubectl and serve")
-    results.add_argument("--write-fixes", metavar="DIR", default="", help="write the fixes as a kustomize component")
+    results.add_argument(
+        "--write-fixes", metavar="DIR", default="", help="write the fixes as Helm values or kustomize components"
+    )
     results.add_argument("--strict", action="store_true", help="exit code 3 if something was not drilled")
     results.add_argument("--debug", action="store_true", help=argparse.SUPPRESS)

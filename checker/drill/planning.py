@@ -210,7 +210,7 @@ def _nothing_to_drill(coverage: Coverage) -> str:
         return sentence(coverage.refused[0])
     if not coverage.omitted:
         return "there is no workload that runs permanently, such as a Deployment, so there is nothing to drill"
-    but = f" but {summary(coverage.omitted)};" if len(coverage.omitted) > 1 else ":"
+    but = f" but {summary(coverage.omitted)};" if len(coverage.omitted) > 1 and not coverage.missing else ":"
     return f"there is nothing to drill{but} {sentence((coverage.missing or coverage.omitted)[0])}"
 
 

@@ -1,4 +1,4 @@
-"""`--write-fixes`: writes a component for each kustomization, builds them with kustomize, and drills the result."""
+"""`--write-fixes`: writes values for each chart and a component for each kustomization, and drills the result."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ import os
 import sys
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
+from functools import reduce
 from pathlib import Path
 from typing import Any
 
@@ -17,9 +18,13 @@ from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.kustomize import KUSTOMIZATION, Kustomization, component_files
 from clusterproof.checker.drill.report.places import places_of_fix
+from clusterproof.checker.drill.report.values_to_set import values_to_set
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.inputs.repository.chart_values import FIXED_VALUES
+from clusterproof.checker.inputs.repository.helm_values import merged_values
 from clusterproof.checker.inputs.repository.kustomizations import kustomization_in
+from clusterproof.checker.inputs.repository.units import CHART, COMMAND, Rendered, Unit
 from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, render
@@ -28,108 +33,140 @@ from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.reports.answers import name_of
 from clusterproof.checker.reports.words import counted
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import value_of
-from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line, yaml_text
 
 
 @frozen(eq=False)
-class _Component:
-    """The fixes for one kustomization."""
+class _Group:
+    """The fixes that go into one folder."""
 
     directory: Path
-    included_by: Path | None
-    """The file of the kustomization; None for workloads that are in none."""
+    owner: Unit | Path | None
+    """The release that gets values, or the kustomization that gets a component; None for plain files."""
     fixes: Sequence[ProposedFix]
 
 
 def refuse_to_lose_fixes(directory: str) -> None:
-    """Raise UsageError if a component exists. The manifests may include it, so its fixes would not be written again."""
-    if not directory:
-        return
-
-    folders = (Path(directory), *Path(directory).glob("for-*"))
-    file = next(filter(None, map(kustomization_in, folders)), None)
-    if file is not None:
+    """Raise UsageError if fixes were written there. The manifests may use them, so they would not be written again."""
+    folders = (Path(directory), *Path(directory).glob("for-*")) if directory else ()
+    values = (each / FIXED_VALUES for each in folders if (each / FIXED_VALUES).exists())
+    if file := next(filter(None, (*map(kustomization_in, folders), *values)), None):
         raise UsageError(f"--write-fixes {directory}: {file} exists; remove it, or write the name of another folder")
 
 
 def deliver_fixes(result: DrillResult, directory: Path, workers: int) -> None:
     """Write the fixes, try them, and say how to use them. Raises OSError."""
-    fixes = [each for one in result.drilled for each in one.fixes]
-    components = _components(result, [each for each in fixes if each.patches or each.resources], directory)
-    if components:
-        lines = [*_written(result, components), *_tried(result, components, workers)]
+    fixes, units = [each for one in result.drilled for each in one.fixes], _units_of_objects(result)
+    reasons = [(each, _why_by_hand(each, units.get(each.workload), result)) for each in fixes]
+    groups = _groups([each for each, why in reasons if not why], units, directory)
+    if groups:
+        lines = [*_written(result, groups), *_tried(result, groups, workers)]
     else:  # kustomize refuses a component without changes
-        lines = [
-            f"There are no changes{' that kustomize can make' * bool(fixes)}, so nothing is written to {directory}."
-        ]
+        lines = [f"There are no changes{' to write' * bool(fixes)}, so nothing is written to {directory}."]
     if asked := sum(len(one.questions) for one in result.drilled):
         lines.append(f"{counted(asked, 'question')} {'is' if asked == 1 else 'are'} open; nothing is written for that.")
-    if by_hand := dict.fromkeys(each.workload for each in fixes if not (each.patches or each.resources)):
-        lines.append(
-            f"Change {', '.join(by_hand)} by hand, because kustomize would replace whole lists of a custom kind."
-        )
+    for each, why in (each for each in reasons if each[1]):
+        lines.append(f"Change {each.workload} by hand ({_places(each, result)[1]}), because {why}: {each.what_to_do}.")
     print("", *map(printable, lines), sep="\n", file=sys.stderr)
 
 
-def _components(result: DrillResult, fixes: Sequence[ProposedFix], directory: Path) -> list[_Component]:
-    """Group the fixes by the kustomization that builds their workloads. If there are several, each gets a folder."""
-    files: dict[tuple[str, int, str], Path | None] = {}
+def _units_of_objects(result: DrillResult) -> dict[str, Rendered]:
+    """The unit of each object, by its full name. Two releases of a chart may differ only in their namespace."""
+    found: dict[tuple[str, int, str], dict[str, Rendered]] = {}
     for unit in (unit for each in result.coverage.folders for unit in each.units):
-        path = unit.unit.path
-        file = kustomization_in(path) if path is not None and unit.unit.kind != "chart" else None
-        files |= {(each.file, each.node.line, each.name): file for each in unit.resources}
-    builds = {
-        name_of(o): files.get((o.source.file, o.source.line, o.made_by or o.metadata.name)) for o in result.written
+        for each in unit.resources:
+            found.setdefault((each.file, each.node.line, each.name), {})[each.namespace] = unit
+    return {
+        name_of(each): units.get(each.metadata.namespace) or units.get("") or next(iter(units.values()))
+        for each in result.written
+        if (units := found.get((each.source.file, each.source.line, each.made_by or each.metadata.name)))
     }
-    groups: dict[Path | None, list[ProposedFix]] = {}
+
+
+def _owner(unit: Rendered | None) -> Unit | Path | None:
+    if unit is None:
+        return None
+    file = kustomization_in(unit.unit.path) if unit.unit.path is not None and unit.unit.kind != CHART else None
+    return file or (unit.unit if unit.is_release else None)
+
+
+def _why_by_hand(fix: ProposedFix, unit: Rendered | None, result: DrillResult) -> str:
+    """Why no file can make a fix; empty if one can."""
+    if unit is not None and unit.unit.kind == COMMAND:
+        return "a command renders it"
+    if isinstance(_owner(unit), Unit):
+        return "" if values_to_set(fix, result.written) else "no value of the chart was found for it"
+    return "" if fix.patches or fix.resources else "kustomize would replace whole lists of a custom kind"
+
+
+def _groups(fixes: Sequence[ProposedFix], units: Mapping[str, Rendered], directory: Path) -> list[_Group]:
+    """Group the fixes by what renders their workloads. If there are several groups, each gets a folder."""
+    groups: dict[Unit | Path | None, list[ProposedFix]] = {}
     for each in fixes:
-        groups.setdefault(builds.get(each.workload), []).append(each)
+        groups.setdefault(_owner(units.get(each.workload)), []).append(each)
+    found: dict[Path, _Group] = {}
+    for owner, own in groups.items():
+        name = os.path.relpath(owner.parent) if isinstance(owner, Path) else owner.name if owner else "other-manifests"
+        folder = directory / file_stem(f"for-{name.replace(os.sep, '-').strip('.-')}")
+        folder = folder.with_name(f"{folder.name}-{len(found)}") if folder in found else folder
+        found[folder] = _Group(directory if len(groups) == 1 else folder, owner, own)
+    return [*found.values()]
 
-    def folder(file: Path | None) -> Path:
-        name = "other-manifests" if file is None else os.path.relpath(file.parent).replace(os.sep, "-").strip(".-")
-        return directory if len(groups) == 1 else directory / file_stem(f"for-{name}")
 
-    return [_Component(folder(file), file, found) for file, found in groups.items()]
+def _values(group: _Group, result: DrillResult) -> dict[str, Any]:
+    return reduce(merged_values, (values_to_set(each, result.written) for each in group.fixes), dict[str, Any]())
 
 
-def _written(result: DrillResult, components: Sequence[_Component]) -> Iterator[str]:
+def _places(fix: ProposedFix, result: DrillResult) -> tuple[Source, Source]:
+    source = next(one.sources[fix.workload] for one in result.drilled if fix.workload in one.sources)
+    return places_of_fix(fix, result.written, source)
 
+
+def _written(result: DrillResult, groups: Sequence[_Group]) -> Iterator[str]:
     files: dict[Path, str] = {}
-    for each in components:
-        including = Kustomization() if each.included_by is None else Kustomization.read(each.included_by)
-        files |= component_files(each.fixes, each.directory, including, result.written)
+    lines: list[str] = []
+    for each in groups:
+        if isinstance(each.owner, Unit):
+            file, place = each.directory / FIXED_VALUES, _places(each.fixes[0], result)[0]
+            files[file] = yaml_text(_values(each, result))
+            also = ", or give it to helm as the last values file" * (each.owner.kind == CHART)
+            lines.append(f"To use the changes, merge {file} into the values in {place.file}{also}.")
+        else:
+            including = Kustomization() if each.owner is None else Kustomization.read(each.owner)
+            files |= component_files(each.fixes, each.directory, including, result.written)
+            where = f"your {KUSTOMIZATION}" if each.owner is None else os.path.relpath(each.owner)
+            path = os.path.relpath(each.directory, each.owner and each.owner.parent)  # kustomize needs such paths
+            lines += f"To use the changes, add this to {where}:", f"  {yaml_line({'components': [path]})[1:-1]}"
     write_together(files)
-    yield f"Wrote {counted(len(files), 'file')}."
-    for each in components:
-        where = f"your {KUSTOMIZATION}" if each.included_by is None else os.path.relpath(each.included_by)
-        path = os.path.relpath(
-            each.directory, each.included_by and each.included_by.parent
-        )  # kustomize needs such paths
-        yield from (f"To use the changes, add this to {where}:", f"  {yaml_line({'components': [path]})[1:-1]}")
+    yield from (f"Wrote {counted(len(files), 'file')}.", *lines)
 
 
-def _tried(result: DrillResult, components: Sequence[_Component], workers: int) -> Iterator[str]:
-    """Build the manifests with the components, drill them, and say whether they have the promised outcomes."""
-    fixes = [each for component in components for each in component.fixes]
+def _tried(result: DrillResult, groups: Sequence[_Group], workers: int) -> Iterator[str]:
+    """Render the manifests with the files, drill them, and say whether they have the promised outcomes."""
     try:
-        after = planned_drill(_fixed(result, components)).run(Runner(cores=workers))
+        after = planned_drill(_fixed(result, groups)).run(Runner(cores=workers))
     except (UsageError, ManifestError) as error:
         yield f"The files were not tried: {error}"
         return
-    new = {each.detail for each in after.coverage.refused}
-    if len(new) > len(result.coverage.refused):
-        yield f"The files do not work, because Kubernetes would refuse the result: {min(new)}"
+    known = {(each.kind, each.name) for each in result.coverage.omitted}
+    if new := [each for each in after.coverage.omitted if (each.kind, each.name) not in known]:
+        is_refused = new[0].reason in (Reason.REFUSED, Reason.DOUBTFUL)
+        why = "Kubernetes would refuse the result" if is_refused else "the result cannot be rendered"
+        yield f"The files do not work, because {why}: {new[0].detail}"
         return
-    failed = [each for each in fixes if not _works(each, result, after)]
-    sources = {name: source for one in result.drilled for name, source in one.sources.items()}
-    for each in failed:
-        place, field = places_of_fix(each, result.written, sources[each.workload])
-        why = f"{place} sets it after the component, so make the change there" if place != field else "make it by hand"
+    failed = [(each, group) for group in groups for each in group.fixes if not _works(each, result, after)]
+    for each, group in failed:
+        place, field = _places(each, result)
+        is_overridden = place != field and not isinstance(group.owner, Unit)
+        why = f"{place} sets it after the component, so make the change there" if is_overridden else "make it by hand"
         yield f"This has no effect on {each.workload}: {each.what_to_do}; {why}."
-    if len(failed) < len(fixes):
-        yield f"Built with kustomize and drilled again: {'the other' if failed else 'all'} changes work."
+    if len(failed) < sum(len(each.fixes) for each in groups):
+        programs = " and ".join(sorted({"helm" if isinstance(each.owner, Unit) else "kustomize" for each in groups}))
+        yield f"Built with {programs} and drilled again: {'the other' if failed else 'all'} changes work."
 
 
 def _works(fix: ProposedFix, before: DrillResult, after: DrillResult) -> bool:
@@ -144,21 +181,22 @@ def _works(fix: ProposedFix, before: DrillResult, after: DrillResult) -> bool:
     )
 
 
-def _fixed(result: DrillResult, components: Sequence[_Component]) -> Request:
-    """The request for the manifests with the components. Raises UsageError and ManifestError."""
+def _fixed(result: DrillResult, groups: Sequence[_Group]) -> Request:
+    """The request for the manifests with the fixes. Raises UsageError and ManifestError."""
     request = result.request
     assert request is not None
     settings = request.rendering or Settings(programs=True)
-    included = {each.included_by.parent: each.directory.resolve() for each in components if each.included_by}
-    written = result.written
-    if included:
+    included = {each.owner.parent: each.directory.resolve() for each in groups if isinstance(each.owner, Path)}
+    values = {each.owner: _values(each, result) for each in groups if isinstance(each.owner, Unit)}
+    if included or values:
         declared = [each.declaration for each in request.rendered.values() if each.declaration]
         names = [each for each in request.manifests if Path(each) not in [one.file for one in declared]]
-        request = attrs.evolve(request, rendered=render(names, declared, attrs.evolve(settings, components=included)))
-    loose = next((each for each in components if each.included_by is None), None)
+        changed = attrs.evolve(settings, components=included, tried_values=values)
+        request = attrs.evolve(request, rendered=render(names, declared, changed))
+    loose = next((each for each in groups if each.owner is None), None)
     if loose is None:
         return request
-    written = planned_drill(request).written if included else written
+    written = planned_drill(request).written if included or values else result.written
     own = (each for each in written if not each.made_by)
     with tempfile.TemporaryDirectory() as scratch:
         objects = "".join(f"---\n{json.dumps(value_of(each.node), ensure_ascii=False)}\n" for each in own)

@@ -6,13 +6,15 @@ import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
+from attrs import evolve
+
 from clusterproof.checker.render.escape import printable
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.proposal import Entry, Proposal
     from clusterproof.checker.inputs.repository.recipes import Recipe
 
-MAX_COMMENTED = 12
+MAX_COMMENTED = 20
 MAX_RECIPES = 6
 MAX_QUOTE = 600
 WIDTH = 116
@@ -65,16 +67,7 @@ jobs:
 def check_file_text(proposals: Sequence[Proposal], scope: Mapping[str, int]) -> str:
     """A clusterproof.yaml. proposals: one for each environment, the default first. scope: the workers and zones."""
     first = proposals[0]
-    if first.environment or len(proposals) > 1:
-        lines = ["environments:  # the first is the default; choose another with --environment NAME"]
-        for each in proposals:
-            lines.append(f"  {_yaml(each.environment or 'default', None).removesuffix(' null')}")
-            lines += (f"    {line}" for line in _sources(each, with_comments=each is first))
-        others = [name for name in first.environments if name not in [each.environment for each in proposals]]
-        lines += _comment(f"There are also: {', '.join(others)}", "  ") if others else ()
-        lines += ["  # `clusterproof init --print --environment NAME` shows their sources."] * bool(others)
-    else:
-        lines = [*_sources(first, with_comments=True)]
+    lines = [*_environments(proposals)] if first.environment or len(proposals) > 1 else [*_sources(first)]
     nodes = [
         "# Your nodes, best from `kubectl get nodes -o yaml > nodes.yaml`. Without them, a small cluster is assumed.",
         "# nodes: nodes.yaml",
@@ -82,6 +75,24 @@ def check_file_text(proposals: Sequence[Proposal], scope: Mapping[str, int]) -> 
     ]
     parts = ([_HEAD.rstrip()], [*_recipes(first)], lines, nodes, [_ANSWERS.rstrip()])
     return "\n\n".join("\n".join(each) for each in parts if each) + "\n"
+
+
+def _environments(proposals: Sequence[Proposal]) -> Iterator[str]:
+    """The sources that all environments share, and then those of each. Only the first one has comments."""
+    first = proposals[0]
+    active = [[one.fields for one in each.entries if not one.doubt] for each in proposals]
+    shared = [each for each in active[0] if len(proposals) > 1 and all(each in fields for fields in active)]
+    if shared:
+        yield from _sources(evolve(first, entries=[e for e in first.entries if e.fields in shared], excluded=()))
+    yield "environments:  # the first is the default; choose another with --environment NAME"
+    for each in proposals:
+        own = [one for one in each.entries if one.fields not in shared]
+        own = own if each is first else [evolve(one, recipe=None, to_do="") for one in own if not one.doubt]
+        yield f"  {_yaml(each.environment or 'default', None).removesuffix(' null')}"
+        yield from (f"    {line}" for line in _sources(evolve(each, entries=own)))
+    if others := [name for name in first.environments if name not in [each.environment for each in proposals]]:
+        yield from _comment(f"There are also: {', '.join(others)}", "  ")
+        yield "  # `clusterproof init --print --environment NAME` shows their sources."
 
 
 def workflow_text(args: str, *, has_commands: bool) -> str:
@@ -105,13 +116,13 @@ def _recipes(proposal: Proposal) -> Iterator[str]:
         yield f"#   and {len(rest) - MAX_RECIPES} more"
 
 
-def _sources(proposal: Proposal, *, with_comments: bool) -> Iterator[str]:
+def _sources(proposal: Proposal) -> Iterator[str]:
     yield "sources:"
     for entry in (each for each in proposal.entries if not each.doubt):
         yield from _comment(f"TODO: {entry.to_do}", "  ") if entry.to_do else ()
         yield from _quote(entry.recipe, "  ") if entry.recipe else ()
         yield from (f"  {line}" for line in _item(entry))
-    doubtful, last = [each for each in proposal.entries if each.doubt and with_comments], ""
+    doubtful, last = [each for each in proposal.entries if each.doubt], ""
     for entry in doubtful[:MAX_COMMENTED]:
         yield from _comment(f"Left out: {entry.doubt}", "  ") if entry.doubt != last else ()
         yield from (f"  # {line}" for line in _item(entry))
@@ -119,7 +130,7 @@ def _sources(proposal: Proposal, *, with_comments: bool) -> Iterator[str]:
     if len(doubtful) > MAX_COMMENTED:
         yield f"  # and {len(doubtful) - MAX_COMMENTED} more"
     if proposal.excluded:
-        yield "exclude:  # they seem to belong to other environments"
+        yield "exclude:  # they seem to belong to other environments, or to repeat other sources"
         yield from (f"  - {_yaml('a', each).removeprefix('a: ')}" for each in proposal.excluded)
 
 

@@ -14,6 +14,7 @@ from clusterproof.checker.drill.report.needs import NEEDED_FOR
 from clusterproof.checker.drill.report.notes import says
 from clusterproof.checker.drill.report.story import diagnosis_of, reason_text
 from clusterproof.checker.drill.report.table import names_of, short_names, some_names
+from clusterproof.checker.drill.report.values_to_set import values_to_set
 from clusterproof.checker.drill.report.words import circumstances, duration, length
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
@@ -177,8 +178,12 @@ class Wording:
         return "; ".join([*ended, *changed, *last])
 
     def yaml(self, fix: ProposedFix) -> str:
-        """The fix as YAML to paste."""
-        return "" if _asks_for_a_second_pod(fix) else yaml_text(fix.shown, "compact")
+        """The fix as YAML to paste: into the values of a chart if they can make it, else into the manifest."""
+        if _asks_for_a_second_pod(fix):
+            return ""
+        if values := values_to_set(fix, self._result.written):
+            return yaml_text(values, "compact" if any(isinstance(e, dict | list) for e in values.values()) else "block")
+        return yaml_text(fix.shown, "compact")
 
 
 def _asks_for_a_second_pod(fix: ProposedFix) -> bool:

@@ -13,6 +13,7 @@ from clusterproof.checker.drill.outcomes.entry_points import same_outage
 from clusterproof.checker.drill.report.notes import joined, note_json, says, sentences
 from clusterproof.checker.drill.report.places import places_of_fix
 from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, reason_text
+from clusterproof.checker.drill.report.values_to_set import values_to_set
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.reports.answers import all_findings
@@ -151,7 +152,9 @@ def _seconds(seconds: float) -> int | None:
 
 def _question(one: ApplicationResult, fix: ProposedFix, written: Sequence[WrittenObject]) -> dict[str, Any]:
     """The JSON of a question. It has no patches, so that no program applies a fix that may do harm."""
-    found = {key: value for key, value in _fix(one, fix, written).items() if key not in ("patches", "resources")}
+    found = {
+        key: value for key, value in _fix(one, fix, written).items() if key not in ("values", "patches", "resources")
+    }
     return {"question": fix.question, **found}
 
 
@@ -167,6 +170,7 @@ def _fix(one: ApplicationResult, fix: ProposedFix, written: Sequence[WrittenObje
         "line": source.line,
         "values_key": source.key or None,
         "template": {"file": field.file, "line": field.line} if source.key else None,
+        "values": values_to_set(fix, written) or None,
         "patches": list(fix.patches),
         "resources": list(fix.resources),
         "effects": [

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import cached_property
 from pathlib import Path
 
@@ -15,6 +15,9 @@ from clusterproof.checker.inputs.repository.recipes import Recipe, recipes_in
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api import Source
+
+FIXED_VALUES = "fixed-values.yaml"
+"""The file that `--write-fixes` writes for a chart. It is no sign that the chart has other values."""
 
 _TOP_KEY = re.compile(r"^([\w-]+):", re.MULTILINE)
 _DEPENDENCY = re.compile(r"^[ -]+(?:name|alias): *[\"']?([\w-]+)", re.MULTILINE)
@@ -28,6 +31,8 @@ class Supplier:
     files: Sequence[Path]
     """The values files, as far as they can be told."""
     recipe: Recipe | None = None
+    assignments: Sequence[str] = ()
+    """The arguments of `--set` on which all equally likely recipes agree."""
 
 
 @define(eq=False, slots=False)
@@ -36,13 +41,15 @@ class ChartValues:
 
     workspace: Workspace
     environments: Environments
+    is_fixture: Callable[[Path], bool]
     files: Sequence[Path] = ()
     """All YAML files of the folder."""
 
     @cached_property
     def recipes(self) -> list[Recipe]:
         """The recipes of the folder, except those of tests and examples."""
-        return [each for each in recipes_in(self.workspace) if not is_test(self._relative(each.file))]
+        found = (each for each in recipes_in(self.workspace) if not is_test(self._relative(each.file)))
+        return [each for each in found if not any(map(is_test, each.yaml_files()))]
 
     def own(self, chart: Path) -> list[Path]:
         """The values files in a chart that are named after the chosen environment."""
@@ -53,33 +60,52 @@ class ChartValues:
         """The recipe that gives a chart values, else a file beside the chart that looks like its values."""
         naming = (each for each in self.recipes if each.names(chart, self.workspace.folder))
         giving = [each for each in naming if each.gives_values and not each.is_documentation]
-        recipe = min(giving, key=lambda each: self._distance(f"{each.file.name} {each.text}"), default=None)
+        nearest = min(map(self.distance_of, giving), default=0)
+        # A script often has a second command for previews, with more options than the real one.
+        likely = sorted((each for each in giving if self.distance_of(each) == nearest), key=lambda e: len(e.text))
+        recipe = next(iter(likely), None)
         named = [file for each in (recipe.yaml_files() if recipe else ()) for file in self._best(each, chart)]
         files = [each for each in dict.fromkeys(named) if each != chart / "values.yaml"] or self._beside(chart)
         if recipe is not None:
-            return Supplier(recipe.place, files, recipe)
+            agreed = [each for each in recipe.assignments() if all(each in one.assignments() for one in likely)]
+            return Supplier(recipe.place, files, recipe, agreed if nearest < 2 else ())
         return Supplier(Source(self.workspace.shown(files[0]), 1), files) if files else None
 
     def _best(self, pattern: str, chart: Path) -> list[Path]:
         """The file for a pattern that is nearest to the chosen environment and to the chart."""
         found = [each for each in self.files if each.match(pattern)]
-        found = [each for each in found if "*" not in pattern or self._distance(self._relative(each)) < 2]
-        found.sort(key=lambda each: (self._distance(self._relative(each)), os.path.relpath(each, chart).count("..")))
+        found = [each for each in found if "*" not in pattern or self.distance(self._relative(each)) < 2]
+        found.sort(key=lambda each: (self.distance(self._relative(each)), os.path.relpath(each, chart).count("..")))
         return found[:1]
 
     def _beside(self, chart: Path) -> list[Path]:
-        """The file outside any chart that is named after the chosen stage, and has mostly keys of this chart."""
+        """The file outside any chart that fits a chart best, among those that have mostly its keys."""
         text_of = self.workspace.text_or_nothing
         known = {*_TOP_KEY.findall(text_of(chart / "values.yaml")), *_DEPENDENCY.findall(text_of(chart / CHART_FILE))}
-        charts = {each.parent for each in self.files if each.name == CHART_FILE} - {self.workspace.folder}
-        for file in (each for each in self.files if self._distance(self._relative(each)) == 0):
-            keys = {*_TOP_KEY.findall(text_of(file))}
-            is_free = charts.isdisjoint(file.parents) and not is_test(self._relative(file))
-            if is_free and "apiVersion" not in keys and len(keys & known) > len(keys) / 2:
-                return [file]
-        return []
+        fitting = {file: keys & known for file, keys in self._loose.items() if len(keys & known) > len(keys) / 2}
 
-    def _distance(self, text: str) -> int:
+        def order(file: Path) -> tuple[int, bool, int]:
+            return self.distance(self._relative(file)), chart.name not in self._relative(file), -len(fitting[file])
+
+        return sorted(fitting, key=order)[:1]
+
+    @cached_property
+    def _loose(self) -> dict[Path, set[str]]:
+        """The top-level keys of the files outside charts that are named after the environment, or called values."""
+        charts = {each.parent for each in self.files if each.name == CHART_FILE} - {self.workspace.folder}
+        found: dict[Path, set[str]] = {}
+        for file in (each for each in self.files if charts.isdisjoint(each.parents) and each.name != FIXED_VALUES):
+            name, distance = self._relative(file), self.distance(self._relative(file))
+            is_values = "values" in file.stem and not (file.parent / CHART_FILE).exists() and not self.is_fixture(file)
+            if (distance == 0 and not is_test(name)) or (distance == 1 and is_values):
+                found[file] = {*_TOP_KEY.findall(self.workspace.text_or_nothing(file))}
+        return {file: keys for file, keys in found.items() if "apiVersion" not in keys}
+
+    def distance_of(self, recipe: Recipe) -> int:
+        """The `distance` of a recipe, by the name of its file and by its text."""
+        return self.distance(f"{recipe.file.name} {recipe.text}")
+
+    def distance(self, text: str) -> int:
         """0 if a text names the chosen environment, 1 if it names no stage, 2 if it names another."""
         wanted = self.workspace.settings.environment or self.environments.chosen or PRODUCTION
         stage = stage_of(text)

@@ -107,7 +107,7 @@ class Search:
     read: dict[Rendered, Candidate] = Factory(dict)
     """The candidates that were rendered, also those that Flux or Argo CD then replaced."""
     tools: dict[Path, Tool] = Factory(dict)
-    """The files of other tools that count as deployed."""
+    """The files of other tools that count as deployed, the most likely first."""
     claimed: set[Path] = Factory(set)
     """The top-level folders in which Flux or Argo CD decide what is deployed."""
     seen: set[Candidate] = Factory(set)
@@ -117,8 +117,9 @@ class Search:
     def of(cls, workspace: Workspace) -> Search:
         """A search that has not begun."""
         tree = _tree_of(workspace)
-        values = ChartValues(workspace, tree.environments)
-        return cls(workspace, Candidates(tree.kustomizations), PlainFiles(workspace), tree, values)
+        candidates = Candidates(tree.kustomizations)
+        values = ChartValues(workspace, tree.environments, candidates.is_fixture)
+        return cls(workspace, candidates, PlainFiles(workspace), tree, values)
 
     def guess(self) -> Deployed:
         """Search and render. Raises ManifestError if the folder cannot be searched."""
@@ -171,13 +172,13 @@ class Search:
         files = [each for each in tools if not candidates.is_part_of_chart(each.parent)]
         files = [each for each in files if not tree.environments.excludes(each.parent)]
         files = [each for each in files if not candidates.is_fixture(each.parent)] or (files if is_empty else [])
-        generators: list[str] = []
-        for file in {(each.parent, tools[each]): each for each in files}.values():
-            if tools[file].is_generator and not is_empty:
-                generators.append(self.workspace.shown(file))
-            else:
-                self.tools[file] = tools[file]
-                tree.add(unit_of(self.workspace, file, tools[file]))
+        files.sort(key=lambda each: (self.values.distance(each.name), tools[each].is_other_name, len(each.name)))
+        generators = [self.workspace.shown(each) for each in files if tools[each].is_generator and not is_empty]
+        self.tools = {each: tools[each] for each in files if is_empty or not tools[each].is_generator}
+        firsts: dict[tuple[Path, str], Path] = {}
+        for file, tool in self.tools.items():
+            if firsts.setdefault((file.parent, tool.name), file) == file:
+                tree.add(unit_of(self.workspace, file, tool))
         if generators:
             why = "generators are not run, so their manifests count only if they are in this folder"
             self.warnings.append(f"skipped {listed(generators)}: {why}.")

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import reduce
 from pathlib import Path
 
-from attrs import Factory
+from attrs import Factory, evolve
 
 from clusterproof.checker.inputs.repository.charts import (
     CHART_FILE,
@@ -82,6 +82,9 @@ def render_release(workspace: Workspace, release: Release, into: Rendered) -> No
     """Add the objects of a release. Raises NotRenderedError and ManifestError."""
     folder = pulled(workspace, release.chart) if isinstance(release.chart, RemoteChart) else release.chart
     into.folders.add(folder)
+    into.is_release = True
+    if tried := workspace.settings.tried_values.get(into.unit):
+        release = evolve(release, values=[*release.values, Resource.of_value(tried, release.declared)])
     workspace.inside(folder)
     command = workspace.command(("helm", "template"))
     if not (folder / CHART_FILE).is_file():

@@ -17,7 +17,7 @@ from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.resources import Resource, node_at
+from clusterproof.models.kubernetes.manifests.resources import Resource, node_at, value_of
 from clusterproof.models.kubernetes.manifests.setters import FieldPath
 from clusterproof.models.kubernetes.manifests.yaml_tree import Entry, ListNode, MapNode, Node, ScalarNode
 
@@ -63,7 +63,10 @@ class Templates:
         """An object that Helm printed, with the lines of its template."""
         aliases, file = self._find(template)
         outline = self._outline(file, Resource(node, "").kind) if file else _Outline()
-        setters = {path: self._place(aliases, key) for path, key in outline.keys.items()}
+        setters = {
+            path: evolve(self._place(aliases, key), is_copied=_is_copy(self.value(aliases, key), node, path))
+            for path, key in outline.keys.items()
+        }
         if file is None or self.workspace.is_downloaded(file):
             return Resource(_with_lines(node, {}, (), self.declared.line), self.declared.file, setters)
         first = min(outline.lines.values(), default=1)
@@ -111,6 +114,19 @@ class Templates:
             return evolve(self.declared, key=".".join(layers[0][1]))
         values, path = next((each for each in own or layers if node_at(each[0].node, *each[1])), layers[0])
         return evolve(values.place(path) if values.file else self.declared, key=".".join(path))
+
+
+def _is_copy(value: object, node: Node, path: FieldPath) -> bool:
+    """Whether a field has a value of the chart, or its default. With several containers, that cannot be told."""
+    found: Node | None = node
+    for name in path:
+        if isinstance(found, ListNode) and len(found.items) != 1:
+            return False
+        found = found and node_at(found.items[0] if isinstance(found, ListNode) else found, name)
+    rendered = found and value_of(found)
+    if isinstance(rendered, int | float | str):
+        return value is None or str(value) == str(rendered)
+    return (value or None) == (rendered or None)
 
 
 def _outlines(text: str) -> list[_Outline]:

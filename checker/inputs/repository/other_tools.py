@@ -13,6 +13,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
 
+TEMPLATE_ENGINE = "a template engine"
 _KINDS = r"(Deployment|StatefulSet|DaemonSet)\b"
 
 
@@ -33,6 +34,8 @@ class Tool:
     """The command that `init` proposes, with {file} or {folder}; empty if the tool prints no manifests."""
     is_complete: bool = False
     """Whether that command often works as it is."""
+    is_other_name: bool = False
+    """Whether these files lack the name that the tool looks for by itself."""
 
 
 _HELMFILE = Tool(
@@ -45,7 +48,9 @@ _HELMFILE = Tool(
 )
 _TOOLS = (
     _HELMFILE,
-    evolve(_HELMFILE, files=r".*\.(ya?ml|gotmpl)", workload=r"^releases:\s(.*\n){0,20}[ -]+chart: "),
+    evolve(
+        _HELMFILE, files=r".*\.(ya?ml|gotmpl)", workload=r"^releases:\s(.*\n){0,20}[ -]+chart: ", is_other_name=True
+    ),
     Tool(
         "Terraform",
         "Terraform module",
@@ -80,7 +85,7 @@ _TOOLS = (
     ),
     Tool("CUE", "CUE package", r".*\.cue", _KINDS, is_generator=True, command="cue export --out yaml ./{folder}"),
     Tool(
-        "a template engine",
+        TEMPLATE_ENGINE,
         "template folder",
         r".*[.-](j2|jinja2?|erb|tm?pl|tftpl|template|envsubst|in)",
         rf"^kind: *{_KINDS}",

@@ -15,8 +15,9 @@ from attrs import Factory, evolve
 
 from clusterproof.checker.inputs.repository.chart_values import Supplier
 from clusterproof.checker.inputs.repository.deployed import Deployed
-from clusterproof.checker.inputs.repository.environments import rank
 from clusterproof.checker.inputs.repository.guessing import Search
+from clusterproof.checker.inputs.repository.other_tools import TEMPLATE_ENGINE, Tool
+from clusterproof.checker.inputs.repository.plain_files import TEMPLATE
 from clusterproof.checker.inputs.repository.recipes import Recipe
 from clusterproof.checker.inputs.repository.standalone_charts import release_name
 from clusterproof.checker.inputs.repository.units import CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
@@ -74,12 +75,12 @@ def proposal_for(folder: Path, settings: Settings) -> Proposal:
             environments=deployed.environments,
             entries=[*_Proposer(search, deployed).entries()],
             excluded=_excluded(deployed),
-            recipes=sorted(commands, key=lambda each: (each.is_documentation, rank(f"{each.file.name} {each.text}"))),
+            recipes=sorted(commands, key=lambda each: (each.is_documentation, search.values.distance_of(each))),
         )
 
 
 def _excluded(deployed: Deployed) -> list[str]:
-    """The Flux and Argo CD objects that belong to other environments."""
+    """The Flux and Argo CD objects that belong to other environments, or repeat other units."""
     used = {(each.unit.kind, each.unit.name) for each in deployed.units}
     skipped = {(each.kind, each.name) for each in deployed.skipped if each.kind not in (FILES, KUSTOMIZATION, CHART)}
     return [f"{kind}/{name}" for kind, name in sorted(skipped - used)]
@@ -102,8 +103,12 @@ class _Proposer:
         yield from self._commands()
         skipped = [each for each in self.deployed.skipped.items() if each[0].kind in (FILES, KUSTOMIZATION, CHART)]
         for unit, why in sorted(skipped, key=lambda each: each[1] is Skipped.FIXTURE):
-            if why is not Skipped.ENVIRONMENT:
-                yield from (evolve(each, doubt=why.value) for each in self._entries_of(unit, whole_folders=False))
+            recipe = self._recipe_of([unit.path], self.search.values.recipes) if why is Skipped.UNUSED else None
+            for each in self._entries_of(unit, whole_folders=False) if why is not Skipped.ENVIRONMENT else ():
+                if recipe is not None and recipe.is_command:  # people apply it by hand, beside Flux or Argo CD
+                    yield evolve(each, recipe=recipe, to_do="remove it unless this line is still in use")
+                else:
+                    yield evolve(each, doubt=why.value, is_question=why is Skipped.UNUSED)
 
     @cached_property
     def _roots(self) -> list[Rendered]:
@@ -128,15 +133,15 @@ class _Proposer:
             return ""
         is_near = len({self._relative(each).partition("/")[0] for each in (main.unit.path, root.unit.path)}) == 1
         runs_pods = self._weights[root] or root.errors or any(each.kind in ("Pod", "Job") for each in root.resources)
-        if not runs_pods or is_near or self._recipe_of(root):
+        paths = [root.unit.path, *(self.search.read[root].files if root.unit.kind == FILES else ())]
+        scripts = [each for each in self.search.values.recipes if not each.is_documentation]
+        if not runs_pods or is_near or self._recipe_of(paths, scripts):
             return ""
         return "it lies apart from the main part, and no script names it"
 
-    def _recipe_of(self, root: Rendered) -> Recipe | None:
-        paths = [root.unit.path, *(self.search.read[root].files if root.unit.kind == FILES else ())]
-        scripts = (each for each in self.search.values.recipes if not each.is_documentation)
+    def _recipe_of(self, paths: Sequence[Path | None], recipes: Sequence[Recipe]) -> Recipe | None:
         top = self.search.workspace.folder
-        return next((each for each in scripts if any(each.names(path, top) for path in paths if path)), None)
+        return next((each for each in recipes if any(each.names(path, top) for path in paths if path)), None)
 
     def _with_problem(self, entry: Entry, root: Rendered) -> Entry:
         """Add the reason why a unit gave no objects. That of a chart is void once it has other values."""
@@ -205,7 +210,7 @@ class _Proposer:
         more = {
             "namespace": (recipe and recipe.option("-n", "--namespace")) or self._own_namespace(chart),
             "values": files,
-            "set": recipe.assignments() if recipe else [],
+            "set": [*supplier.assignments] if supplier else [],
         }
         fields |= {key: value for key, value in more.items() if value}
         return Entry(fields=fields, recipe=recipe, to_do=_values_to_do(supplier, own, files))
@@ -218,21 +223,29 @@ class _Proposer:
         return ""
 
     def _commands(self) -> Iterator[Entry]:
-        """A command for each file of another tool. Only the first one that needs no further word is switched on."""
-        has_first = False
-        for file in sorted(self.search.tools, key=lambda each: (rank(self._relative(each)), len(each.parts))):
-            tool, whole = self.search.tools[file], file.parent if file.parent.suffix == ".d" else file
-            paths = {"file": self._relative(whole), "folder": self._relative(file.parent)}
-            command = tool.command.format_map({key: shlex.quote(each) for key, each in paths.items()})
-            if not command:
-                yield Entry(fields={"command": "..."}, doubt=f"{tool.name} deploys {paths['folder']}; list its charts")
-            elif has_first or not tool.is_complete:
-                yield Entry(fields={"command": command}, doubt=f"{tool.name} renders it; finish the command")
-            else:
-                has_first = True
-                yield Entry(
-                    fields={"command": command}, to_do="add your environment, and make sure that it changes nothing"
-                )
+        """An entry for each file of another tool. Of the commands, only the most likely complete one is switched on."""
+        tools, distance = self.search.tools, self.search.values.distance
+        files = sorted(tools, key=lambda each: (distance(self._relative(each)), len(each.parts)))
+        first = next((each for each in files if tools[each].is_complete), None)
+        found: dict[str, Entry] = {}
+        for entry in (self._command(each, tools[each], is_first=each == first) for each in files):
+            found.setdefault(entry.doubt if entry.name == "..." else entry.name, entry)
+        yield from found.values()
+
+    def _command(self, file: Path, tool: Tool, *, is_first: bool) -> Entry:
+        name, folder = self._relative(file), self._relative(file.parent)
+        if tool.name == TEMPLATE_ENGINE and not TEMPLATE.search(self.search.workspace.text_or_nothing(file)):
+            # Such a template is valid YAML, and its placeholders are usually in images, which the drill ignores.
+            if self.search.values.distance(name) < 2:
+                return Entry(fields={"path": name}, to_do="if it has placeholders for more than images, use a command")
+            return Entry(fields={"path": name}, doubt=Skipped.ENVIRONMENT.value)
+        if not tool.command:
+            return Entry(fields={"chart": "..."}, doubt=f"{tool.name} deploys from {folder}; list those charts here")
+        whole = folder if file.parent.suffix == ".d" else name
+        fields = {"command": tool.command.format(file=shlex.quote(whole), folder=shlex.quote(folder))}
+        if is_first:
+            return Entry(fields=fields, to_do="add your environment, and make sure that it changes nothing")
+        return Entry(fields=fields, doubt=f"{tool.name} renders it; finish the command")
 
     def _relative(self, path: Path) -> str:
         return Path(os.path.relpath(path, self.search.workspace.folder)).as_posix()

@@ -19,16 +19,19 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.files import ENTRY_LIMIT, is_installed
 
 MAX_BYTES = 2**18
-MAX_LINE_LENGTH = 2000
+MAX_LINE_LENGTH = 1000
 MAX_LINES = 20
 """How many lines may continue a command, or belong to a setting that names a chart."""
 
 _SUFFIXES = {"", ".bash", ".gotmpl", ".groovy", ".md", ".mk", ".ps1", ".py", ".sh", ".tf", ".toml", ".yaml", ".yml"}
 _COMMAND = re.compile(
-    r"\b(helm3?\b[^|;&\n]{0,80} (upgrade|install) |helmfile\b[^|;&\n]{0,120} (apply|sync)\b|kustomize build "
-    r"|(kubectl|oc)\b[^|;&\n]{0,120} apply |skaffold (run|deploy)\b|tk apply )",
+    r"(^[ \t@$-]*|[|;&(\"'] *|\b(run|script|command|cmd|then|do|sh|sudo|exec|eval):? +|\w=\S+ +)[\w./${(-]*?"
+    r"(helm3?[)}]?( [^|;&]{0,80})? (secrets )?(upgrade|install) |helmfile[)}]?( [^|;&]{0,120})? (apply|sync) "
+    r"|kustomize[)}]? build |(kubectl|\boc)[)}]?( [^|;&]{0,120})? apply |skaffold (run|deploy) |\btk apply )",
     re.IGNORECASE,
 )
+"""Matches a program where a command begins, and so no sentence that mentions one."""
+_PROGRAM = re.compile(r"helm|chart|apply|kustomize|skaffold", re.IGNORECASE)
 _CHART_SETTING = re.compile(r"^[ \t-]*(helm[-_]?)?chart[-_]?(path|ref)? *[:=] *(?P<chart>\S.*)", re.IGNORECASE)
 _VARIABLE = re.compile(r"\$?{{.*?}}|\${[^}]*}|\$\([^)]*\)|\$\w+|<<.*?>>")
 _WORD = re.compile(r"[\w.*/@-]+")
@@ -116,15 +119,18 @@ def _files(top: Path) -> Iterator[Path]:
 
 def _recipes(workspace: Workspace, file: Path) -> Iterator[Recipe]:
     text = workspace.text_or_nothing(file)
-    if not re.search(r"helm|chart|apply|kustomize|skaffold", text, re.IGNORECASE):
+    if not _PROGRAM.search(text):
         return
     lines = [each[:MAX_LINE_LENGTH] for each in text.splitlines()]
     for number, line in enumerate(lines):
-        if line.lstrip().startswith(("#", "echo ", "name:", "- name:")):
+        if line.lstrip(" \t@").startswith(("#", "echo ", "name:", "- name:")) or not _PROGRAM.search(line):
             continue
         place = Source(workspace.shown(file), number + 1)
         if _COMMAND.search(f"{line} "):
-            command = re.sub(r"^(- +)?((run|script|command|cmd): *)?", "", _continued(lines[number:][:MAX_LINES]))
+            first = number
+            while first > max(number - MAX_LINES, 0) and lines[first - 1].rstrip().endswith("\\"):
+                first -= 1
+            command = re.sub(r"^(- +)?((run|script|command|cmd): *)?", "", _continued(lines[first:][: 2 * MAX_LINES]))
             yield Recipe(file, place, command, command, is_command=True)
         elif setting := _CHART_SETTING.match(line):
             yield Recipe(file, place, _block(lines, number), setting["chart"], is_command=False)

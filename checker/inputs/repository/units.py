@@ -76,6 +76,8 @@ class Rendered:
     warnings: list[str] = Factory(list)
     values: list[str] = Factory(list)
     """The values files that were chosen for a chart."""
+    is_release: bool = False
+    """Whether helm has rendered it, so that values can change it."""
     folders: set[Path] = Factory(set)
     """The folders of the kustomizations, charts and manifests that were read."""
 

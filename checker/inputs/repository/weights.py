@@ -22,9 +22,10 @@ def weights_of(tree: UnitTree, written: Mapping[Rendered, int]) -> Counter[Rende
 
 
 def essential_units(tree: UnitTree, weights: Mapping[Rendered, int]) -> list[Rendered]:
-    """The units that gave no workload, the largest first, if they have at least as many as all the others."""
+    """The units that gave no workload, the largest first, if at least as much is missing as was rendered."""
     failed = _failed(tree)
-    if sum(weights[each] for each in failed) < _rendered_workloads(tree).total():
+    partial = sum(len(each.omitted) for each, above in tree.parents.items() if above is None and each not in failed)
+    if sum(weights[each] for each in failed) + partial < _rendered_workloads(tree).total():
         return []
     return [unit for top in sorted(failed, key=lambda each: -weights[each]) for unit in failed[top]]
 

@@ -18,7 +18,7 @@ from clusterproof.checker.inputs.repository.isolation.processes import (
     interrupted_by_signals,
 )
 from clusterproof.checker.inputs.repository.isolation.renderers import Renderers, download
-from clusterproof.checker.inputs.repository.units import NotRenderedError
+from clusterproof.checker.inputs.repository.units import NotRenderedError, Unit
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
@@ -59,6 +59,8 @@ class Settings:
     """Gives the version of the cluster, or nothing. Only charts need it, and the file of the nodes may be large."""
     components: Mapping[Path, Path] = Factory(dict)
     """The components to add to kustomizations, by the folder of the kustomization."""
+    tried_values: Mapping[Unit, Mapping[str, object]] = Factory(dict)
+    """The values to add to the charts of units."""
     progress: Callable[[str], None] = lambda _: None
     """Called with the name of each unit before it is rendered."""
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 MAX_KINDS = 5
 MAX_ENVIRONMENTS = 4
-MAX_UNITS = 3
+MAX_UNITS = 2
 MAX_LISTED = 8
 
 
@@ -94,8 +94,8 @@ def choices(deployed: Deployed) -> Iterator[str]:
     from clusterproof.checker.inputs.repository.units import CHART, Skipped, listed
 
     if deployed.guessed_in is not None:
-        units = listed([f"{each.unit.kind} {each.unit.name}" for each in deployed.units], MAX_UNITS)
-        yield f"Guessed what is deployed: {units} (--list-units); `{_init(deployed.guessed_in)}` lets you say it."
+        units = listed([*dict.fromkeys(each.unit.name for each in deployed.units)], MAX_UNITS)
+        yield f"Guessed what is deployed (`{_init(deployed.guessed_in)}` lets you say it): {units} (--list-units)."
     charts = [each for each in deployed.units if each.unit.kind == CHART and each.resources]
     values = [file for each in charts for file in each.values]
     others = [each for each in deployed.environments if each != deployed.environment]

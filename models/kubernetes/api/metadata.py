@@ -28,6 +28,8 @@ class Source:
     line: int
     key: str = ""
     """The key to set, if the file holds the values of a chart."""
+    is_copied: bool = False
+    """Whether the field is a plain copy of the value of this key, and not computed from it."""
 
     def __str__(self) -> str:
         if self.file.startswith("--live"):  # nobody can look up a line of what a cluster answered

@@ -183,7 +183,8 @@ class _Loader:
             except ManifestError as error:
                 set_at = setter_of(resource.setters, tuple(re.sub(r"\[.*?]", "", error.field).split(".")))
                 moved = set_at and ManifestError(set_at.file, set_at.line, error.field, error.message)
-                self._refuse(moved or error, resource.kind or "object", resource.name, resource.file)
+                name = resource.name or resource.text("metadata", "generateName") or "without a name"
+                self._refuse(moved or error, resource.kind or "object", name, resource.file)
 
     def add_generated(self, kinds: Table) -> None:
         """Add the objects that operators would create for the custom objects read so far."""

@@ -185,7 +185,7 @@ def test_a_file_with_only_answers(drill):
     write({OWN: "accept: any<=for good", "k8s/web.yaml": workload("web")})
     code, text = drill(event="container-crash")
 
-    assert (code, "Guessed what is deployed: files k8s" in text) == (0, True)
+    assert (code, "lets you say it): k8s" in text) == (0, True)
 
 
 def test_kinds_are_relative_to_the_file(drill):

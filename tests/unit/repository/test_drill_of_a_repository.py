@@ -148,3 +148,29 @@ def test_each_kustomization_gets_its_own_fixes(drill):
 
     assert sorted(each.name for each in Path("fixes").iterdir()) == ["for-a", "for-other-manifests"]
     assert text.endswith("all changes work.")
+
+
+@needs_helm
+def test_the_fixes_of_a_chart_are_values(drill):
+    """The report shows them, and each release gets a file, which is tried with helm."""
+    releases = "sources: [{chart: shop, namespace: a, values: a.yaml}, {chart: shop, namespace: b, release: b}]"
+    write({**chart("shop"), "a.yaml": "web: {replicas: 1}", "clusterproof.yaml": releases})
+    _, text = drill("--twice", "all", "--write-fixes", "fixes", event="container-crash")
+
+    assert "web: {replicas: 2}" in text
+    assert "merge fixes/for-shop/fixed-values.yaml into the values in a.yaml" in text
+    assert [each.read_text() for each in Path("fixes").glob("*/*")] == ["web:\n  replicas: 2\n"] * 2
+    assert text.endswith("Built with helm and drilled again: all changes work.")
+    assert "fixed-values.yaml exists" in drill("--write-fixes", "fixes")[1]
+
+
+@needs_helm
+@pytest.mark.parametrize("replicas", ["1", "{{ sub .Values.web.replicas 2 }}"])
+def test_a_fix_that_no_value_makes(drill, replicas):
+    """If the template has a constant or computes the field, its line is named, and nothing is written."""
+    write({**chart("."), "templates/web.yaml": workload("{{ .Chart.Name }}", replicas)})
+    write({"values.yaml": "web: {replicas: 3}"})
+    _, text = drill("-f", ".", "--twice", "all", "--write-fixes", "fixes", event="container-crash")
+
+    assert "by hand (templates/web.yaml:6), because no value of the chart was found for it" in text
+    assert not Path("fixes").exists()

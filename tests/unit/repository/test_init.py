@@ -42,16 +42,20 @@ def test_every_example_in_the_comments_is_valid(drill):
     assert drill("--placements", "0")[0] in (0, 1)
 
 
-def test_each_environment_gets_its_sources():
+def test_each_environment_gets_its_sources(drill):
     """Production comes first, and the Applications of other environments are excluded."""
     files = {f"envs/{name}/web.yaml": workload("web") for name in ("dev", "prod")}
     sources = {name: {"repoURL": "", "path": f"envs/{name}"} for name in ("dev", "prod")}
     files["argo/all.yaml"] = "".join(custom(ARGO, "Application", name, source=sources[name]) for name in sources)
 
-    assert [*written(files)["environments"].items()] == [
-        ("prod", {"sources": [{"path": "argo/"}], "exclude": ["Application/dev"]}),
-        ("dev", {"sources": [{"path": "argo/"}], "exclude": ["Application/prod"]}),
+    found = written(files)
+
+    assert found["sources"] == [{"path": "argo/"}]
+    assert [(name, each["exclude"]) for name, each in found["environments"].items()] == [
+        ("prod", ["Application/dev"]),
+        ("dev", ["Application/prod"]),
     ]
+    assert "Drilled 1 of 1" in drill()[1]
 
 
 @needs_helm
@@ -67,6 +71,20 @@ def test_a_chart_gets_what_its_recipe_says():
     ]
     assert "deploy.sh:2: helm upgrade a ./shop -n live -f config/$ENV.yaml" in OWN.read_text()
     assert "hunter2" not in OWN.read_text()
+
+
+def test_the_options_of_a_preview_are_not_taken_over():
+    """Of two commands for one chart, only what both set is certain."""
+    script = "helm upgrade $PR ./shop --set a=1 --set web.replicas=1\nhelm upgrade shop ./shop --set a=1"
+
+    assert written({**chart("shop"), "deploy.sh": script})["sources"] == [{"chart": "shop", "set": ["a=1"]}]
+
+
+def test_templates_that_are_valid_yaml():
+    """That of production is read as it is."""
+    files = {f"k8s/web-{name}.tmpl": workload("web").replace(":1", ":__TAG__") for name in ("production", "staging")}
+
+    assert written(files)["sources"] == [{"path": "k8s/web-production.tmpl"}]
 
 
 def test_unknown_values_stop_the_drill(drill):

@@ -26,6 +26,7 @@ def test_a_mistake_in_a_side_file(drill):
         ({".github/workflows/cd.yaml": "- run: |\n    helm upgrade a \\\n      charts/shop -f $ENV.yaml"}, False),
         ({"Makefile": "up:\n\thelm upgrade a $(ROOT)/charts/shop --set web.replicas=3"}, False),
         ({"config/prod.yaml": "web: {replicas: 3}"}, False),
+        ({"clusters/eu/shop.values.yaml": "web: {replicas: 3}"}, False),
         ({"deploy.sh": "helm upgrade a charts/shop --set image.tag=$TAG"}, True),
         ({"deploy.sh": "helm upgrade shop other/shop -f a.yaml"}, True),
         ({"README.md": "helm install a charts/shop -f mine.yaml"}, True),

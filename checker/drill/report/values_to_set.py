@@ -1,0 +1,46 @@
+"""Translates the patches of a fix into the values of a chart, where its templates copy values into those fields."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from functools import reduce
+from typing import Any
+
+from clusterproof.checker.drill.model.proposals import ProposedFix
+from clusterproof.checker.drill.plan.documents import key_of, merged
+from clusterproof.checker.inputs.repository.helm_values import merged_values
+from clusterproof.models.kubernetes.manifests.resources import value_of
+from clusterproof.models.kubernetes.manifests.setters import FieldPath, Setters
+from clusterproof.models.kubernetes.manifests.written import WrittenObject
+
+Values = dict[str, Any]
+
+
+def values_to_set(fix: ProposedFix, written: Sequence[WrittenObject]) -> Values:
+    """The values that make a whole fix; empty if a part of it needs a change of a template, or there is no chart."""
+    found: list[Values | None] = [None] * len(fix.resources)
+    for patch in fix.patches:
+        wanted = key_of(patch)
+        of_kind = (each for each in written if each.kind == wanted[1] and each.metadata.name == wanted[3])
+        old = next((each for each in of_kind if (each.metadata.namespace or "default") == wanted[2]), None)
+        changes = {key: each for key, each in patch.items() if key not in ("apiVersion", "kind", "metadata")}
+        changes |= {"metadata": {k: v for k, v in patch["metadata"].items() if k not in ("name", "namespace")}}
+        found += _values(changes, value_of(old.node), (), old.setters) if old else [None]
+    return {} if None in found else reduce(merged_values, found, Values())
+
+
+def _values(patch: Any, old: Any, path: FieldPath, setters: Setters) -> Iterator[Values | None]:
+    """The values for a part of a patch; None for each field that no value sets."""
+    setter = setters.get(path)
+    if setter is not None and setter.is_copied:
+        # Helm merges mappings as the patch does, but replaces whole lists.
+        value = merged(old, patch, path[-1]) if isinstance(patch, list) else patch
+        yield reduce(lambda inner, name: {name: inner}, reversed(setter.key.split(".")), value)
+    elif isinstance(patch, Mapping):
+        for name, each in patch.items():
+            below = old.get(name) if isinstance(old, Mapping) else None
+            yield from _values(each, below, (*path, name), setters) if each != below else ()
+    elif isinstance(patch, list) and isinstance(old, list) and len(patch) == len(old) == 1:  # the only container
+        yield from _values(patch[0], old[0], path, setters)
+    else:
+        yield None
