@@ -98,7 +98,7 @@ def assembled(workspace: Workspace, folder: Path) -> Assembly:
 
 def _copy(workspace: Workspace, assembly: Assembly, chart: Path, copy: Path) -> None:
     """Copy a chart. Like Helm, follow its links; the copy has none."""
-    pending = [(chart, copy, (workspace.inside(chart),))]
+    pending: list[tuple[Path, Path, tuple[Path, ...]]] = [(chart, copy, (workspace.inside(chart),))]
     while pending:
         folder, target, above = pending.pop()
         target.mkdir(parents=True)

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from functools import reduce
 from itertools import takewhile
-from typing import Any, cast
+from typing import Any
 
 from clusterproof.checker.inputs.repository.helm_values import Key, assignments, key_of, merged_values, set_value
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -70,4 +70,4 @@ def _differences(result: Any, layers: list[Resource], targets: list[tuple[Key, R
 
 
 def _below(values: Any, name: str | int) -> Any:
-    return cast("dict[Any, Any]", values).get(name, _MISSING) if isinstance(values, dict) else _MISSING
+    return values.get(name, _MISSING) if isinstance(values, dict) else _MISSING

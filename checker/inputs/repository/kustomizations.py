@@ -198,7 +198,7 @@ def with_paths(value: Any, change: Callable[[str], str], path: FieldPath = ()) -
     if isinstance(value, dict):
         return {key: with_paths(each, change, (*path, key)) for key, each in cast("dict[str, Any]", value).items()}
     if isinstance(value, list):
-        return [with_paths(each, change, path) for each in cast("list[Any]", value)]
+        return [with_paths(each, change, path) for each in value]
     text = _path_in(path, value) if isinstance(value, str) else ""
     return value.removesuffix(text) + change(text) if text else value
 

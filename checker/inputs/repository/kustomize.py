@@ -74,7 +74,7 @@ def render_kustomization(workspace: Workspace, top: Kustomization, into: Rendere
 
 def post_rendered(workspace: Workspace, settings: Resource, into: Rendered) -> None:
     """Apply the patches and images of a post-renderer of Flux to the objects. Raises NotRenderedError."""
-    fields = {key: settings.value(key) or [] for key in ("images", "patches")}
+    fields: dict[str, Any] = {key: settings.value(key) or [] for key in ("images", "patches")}
     fields["patches"] += ({"patch": json.dumps(each.value())} for each in settings.items("patchesStrategicMerge"))
     for each in settings.items("patchesJson6902"):
         fields["patches"].append({"patch": json.dumps(each.value("patch")), "target": each.value("target")})
@@ -194,9 +194,9 @@ class _Build:
             counts = map(_optional_replicas, kustomization.written.items("replicas"))
             fields["replicas"], fields["patchesJson6902"] = [], [*(fields.get("patchesJson6902") or ()), *counts]
         fields = {k: v for k, v in fields.items() if (v != [] or k == "resources") and not k.lower().startswith("helm")}
-        fields = with_paths(fields, partial(self._copied, kustomization))
-        fields["resources"] += self._charts(kustomization, top)
-        return fields
+        copied: dict[str, Any] = with_paths(fields, partial(self._copied, kustomization))
+        copied["resources"] += self._charts(kustomization, top)
+        return copied
 
     def _is_generated(self, kustomization: Kustomization, generator: Resource) -> bool:
         """Whether to generate a ConfigMap or Secret: if its files are there, or if it changes another one.

@@ -59,7 +59,7 @@ _SPECS: Mapping[str, Understood] = {
     "ApplicationSet": _fields(
         """applyNestedSelectors goTemplate goTemplateOptions ignoreApplicationDifferences preservedFields strategy
         syncPolicy template templatePatch""",
-        generators=_fields(**_GENERATORS, matrix=_fields(generators=_fields("matrix", **_GENERATORS))),
+        generators=_fields("", **_GENERATORS, matrix=_fields(generators=_fields("matrix", **_GENERATORS))),
     ),
     "Kustomization": _fields(
         """buildMetadata commonMetadata components decryption deletionPolicy dependsOn force healthCheckExprs

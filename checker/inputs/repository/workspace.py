@@ -105,7 +105,14 @@ class Workspace:
 
     def inside(self, path: Path) -> Path:
         """A path that the repository names, without links. Raises OutsideError, a ManifestError, if it leads out."""
-        return self.border.inside(path, "" if self.border.holds(path) else self.shown(Path(os.path.normpath(path))))
+        if self.border.holds(path):
+            return self.border.inside(path, "")
+        # Only the link is named, because the rest of the path may come from a listing of the folder outside.
+        written = Path(os.path.normpath(path))
+        links = (
+            each for each in reversed(written.parents) if self.root in each.parents and not self.border.holds(each)
+        )
+        return self.border.inside(path, self.shown(next(links, written)))
 
     def text(self, path: Path) -> str:
         """The text of a file. Raises ManifestError, also if it is outside the repository."""

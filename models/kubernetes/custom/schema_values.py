@@ -92,9 +92,11 @@ def _fail(parent: Fields, path: str, message: str) -> NoReturn:
     line = parent.source.line
     for part in _parts(path):
         if isinstance(node, MapNode) and part in node.entries:
-            node, line = node.entries[part].node, node.entries[part].line
+            line = node.entries[part].line
+            node = node.entries[part].node
         elif isinstance(node, ListNode) and part.isdecimal() and int(part) < len(node.items):
-            node, line = node.items[int(part)], node.items[int(part)].line
+            node = node.items[int(part)]
+            line = node.line
         else:
             break
     raise ManifestError(parent.source.file, line, f"{parent.path}.{path}".removeprefix("."), message)

@@ -84,10 +84,11 @@ class SecretValues:
     def masked(self, text: str) -> str:
         """A message without the values, also where it has shortened one."""
         text = self._without_values(text)
-        for cut in reversed([*_CUT.finditer(text)]):
-            starts = range(max(cut.start() - MAX_QUOTED, 0), cut.start() - MIN_LENGTH + 1)
-            start = next((n for n in starts if any(e.startswith(text[n : cut.start()]) for e in self.values)), None)
-            text = text if start is None else text[:start] + MASK + text[cut.start() :]
+        beginnings = {each[:MIN_LENGTH] for each in self.values} if "..." in text else set[str]()
+        for end in reversed([each.start() for each in _CUT.finditer(text)]):
+            starts = (n for n in range(max(end - MAX_QUOTED, 0), end) if text[n:end][:MIN_LENGTH] in beginnings)
+            start = next((n for n in starts if any(each.startswith(text[n:end]) for each in self.values)), None)
+            text = text if start is None else text[:start] + MASK + text[end:]
         return text
 
     def masked_error(self, error: ManifestError) -> ManifestError:

@@ -14,7 +14,20 @@ import time
 from pathlib import Path
 
 import pytest
-from unit.repository.repositories import argo, chart, flux, needs_helm, needs_kustomize, read, replicas, workload, write
+from unit.repository.repositories import (
+    ARGO,
+    URL,
+    argo,
+    chart,
+    custom,
+    flux,
+    needs_helm,
+    needs_kustomize,
+    read,
+    replicas,
+    workload,
+    write,
+)
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.repository.isolation import renderers, sandbox
@@ -103,6 +116,17 @@ def test_no_link_leads_outside(outside, link, target):
 
     assert MARKER not in all_of(found)
     assert [each for each in found.omitted if each.detail.startswith(f"{link}:1: file: is a link")]
+
+
+def test_no_name_of_an_outside_file_is_shown(outside):
+    """A generator that lists a linked folder gets an error that names only the link."""
+    write({f"../other/{MARKER}/a.yaml": ""})
+    Path("apps").symlink_to(outside)
+    generators = [{"git": {"repoURL": URL, "directories": [{"path": "apps/o*"}]}}]
+    found = read({"a.yaml": custom(ARGO, "ApplicationSet", "a", generators=generators, template={"metadata": {}})})
+
+    assert MARKER not in all_of(found)
+    assert found.omitted[0].detail.startswith("apps:1: file: is a link")
 
 
 @pytest.mark.parametrize("words", [["-f", "k8s"], ["-f", "k8s/app.yaml"], ["-f", "web.yaml", "--json", "k8s/token"]])

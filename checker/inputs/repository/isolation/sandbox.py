@@ -14,6 +14,7 @@ import os
 import socket
 import struct
 import sys
+import tempfile
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -53,13 +54,10 @@ class Hidden(Flag):
 def available() -> Hidden:
     """What this system can hide. It is tried out, because a kernel or a container may lack either part."""
     found = Hidden.NOTHING
-    attempts: dict[Hidden, Callable[[], object]] = {
-        Hidden.NETWORK: lambda: socket.socket().close(),
-        Hidden.FILES: lambda: os.scandir("/").close(),
-    }
-    for part, attempt in attempts.items() if sys.platform == "linux" else ():
+    folder = Path(tempfile.gettempdir())
+    for part in (Hidden.NETWORK, Hidden.FILES) if sys.platform == "linux" else ():
         with suppress(OSError):
-            if confined(part, (), partial(_is_denied, attempt)):
+            if confined(part, [folder], partial(_is_hidden, part, folder)):
                 found |= part
     return found
 
@@ -84,9 +82,11 @@ def confined(hidden: Hidden, visible: Sequence[Path], start: Callable[[], T]) ->
         return thread.submit(in_thread).result()
 
 
-def _is_denied(attempt: Callable[[], object]) -> bool:
+def _is_hidden(part: Hidden, visible: Path) -> bool:
+    """Whether a part works. Raises OSError if the visible folder is hidden too, as on some shared file systems."""
+    os.scandir(visible).close()
     try:
-        attempt()
+        (socket.socket() if part is Hidden.NETWORK else os.scandir("/")).close()
     except PermissionError:
         return True
     return False
