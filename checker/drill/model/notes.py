@@ -54,7 +54,7 @@ class Note:
     case: str = ""
     """Selects the wording, if the rule has several."""
     origin: Basis = Basis.READ
-    """The weakest origin among its facts. An assumed error or mistake becomes a question."""
+    """The weakest origin among its facts. An assumed error, mistake or warning becomes a question."""
     rule: str = ""
     """The name of its rule, which sets this field and the next."""
     severity: Severity = Severity.WARNING

@@ -36,7 +36,7 @@ _NO_SECOND_POD = {
     Twice.FORBIDDEN: "{reason}.",
     Twice.STOPS_FIRST: "{reason}. If old and new pods may run side by side, remove that and drill again.",
     Twice.OF_AN_OPERATOR: "{reason}: raise the number of pods in the operator's object.",
-    Twice.HAS_DATA: "{reason}, so a second pod helps only if the application replicates its data.",
+    Twice.HAS_DATA: "{reason}, so more pods help only if it replicates its data.",
 }
 
 
@@ -72,8 +72,8 @@ class Wording:
     def summary(self, harm: Harm) -> str:
         """The cause, and what it takes down."""
         title = self.title(harm) + (f" ({harm.expected})" if harm.expected else "")
-        if why := harm.row.broken or (harm.row.lacks if harm.problem is Problem.LACKS_PODS else None):
-            first = f"{title}: {'; '.join(diagnosis_of(why).happened).rstrip('.')}."
+        if harm.defect is not None:
+            first = f"{title}: {'; '.join(diagnosis_of(harm.defect).happened).rstrip('.')}."
         elif harm.problem is Problem.UNFIXED:
             first = self._outage(harm, self.who(harm))
         else:
@@ -121,43 +121,36 @@ class Wording:
         return " and ".join([", ".join(parts[:-1]), parts[-1]]) if len(parts) > 1 else parts[0]
 
     def advice(self, harm: Harm) -> list[tuple[str, str]]:
-        """Headings with their texts: what to do, and where."""
-        fix, place = harm.fix, f" ({where})" if (where := self.place(harm)) else ""
-        twice = f"--twice {self.who(harm)}"
+        """Headings with their texts: what to do."""
+        fix, single, twice = harm.fix, harm.single, f"--twice {self.who(harm)}"
         if fix is not None and _asks_for_a_second_pod(fix):
-            return [(f"Question{place}", f"may two pods run at once? If so, add one; {twice} gives the YAML.")]
+            return [("Question", f"may two pods run at once? If so, add one ({twice} tries it).")]
         if fix is not None and fix.question:
-            return [(f"Question{place}", f"{fix.question} If so, {fix.what_to_do}.")]
+            return [("Question", f"{fix.question} If so, {fix.what_to_do}.")]
         if fix is not None:
-            return [
-                (f"Fix{place}", fix.what_to_do + (f". That is safe, because {fix.evidence}." if fix.evidence else "."))
-            ]
-        if why := harm.row.broken or (harm.row.lacks if harm.problem is Problem.LACKS_PODS else None):
-            return [("Fix", each) for each in diagnosis_of(why).change]
-        if (single := harm.single) is not None:
-            text = _NO_SECOND_POD[single.answer].format(
-                reason=single.reason + f" ({single.detail})" * bool(single.detail)
-            )
-            return [(f"No simple fix{place}", text + f" If it keeps none, pass {twice}." * bool(single.detail))]
+            return [("Fix", fix.what_to_do + (f". That is safe, because {fix.evidence}." if fix.evidence else "."))]
+        if harm.defect is not None:
+            return [("Fix", each) for each in diagnosis_of(harm.defect).change]
+        if single is not None:
+            reason = single.reason + f" ({single.detail})" * bool(single.detail)
+            text = _NO_SECOND_POD[single.answer].format(reason=reason)
+            return [("No simple fix", text + f" If it keeps none, pass {twice}." * bool(single.detail))]
         if self._result.only_nodes:  # fixes are searched only on request, because the answer has to be quick
             return []
-        return [
-            (f"No fix{place}", "none was tried." if self._result.is_interrupted else "none that was tried ends this.")
-        ]
+        return [("No fix", "none was tried." if self._result.is_interrupted else "none that was tried ends this.")]
 
-    def place(self, harm: Harm) -> str:
-        """The place to edit. Objects from a program or from standard input have none that users could look up."""
+    def place(self, harm: Harm, *, with_template: bool = True) -> str:
+        """The place to edit; empty for input from a program, and for a defect, whose advice names its own places."""
         source, field = harm.places
-        if source.key:
-            return f"{source.key} in {source}" + (f", for {field}" if field.file != source.file else "")
-        return "" if source.file.startswith("-") else str(source)
+        if source.file.startswith("-") or harm.defect is not None:
+            return ""
+        template = f", for {field}" * (with_template and field.file != source.file)
+        return f"{source.key} in {source}{template}" if source.key else str(source)
 
-    def others(self, finding: Finding, *, with_places: bool) -> str:
-        """The other workloads with the same cause; empty if there are none."""
+    def others(self, finding: Finding) -> dict[str, str]:
+        """The other workloads with the same cause, each also with its place."""
         places = {self.who(each): self.place(each) for each in finding if self.who(each) != self.who(finding[0])}
-        if with_places:
-            return ", ".join(f"{who} ({place})" if place else who for who, place in places.items())
-        return some_names([*places]) if places else ""
+        return {who: f"{who} ({place})" if place else who for who, place in places.items()}
 
     def tried(self, finding: Finding) -> str:
         """The events for which the fixes help, and whether anything gets worse; empty without a fix."""

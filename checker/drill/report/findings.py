@@ -9,7 +9,7 @@ from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import Event, Kind
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import ProposedFix
-from clusterproof.checker.drill.model.story import Why
+from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
 from clusterproof.checker.drill.plan.second_pods import Evidence
 from clusterproof.checker.drill.report.accepted import accepted_outages
@@ -67,8 +67,13 @@ class Harm:
         addresses = sum(weight for row, weight in rows if row.is_address)
         addresses += self.outcome.stuck is not None and self.event.kind is Kind.DRAIN
         services = sum(weight for row, weight in rows if row.takes_requests) or self.outcome.stuck is not None
-        is_now = self.problem in (Problem.BROKEN, Problem.LACKS_PODS)
+        is_now = self.defect is not None
         return not self.is_general, not self.expected, is_now, addresses, services, self.outcome.badness
+
+    @property
+    def defect(self) -> Reason | None:
+        """The reason why the row does not work before any event, if that is the problem."""
+        return {Problem.BROKEN: self.row.broken, Problem.LACKS_PODS: self.row.lacks}.get(self.problem)
 
     @property
     def is_general(self) -> bool:
@@ -83,7 +88,7 @@ class Harm:
         if self.problem is Problem.UNFIXED:
             why = self.outcome.stuck.why if self.outcome.stuck else self.outcome.remedy
             return self.event.name, why and why.kind, self.expected
-        return self.problem, None if self.single else repr(self.row.broken or self.row.lacks), self.expected
+        return self.problem, repr(self.defect), self.expected
 
     @property
     def advice(self) -> object:

@@ -146,11 +146,11 @@ def _cell(row: ServiceResult, event: Event, stories: Stories, accepted: Accepted
 
 def _notes_that_come_first(result: DrillResult) -> Iterator[Card]:
     """What is wrong now, and the certain mistakes."""
-    for group in joined(result.notes):
-        rule = RULES[group[0].rule]
-        if not group[0].accepted and (rule.comes_first or group[0].severity in (Severity.ERROR, Severity.MISTAKE)):
-            grade: Colour = "bad" if group[0].severity is Severity.ERROR else "waiting"
-            yield Card(title=rule.title, facts=(("Why", (sentences(*group),)),), grade=grade)
+    for rule in RULES.values():
+        notes = [note for note in result.notes if note.rule == rule.name and not note.accepted]
+        if notes := [n for n in notes if rule.comes_first or n.severity in (Severity.ERROR, Severity.MISTAKE)]:
+            facts = (("Why", tuple(sentences(*group) for group in joined(notes))),)
+            yield Card(title=rule.title, facts=facts, grade="bad" if notes[0].severity is Severity.ERROR else "waiting")
 
 
 def _findings(result: DrillResult, stories: Stories) -> Iterator[Card]:
@@ -159,12 +159,13 @@ def _findings(result: DrillResult, stories: Stories) -> Iterator[Card]:
     for number, finding in enumerate(findings_of(result, by_advice=True), 1):
         harm = finding[0]
         story = stories.get((harm.row.name, harm.event.name))
-        facts = [("Why", wording.summary(harm)), *wording.advice(harm), ("Tried", wording.tried(finding))]
-        facts.append(("Also", wording.others(finding, with_places=True)))
-        more = f" (and {len(finding) - 1} more)" * (len(finding) > 1) + f" ({harm.expected})" * bool(harm.expected)
+        texts = [("Why", wording.summary(harm)), *wording.advice(harm), ("Where", wording.place(harm))]
+        facts = [(heading, (text,)) for heading, text in (*texts, ("Tried", wording.tried(finding))) if text]
+        others = wording.others(finding)
+        more = f" (and {len(others)} more)" * bool(others) + f" ({harm.expected})" * bool(harm.expected)
         yield Card(
             title=f"{number}. {wording.title(harm)}{more}",
-            facts=tuple((heading, (text,)) for heading, text in facts if text),
+            facts=(*facts, *[("Also", tuple(others.values()))] * bool(others)),
             grade="accepted" if harm.expected else "bad" if harm.outcome.badness[0] else "waiting",
             code=wording.yaml(harm.fix) if harm.fix else "",
             code_by_workload=_by_workload({each.workload: wording.yaml(each.fix) for each in finding if each.fix}),

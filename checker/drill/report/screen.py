@@ -17,7 +17,7 @@ from clusterproof.checker.drill.report.needs import dependency_lines
 from clusterproof.checker.drill.report.notes import joined, says, sentences
 from clusterproof.checker.drill.report.pauses import pause_facts, pause_title
 from clusterproof.checker.drill.report.story import line_text
-from clusterproof.checker.drill.report.table import Table, names_of, table_of
+from clusterproof.checker.drill.report.table import Table, names_of, some_names, table_of
 from clusterproof.checker.drill.report.words import duration
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
@@ -51,7 +51,7 @@ class Detail:
     warnings: int | None = 3
     """The number of warnings and questions in full. The others are only named."""
     lines: int | None = 4
-    """The limit for each paragraph."""
+    """The limit for each paragraph. Those that matter most get more."""
     has_harmless_events: bool = True
 
 
@@ -64,10 +64,11 @@ SHORTER_AND_SHORTER = tuple(
         (3, 7, 3, 3, 4),
         (3, 7, 2, 2, 4),
         (3, 6, 2, 1, 4),
-        (3, 6, 1, 0, 4),
-        (3, 4, 1, 0, 4),
-        (2, 4, 1, 0, 4),
-        (1, 4, 1, 0, 3),
+        (3, 6, 1, 1, 3),
+        (3, 6, 1, 0, 3),
+        (3, 6, 1, 0, 2),
+        (3, 4, 1, 0, 2),
+        (2, 4, 1, 0, 2),
         (1, 2, 1, 0, 2),
         (1, 2, 1, 0, 1),
     )
@@ -113,8 +114,11 @@ class Screen:
         sections = [self._opening(), table.lines, self._below(table), *findings, self._pauses(), self._ending()]
         return "\n\n".join("\n".join(lines) for lines in map(list, sections) if lines) + "\n"
 
-    def _paragraph(self, text: str, first: str = "", indent: int = 0, last: str = "") -> list[str]:
-        """A text in lines, between `first` and `last`. Only the full report keeps long words whole."""
+    def _paragraph(self, text: str, first: str = "", indent: int = 0, last: str = "", more: int = 0) -> list[str]:
+        """A text in lines, between `first` and `last`. Only the full report keeps long words whole.
+
+        more: the number of lines that it may have beyond the limit.
+        """
         return wrap(
             printable(text) + last,
             max(self._width, 40),
@@ -122,17 +126,17 @@ class Screen:
             subsequent_indent=" " * indent,
             break_on_hyphens=False,
             break_long_words=not self._is_full,
-            max_lines=self._detail.lines,
+            max_lines=self._detail.lines and max(self._detail.lines + more, 1),
             placeholder=f" ...{last}",
         )
 
-    def _list(self, texts: Iterable[str], extra: int = 0) -> Iterator[str]:
+    def _list(self, texts: Iterable[str], extra: int = 0, more: int = 0) -> Iterator[str]:
         """The first of some paragraphs, and the number of the others. extra: how many more than usual are shown."""
         found = [*filter(None, texts)]
         shown = found[: None if self._detail.items is None else self._detail.items + extra]
         for number, text in enumerate(shown, 1):
             is_cut = number == len(shown) < len(found)
-            yield from self._paragraph(text, last=f" (-v has {len(found) - number} more.)" * is_cut)
+            yield from self._paragraph(text, last=f" (-v has {len(found) - number} more.)" * is_cut, more=more)
 
     def _notes(self, *severities: Severity, first: bool = False) -> list[list[Note]]:
         """The groups of notes that the user has not accepted. first: those that stand above the headline."""
@@ -147,16 +151,18 @@ class Screen:
     def _opening(self) -> Iterator[str]:
         """What is wrong now, the worst outage, what was drilled, and the mistakes that may explain the table."""
         result, coverage = self._result, self._result.coverage
-        yield from self._paragraph(coverage.headline)
-        yield from self._list((self._note(group) for group in self._notes(first=True)), extra=2)
+        yield from self._paragraph(coverage.headline, more=1)
+        yield from self._list((self._note(group) for group in self._notes(first=True)), extra=2, more=1)
         if not self._about:
-            yield from self._paragraph(first_sentences(result))
+            yield from self._paragraph(first_sentences(result), more=1)
             is_own = result.request is not None and result.request.manifests
             lines = coverage.first_lines(verbose=self._is_full) if is_own else ("",)
             drilled, *read = [*lines][bool(coverage.headline) :]
             always = [says(note).strip() for rule in ALWAYS_SHOWN for note in result.notes if note.rule == rule]
-            assumed = ["Assumed:", *always] if always and not self._is_full else []
-            yield from self._list([" ".join([drilled, *assumed]).strip(), *read], extra=2)
+            assumed = " ".join(["Assumed:", *always]) if always and not self._is_full else ""
+            both = f"{drilled} {assumed}".strip()
+            yield from self._list([both] if len(both) <= PLAIN_WIDTH else [drilled, assumed], extra=1)
+            yield from self._list(read, extra=1)
         yield from self._list(map(self._note, self._notes(Severity.ERROR, Severity.MISTAKE)))
 
     def _note(self, group: Sequence[Note]) -> str:
@@ -192,13 +198,16 @@ class Screen:
 
     def _finding(self, number: int, finding: Finding) -> Iterator[str]:
         harm, wording, detail = finding[0], self._wording, self._detail
-        yield from self._paragraph(wording.summary(harm), f"{number}. ", INDENT)
+        others = wording.others(finding)
+        same = f" The same holds for {some_names([*others])}." if others and not self._is_full else ""
+        yield from self._paragraph(wording.summary(harm) + same, f"{number}. ", INDENT, more=2)
         is_new = all(each[0].event != harm.event for each in self._shown[: number - 1]) or bool(self._about)
         if is_new and number <= (number if detail.stories is None else detail.stories):
             for line in harm.outcome.story if harm.row.broken is None else ():
                 yield from self._paragraph(line_text(line), f"{duration(line.seconds):>9}", 11)
         for heading, text in wording.advice(harm)[: detail.items]:
-            yield from self._paragraph(f"{heading}: {text}", indent=INDENT)
+            place = wording.place(harm, with_template=detail.fixes != 0)
+            yield from self._paragraph(f"{heading}{f' ({place})' * bool(place)}: {text}", indent=INDENT, more=2)
         if number <= (number if detail.fixes is None else detail.fixes):
             if harm.fix is not None:
                 yield from self._code(wording.yaml(harm.fix))
@@ -206,8 +215,8 @@ class Screen:
             elif not harm.expected and harm.outcome.is_outage and harm.row.broken is None:
                 yield from self._paragraph(f"If this is fine, pass {acceptance(harm)}.", indent=INDENT)
         yield from self._commands(number, harm)
-        if others := wording.others(finding, with_places=self._is_full):
-            yield from self._paragraph(f"The same holds for {others}.", indent=INDENT)
+        if others and self._is_full:
+            yield from self._paragraph(f"The same holds for {', '.join(others.values())}.", indent=INDENT)
 
     def _commands(self, number: int, harm: Harm) -> Iterator[str]:
         """How to repeat a rollout or a drain, once for each row. The default report says so only for a real cluster."""
@@ -234,8 +243,8 @@ class Screen:
         """The lesser findings, the general advice, the warnings, and what was not checked."""
         result, full = self._result, self._is_full
         if left := self._ranked[len(self._shown) :]:
-            titles = "; ".join(self._wording.title(each[0]) for each in left[:2])
-            yield from self._paragraph(f"{counted(len(left), 'more finding')}: {titles}{'; ...' if left[2:] else '.'}")
+            titles = "; ".join(self._wording.title(each[0]) for each in left)
+            yield from self._paragraph(f"{counted(len(left), 'more finding')}: {titles}.", more=-2)
         yield from () if full else self._list(general_advice(result, self._findings), extra=1)
         yield from self._warnings()
         if self._about:
@@ -258,7 +267,7 @@ class Screen:
         yield from (line for group in shown for line in self._paragraph(self._note(group)))
         if titles := [*dict.fromkeys(RULES[group[0].rule].title for group in groups[len(shown) :])]:
             more = counted(len(groups) - len(shown), "more warning" if shown else "warning")
-            yield from self._paragraph(f"{more} (-v): {'. '.join(titles[:2])}{'. ...' if titles[2:] else '.'}")
+            yield from self._paragraph(f"{more} (-v): {'. '.join(titles)}.", more=-1)
 
     def _accepted(self) -> list[str]:
         """The acceptances, those that have expired first."""

@@ -106,7 +106,11 @@ class Rule:
         return [attrs.evolve(note, rule=self.name, severity=self._severity(note)) for note in self.find(facts)]
 
     def _severity(self, note: Note) -> Severity:
-        is_doubtful = note.origin is Basis.ASSUMED and self.severity in (Severity.ERROR, Severity.MISTAKE)
+        is_doubtful = note.origin is Basis.ASSUMED and self.severity in (
+            Severity.ERROR,
+            Severity.MISTAKE,
+            Severity.WARNING,
+        )
         return Severity.QUESTION if is_doubtful else self.severity
 
 

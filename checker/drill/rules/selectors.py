@@ -11,6 +11,7 @@ from clusterproof.checker.drill.plan.selecting import budgets_without_workload
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, placed_pod
 from clusterproof.checker.inputs.clusters.workloads import (
+    full_name,
     replicas_of,
     workloads_of,
 )
@@ -67,6 +68,8 @@ def idle_spreads(facts: Facts) -> Iterator[Note]:
     for workload in index.workloads:
         if (replicas_of(workload) or 0) < 2:
             continue
+        if any(full_name(workload) in each.makers for each in facts.applications):
+            continue  # its operator may set more labels than are known
         pod = placed_pod(workload)
         preferred = (each.pod_affinity_term for each in pod.spec.preferred_pod_anti_affinity)
         if any(not index.matched_by(workload, term) for term in (*pod.spec.required_pod_anti_affinity, *preferred)):

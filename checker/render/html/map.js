@@ -10,7 +10,7 @@ function divisible(label, labels) {
   const shared = (other) => [...label].findIndex((letter, n) => letter !== other[n]);
   const common = Math.max(0, ...labels.filter((other) => other !== label).map(shared));
   const start = Math.max(label.lastIndexOf("/", common), label.lastIndexOf(".", common), label.lastIndexOf("-", common));
-  return start > 12 ? [label.slice(0, start), label.slice(start)] : ["", label];
+  return start > 8 ? [label.slice(0, start), label.slice(start)] : ["", label];
 }
 
 /** A part of the map that can be folded. Its heading has a square for each box. */
@@ -85,8 +85,9 @@ class MapView {
   divided() {
     const all = [...this.boxes.keys()], isDown = (n) => this.statusOf(n).level === "down";
     const harm = ({ boxes }) => boxes.reduce((sum, n) => sum + (this.boxes[n].role === "address" ? 1000 : 1) * (isDown(n) ? 10 : 1), 0);
+    const lost = (n) => isDown(n) * (1 + (this.statusOf(n).seconds ?? 1e9));
     const connected = connectedParts(this.links.filter((link) => !this.boxes[link.needed].callers)).sort((a, b) => harm(b) - harm(a));
-    const placed = new Set(connected.flatMap((part) => part.boxes)), left = all.filter((n) => !placed.has(n)).sort((a, b) => isDown(b) - isDown(a));
+    const placed = new Set(connected.flatMap((part) => part.boxes)), left = all.filter((n) => !placed.has(n)).sort((a, b) => lost(b) - lost(a));
     const named = (part) => ({ ...part, title: `${this.boxes[part.boxes[0]].label} and ${part.boxes.length - 1} more` });
     const parts = [
       { title: "Needed by many", boxes: left.filter((n) => this.boxes[n].callers) },
@@ -179,7 +180,7 @@ class MapView {
     const down = this.ranked.filter((n) => this.statusOf(n).level === "down");
     const isCrowded = this.chosen === NONE && down.length > Math.max(2 * MOST_FILLED, this.boxes.length / 2);
     const filled = down.filter((n) => this.reach(this.boxes[n]).some(Boolean)).slice(0, MOST_FILLED);
-    return new Set(isCrowded ? down.filter((n) => !filled.includes(n)) : []);
+    return new Set(isCrowded ? this.ranked.filter((n) => !filled.includes(n)) : []);
   }
 
   paint() {
