@@ -34,6 +34,8 @@ _PATHS = {*INCLUDES, *PLUGINS, "configurations", "crds", "env", "envs", "files",
 }
 """The keys whose values kustomize loads, in a kustomization or for a built-in plugin; in lower case."""
 _DATA = {
+    "annotations",
+    "valuesInline",
     "commonAnnotations",
     "commonLabels",
     "helmCharts",

@@ -116,6 +116,8 @@ class _Build:
     """The folder that stands for the root of the file system."""
     made: dict[Path, list[Resource]] = field(init=False, factory=dict)
     """The objects that are in no file, such as those of charts, by their generated file."""
+    generators: dict[Kustomization, list[Resource]] = field(init=False, factory=dict)
+    """The generators that describe a chart."""
     moved: dict[Path, Path] = field(init=False, factory=dict)
     """The original of each file that has another place in the copy."""
 
@@ -258,6 +260,9 @@ class _Build:
             if plugin.text("apiVersion") != "builtin":
                 self._without_plugin(key, plugin)
                 continue
+            if plugin.kind == "HelmChartInflationGenerator":
+                self.generators.setdefault(kustomization, []).append(plugin)
+                continue
             Kustomizations(self.workspace).follow_plugin(kustomization, plugin)
             if kustomization.broken is not None:
                 raise kustomization.broken
@@ -285,9 +290,12 @@ class _Build:
             self.into.omitted.append(evolve(omission, detail=plugin.kind))
 
     def _charts(self, kustomization: Kustomization, top: Kustomization) -> list[str]:
-        """Render its helmCharts, and return the names of the files with their objects."""
+        """Render its charts, and return the names of the files with their objects."""
         names: list[str] = []
-        for number, chart in enumerate(kustomization.written.items("helmCharts")):
+        if kustomization.written.items("helmChartInflationGenerator"):
+            raise NotRenderedError(Reason.PLUGIN, "the deprecated field helmChartInflationGenerator")
+        charts = (*kustomization.written.items("helmCharts"), *self.generators.get(kustomization, ()))
+        for number, chart in enumerate(charts):
             rendered = Rendered(Unit(CHART, chart.text("name")))
             try:
                 render_release(

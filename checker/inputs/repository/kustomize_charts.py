@@ -1,4 +1,4 @@
-"""The releases that the `helmCharts` of a kustomization describe.
+"""The releases that a kustomization describes in `helmCharts`, or with the built-in generator.
 
 Source: https://kubectl.docs.kubernetes.io/references/kustomize/builtins/#_helmchartinflationgenerator_
 """
@@ -22,7 +22,9 @@ def release_of(workspace: Workspace, kustomization: Kustomization, chart: Resour
     capabilities: a `kubeVersion` and `apiVersions` that replace those of the entry.
     """
     name, version = chart.text("name"), chart.text("version")
-    home = kustomization.folder / (kustomization.written.text("helmGlobals", "chartHome") or "charts")
+    home = kustomization.folder / (
+        chart.text("chartHome") or kustomization.written.text("helmGlobals", "chartHome") or "charts"
+    )
     places = map(workspace.inside, (home / f"{name}-{version}" / name, home / name))
     folder = next(filter(Path.is_dir, places), None) or pulled(
         workspace, RemoteChart(chart.text("repo"), name, version)

@@ -194,7 +194,7 @@ class _Loader:
                 self._add_generated(written, generate_objects(written, kinds[written.key[:2]], everything), everything)
             except (ManifestError, TypeError, ValueError) as error:
                 why = (
-                    f"{error.field}: {error.message}"
+                    self.secrets.masked(f"{error.field}: {error.message}")
                     if isinstance(error, ManifestError)
                     else "a field has another form"
                 )

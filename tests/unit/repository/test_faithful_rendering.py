@@ -188,6 +188,17 @@ def test_values_merge_of_a_kustomization(merge, expected):
     assert seen(found) == {"web": {"replicas": expected}} | ({} if merge == "replace" else {"b": 1})
 
 
+@needs_helm
+@needs_kustomize
+def test_the_generator_of_charts():
+    """The built-in generator is rendered like an entry of `helmCharts`, and its values are no paths."""
+    generator = {"apiVersion": "builtin", "kind": "HelmChartInflationGenerator", "metadata": {"name": "a"}}
+    generator |= {"name": "shop", "releaseName": "a", "valuesInline": {"web": {"replicas": 2, "path": "/metrics"}}}
+    files = {"kustomization.yaml": "generators: [a.yaml]\nnamePrefix: x-", "a.yaml": json.dumps(generator)}
+
+    assert replicas(read({**chart("charts/shop"), **files})) == {"x-a-shop": 2}
+
+
 @needs_kustomize
 def test_argo_edits_the_kustomization():
     """Its prefix and images replace those of the folder, and its labels may stay out of selectors."""
