@@ -21,7 +21,7 @@ from clusterproof.checker.drill.report.places import places_of_fix
 from clusterproof.checker.drill.report.values_to_set import values_to_set
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.inputs.repository.chart_values import FIXED_VALUES
+from clusterproof.checker.inputs.repository.guessing.chart_values import FIXED_VALUES
 from clusterproof.checker.inputs.repository.helm_values import merged_values
 from clusterproof.checker.inputs.repository.kustomizations import kustomization_in
 from clusterproof.checker.inputs.repository.units import CHART, COMMAND, Rendered, Unit

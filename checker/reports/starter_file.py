@@ -11,8 +11,8 @@ from attrs import evolve
 from clusterproof.checker.render.escape import printable
 
 if TYPE_CHECKING:
-    from clusterproof.checker.inputs.repository.proposal import Entry, Proposal
-    from clusterproof.checker.inputs.repository.recipes import Recipe
+    from clusterproof.checker.inputs.repository.guessing.proposal import Entry, Proposal
+    from clusterproof.checker.inputs.repository.guessing.recipes import Recipe
 
 MAX_COMMENTED = 20
 MAX_RECIPES = 6

@@ -23,7 +23,7 @@ from clusterproof.checker.reports.words import counted
 from clusterproof.checker.stages import stage
 
 if TYPE_CHECKING:
-    from clusterproof.checker.inputs.repository.proposal import Proposal
+    from clusterproof.checker.inputs.repository.guessing.proposal import Proposal
 
 WORKFLOW = Path(".github", "workflows", "clusterproof.yml")
 MAX_ENVIRONMENTS = 4
@@ -64,7 +64,7 @@ def run(options: argparse.Namespace) -> int:
 def _proposals(folder: Path, options: argparse.Namespace) -> list[Proposal]:
     """The proposal for the default environment, and for the next few."""
     from clusterproof.checker.inputs.repository.environments import named
-    from clusterproof.checker.inputs.repository.proposal import proposal_for
+    from clusterproof.checker.inputs.repository.guessing.proposal import proposal_for
     from clusterproof.checker.inputs.repository.workspace import Settings
 
     wanted, progress = options.environment, ProgressLine()

@@ -22,7 +22,7 @@ from clusterproof.checker.inputs.clusters.parameters import (
     with_zones,
 )
 from clusterproof.checker.inputs.repository.deployed import Deployed
-from clusterproof.checker.inputs.repository.guessing import folders_among
+from clusterproof.checker.inputs.repository.guessing.search import folders_among
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.omissions import choices, headline, refusal, sentence
 from clusterproof.checker.inputs.targets.programs import STANDARD_INPUT

@@ -55,8 +55,9 @@ def render(manifests: Iterable[str], declarations: Iterable[Declaration], settin
 
     The keys are the names of the check files and of the manifests. Raises UsageError and ManifestError.
     """
-    from clusterproof.checker.inputs.repository import guessing
     from clusterproof.checker.inputs.repository.declared import read_declared
+    from clusterproof.checker.inputs.repository.guessing.search import read_folder
+    from clusterproof.checker.inputs.repository.single_units import read_deployers, read_kustomization
     from clusterproof.checker.inputs.repository.units import NotRenderedError
     from clusterproof.models.kubernetes.manifests.files import is_directory
 
@@ -64,15 +65,15 @@ def render(manifests: Iterable[str], declarations: Iterable[Declaration], settin
     for name in manifests:
         if name.startswith(KUSTOMIZE):
             try:
-                found[name] = guessing.read_kustomization(Path(name.removeprefix(KUSTOMIZE)), settings)
+                found[name] = read_kustomization(Path(name.removeprefix(KUSTOMIZE)), settings)
             except NotRenderedError as error:
                 raise UsageError(f"{name}: {error.advice}") from None
         elif name == STANDARD_INPUT or name.startswith(LIVE):
             continue
         elif is_directory(Path(name)):
-            found[name] = guessing.read_folder(Path(name), settings)
+            found[name] = read_folder(Path(name), settings)
         elif _has_deployers(Path(name)):
-            found[name] = guessing.read_deployers(Path(name), settings)
+            found[name] = read_deployers(Path(name), settings)
     return found
 
 

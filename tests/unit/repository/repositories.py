@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from clusterproof.checker.inputs.repository.deployed import Deployed
-from clusterproof.checker.inputs.repository.guessing import read_folder
+from clusterproof.checker.inputs.repository.guessing.search import read_folder
 from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests.load import load_objects

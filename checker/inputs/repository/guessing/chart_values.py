@@ -8,10 +8,10 @@ from collections.abc import Callable, Sequence
 from functools import cached_property
 from pathlib import Path
 
-from clusterproof.checker.inputs.repository.candidates import is_test, values_of
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.environments import PRODUCTION, Environments, stage_of
-from clusterproof.checker.inputs.repository.recipes import Recipe, recipes_in
+from clusterproof.checker.inputs.repository.guessing.candidates import is_test, values_of
+from clusterproof.checker.inputs.repository.guessing.recipes import Recipe, recipes_in
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api import Source

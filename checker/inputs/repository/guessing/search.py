@@ -13,16 +13,16 @@ from pathlib import Path
 from attrs import Factory
 
 from clusterproof.checker.inputs.repository.application_sets import APPLICATION_SET
-from clusterproof.checker.inputs.repository.candidates import Candidate, Candidates, values_of
-from clusterproof.checker.inputs.repository.chart_values import ChartValues
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.deployed import Deployed, deployed_of
 from clusterproof.checker.inputs.repository.environments import Environments, rank
 from clusterproof.checker.inputs.repository.gitops import UnitTree, rendered
-from clusterproof.checker.inputs.repository.isolation.border import repository_of
-from clusterproof.checker.inputs.repository.kustomizations import NAMES, Kustomizations, kustomization_in
+from clusterproof.checker.inputs.repository.guessing.candidates import Candidate, Candidates, values_of
+from clusterproof.checker.inputs.repository.guessing.chart_values import ChartValues
+from clusterproof.checker.inputs.repository.guessing.other_tools import Tool, tool_of, unit_of
+from clusterproof.checker.inputs.repository.guessing.weights import doubtful_units, essential_units, weights_of
+from clusterproof.checker.inputs.repository.kustomizations import NAMES, Kustomizations
 from clusterproof.checker.inputs.repository.kustomize import render_kustomization
-from clusterproof.checker.inputs.repository.other_tools import Tool, tool_of, unit_of
 from clusterproof.checker.inputs.repository.plain_files import PlainFiles
 from clusterproof.checker.inputs.repository.sources import DeclaredSource
 from clusterproof.checker.inputs.repository.standalone_charts import release_name, render_chart
@@ -37,7 +37,6 @@ from clusterproof.checker.inputs.repository.units import (
     listed,
 )
 from clusterproof.checker.inputs.repository.variants import WORKLOADS
-from clusterproof.checker.inputs.repository.weights import doubtful_units, essential_units, weights_of
 from clusterproof.checker.inputs.repository.workspace import Settings, Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
@@ -66,35 +65,6 @@ def read_folder(folder: Path, settings: Settings) -> Deployed:
         return Search.of(workspace).guess()
 
 
-def read_kustomization(folder: Path, settings: Settings) -> Deployed:
-    """Render one kustomization. Raises NotRenderedError and ManifestError if it cannot be built."""
-    with closing(Workspace(folder, settings)) as workspace:
-        tree, file = _tree_of(workspace), kustomization_in(workspace.folder)
-        if file is None:
-            raise ManifestError(str(folder), 1, "file", f"has no kustomization.yaml; write -f {folder}")
-        workspace.admits_bases = repository_of(workspace.folder) is None
-        built = Rendered(Unit(KUSTOMIZATION, str(folder), workspace.folder))
-        render_kustomization(workspace, tree.kustomizations.of(file), built, always=True)
-        return _alone(tree, built)
-
-
-def read_deployers(file: Path, settings: Settings) -> Deployed:
-    """Read a file, and render everything that its Flux and Argo CD objects deploy. Raises ManifestError."""
-    with closing(Workspace(file.parent, settings)) as workspace:
-        resources = workspace.resources(workspace.folder / file.name)
-        return _alone(_tree_of(workspace), Rendered(Unit(FILES, str(file)), resources))
-
-
-def _tree_of(workspace: Workspace) -> UnitTree:
-    return UnitTree(Kustomizations(workspace), Environments(workspace.folder))
-
-
-def _alone(tree: UnitTree, unit: Rendered) -> Deployed:
-    tree.add(unit)
-    tree.follow()
-    return deployed_of(tree, has_requested_environment=False)
-
-
 @define(eq=False)
 class Search:
     """The search for the deployed units of one folder."""
@@ -116,7 +86,7 @@ class Search:
     @classmethod
     def of(cls, workspace: Workspace) -> Search:
         """A search that has not begun."""
-        tree = _tree_of(workspace)
+        tree = UnitTree(Kustomizations(workspace), Environments(workspace.folder))
         candidates = Candidates(tree.kustomizations)
         values = ChartValues(workspace, tree.environments, candidates.is_fixture)
         return cls(workspace, candidates, PlainFiles(workspace), tree, values)

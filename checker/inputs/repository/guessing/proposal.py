@@ -13,12 +13,12 @@ from typing import Any
 
 from attrs import Factory, evolve
 
-from clusterproof.checker.inputs.repository.chart_values import Supplier
 from clusterproof.checker.inputs.repository.deployed import Deployed
-from clusterproof.checker.inputs.repository.guessing import Search
-from clusterproof.checker.inputs.repository.other_tools import TEMPLATE_ENGINE, Tool
+from clusterproof.checker.inputs.repository.guessing.chart_values import Supplier
+from clusterproof.checker.inputs.repository.guessing.other_tools import TEMPLATE_ENGINE, Tool
+from clusterproof.checker.inputs.repository.guessing.recipes import Recipe
+from clusterproof.checker.inputs.repository.guessing.search import Search
 from clusterproof.checker.inputs.repository.plain_files import TEMPLATE
-from clusterproof.checker.inputs.repository.recipes import Recipe
 from clusterproof.checker.inputs.repository.standalone_charts import release_name
 from clusterproof.checker.inputs.repository.units import CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
 from clusterproof.checker.inputs.repository.workspace import Settings, Workspace
@@ -102,10 +102,11 @@ class _Proposer:
                 yield self._with_problem(evolve(entry, doubt=entry.doubt or doubt, is_question=bool(doubt)), each)
         yield from self._commands()
         skipped = [each for each in self.deployed.skipped.items() if each[0].kind in (FILES, KUSTOMIZATION, CHART)]
+        literal = [each for each in self.search.values.recipes if each.is_command and "$" not in each.text]
         for unit, why in sorted(skipped, key=lambda each: each[1] is Skipped.FIXTURE):
-            recipe = self._recipe_of([unit.path], self.search.values.recipes) if why is Skipped.UNUSED else None
+            recipe = self._recipe_of([unit.path], literal) if why is Skipped.UNUSED else None
             for each in self._entries_of(unit, whole_folders=False) if why is not Skipped.ENVIRONMENT else ():
-                if recipe is not None and recipe.is_command:  # people apply it by hand, beside Flux or Argo CD
+                if recipe is not None:  # people apply it by hand, beside Flux or Argo CD
                     yield evolve(each, recipe=recipe, to_do="remove it unless this line is still in use")
                 else:
                     yield evolve(each, doubt=why.value, is_question=why is Skipped.UNUSED)
@@ -202,7 +203,7 @@ class _Proposer:
         values, fields = self.search.values, {"chart": self._relative(chart)}
         supplier, own = values.supplier(chart), values.own(chart)
         recipe = supplier.recipe if supplier else None
-        if recipe is not None and recipe.file in self.search.tools:
+        if recipe is not None and (tool := self.search.tools.get(recipe.file)) and tool.command:
             return Entry(fields=fields, doubt=f"{self._relative(recipe.file)} deploys it")
         files = [*map(self._relative, (supplier.files if supplier and (recipe or not own) else ()) or own)]
         if not files and recipe is not None and (not recipe.is_command or recipe.has_values_files):
