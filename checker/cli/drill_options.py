@@ -27,7 +27,7 @@ exit codes:
   0  no outage, or none that --accept does not cover
   1  an outage
   2  usage error, nothing to drill, or an object or an update that Kubernetes would refuse
-  3  no outage, but some answers are missing; with --strict also if something was not drilled
+  3  no outage, but some answers or sources are missing; with --strict also if something was not drilled
 """
 
 

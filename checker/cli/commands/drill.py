@@ -32,6 +32,7 @@ from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.traces import refuse_large, write_traces
 from clusterproof.checker.drill.written_fixes import deliver_fixes, refuse_to_lose_fixes
+from clusterproof.checker.inputs.repository.isolation.border import repository_of
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.omissions import unit_rows
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is_number, parse_settings
@@ -59,6 +60,7 @@ def run(options: argparse.Namespace) -> int:
     try:
         with progress.stages():
             request = _request(for_new_version(options))
+            _name_the_example(request)
             check_destinations(options, request)
             planned = None if options.list_units else _planned(options, request)
         if planned is None:
@@ -121,6 +123,13 @@ def _report(
         warnings=[*map(note_answer, result.notes)],
         gaps=[*gaps_of(result)],
     )
+
+
+def _name_the_example(request: Request) -> None:
+    """In a repository, a drill without arguments may be meant for a clusterproof.yaml that is missing."""
+    if not (request.target or request.manifests) and repository_of(Path.cwd()):
+        why = "Nothing names your manifests, so this drills the built-in example"
+        print(f"{why}. Run `clusterproof init`, or add -f FOLDER.", file=sys.stderr)
 
 
 def _save_traces(plan: DrillPlan, result: DrillResult, directory: Path) -> None:

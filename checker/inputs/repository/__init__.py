@@ -1,6 +1,9 @@
-"""Finds what a repository deploys, and renders it with the user's own helm and kustomize.
+"""Renders what a repository deploys, with the user's own helm and kustomize.
 
-`deployed.py` is the entry point. `candidates.py` and `environments.py` choose the units, `gitops.py` follows the
-objects of Flux and Argo CD, and `helm.py` and `kustomize.py` call the programs. `variants.py` detects a second way
-to install the same workloads, and `other_tools.py` names the tools that clusterproof does not run.
+There are three ways in, and each gives a `Deployed`: `declared.py` for the sources of a check file, `guessing/` for a
+folder without one, and `single_units.py` for one kustomization or file. `gitops.py` follows the objects of Flux and
+Argo CD, `helm.py` and `kustomize.py` call the programs, and `isolation/` confines them.
+
+A repository is untrusted: every path goes through `Workspace`, and nothing in it can allow commands or downloads.
+What cannot be rendered becomes an omission, and is never dropped.
 """

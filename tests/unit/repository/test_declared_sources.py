@@ -188,6 +188,13 @@ def test_a_file_with_only_answers(drill):
     assert (code, "lets you say it): k8s" in text) == (0, True)
 
 
+def test_the_example_is_named_if_the_file_is_missing(drill):
+    """A repository that has lost its file must not seem to pass."""
+    write({".git/config": ""})
+
+    assert "this drills the built-in example" in drill("--placements", "0")[1]
+
+
 def test_kinds_are_relative_to_the_file(drill):
     """The file of kinds is found beside the check file, and still in the working folder."""
     write({"sub/a.yaml": "manifests: web.yaml\ndrill: {kinds: kinds.yaml}", "sub/web.yaml": workload("web", 2)})
