@@ -191,8 +191,10 @@ def _refusal_warnings(system: System[Any]) -> list[str]:
 
 def _why_incomplete(found: StableStates, preparation: Preparation, *, sampled: bool) -> str:
     """Why not all initial states are known; empty if they are."""
+    if not found.complete and not preparation.cut:  # no bound of the user would help
+        return f"the search for the initial states gave up after {found.visited:,} states; add --start apply"
     if not found.complete:
-        why = preparation.cut or f"{found.visited:,} states are too many"
+        why = preparation.cut
         bound = stopped_by(preparation.cut) or StoppedBy.STATES
         return StopReason(f"{why}, reached during the search for the initial states", bound)
     if not found.states or found.endless:

@@ -32,7 +32,7 @@ SAMPLES = 12
 MAX_SAMPLED_INSTANCES = 200_000
 """The limit on samples times instances, which gives larger clusters fewer samples."""
 
-MAX_STATES, MAX_UNREDUCED_STATES = 100_000, 1_000_000
+MAX_STATES, MAX_UNREDUCED_STATES = 150_000, 1_000_000
 """The limits of one search for the stable states, with and without reductions."""
 
 
@@ -67,18 +67,20 @@ def deployed_states(
     remember(compiled)
     races, empty = Races(compiled), EmptyNodes(compiled, reducible_node_classes(scope))
     symmetry = PodSymmetry(compiled, equal_pods(scope))
-    search = _Search(compiled, keep_going, symmetry.key, MAX_STATES if scope.reductions else MAX_UNREDUCED_STATES)
+    search = _Search(compiled, keep_going, MAX_STATES if scope.reductions else MAX_UNREDUCED_STATES)
 
-    def reduced(row: str) -> Sequence[Step]:
+    def reduced(symmetry: PodSymmetry, row: str) -> Sequence[Step]:
         races.check_growth(row)
         return empty.without_symmetric_bindings(row, canonical_steps(compiled, row, races.racing, symmetry))
 
     # Few orders come first. They find most states, also if a bound stops the rest, and traces count states in order.
-    search.run(reduced)
+    search.run(partial(reduced, symmetry), symmetry.key)
     if not scope.reductions:
-        search.run(lambda row: compiled.steps(row).steps)
+        search.run(lambda row: compiled.steps(row).steps, symmetry.key)
     while scope.reductions and search.complete and not search.endless and races.widen(search.ends):
-        search.run(reduced)
+        if not races.only_grows:  # all orders are tried, which is too many unless equal pods count once
+            symmetry = PodSymmetry(compiled, equal_pods(scope, least=4))
+        search.run(partial(reduced, symmetry), symmetry.key)
     return StableStates(list(map(compiled.schema.state, search.ends)), search.visited, search.complete, search.endless)
 
 
@@ -88,38 +90,33 @@ class _Search:
 
     compiled: Compiled
     keep_going: Callable[[int], bool]
-    key_of: Callable[[str], object]
-    """Gives symmetric rows the same key, so that only one of them is searched."""
     max_states: int
     visited: int = field(init=False, default=0)
     complete: bool = field(init=False, default=True)
     endless: bool = field(init=False, default=False)
-    _ends: dict[object, str] = field(init=False, factory=dict)
+    ends: list[str] = field(init=False, factory=list)
+    """The rows without steps, in the order in which they were found."""
 
-    @property
-    def ends(self) -> Collection[str]:
-        """The rows without steps, in the order in which they were found."""
-        return self._ends.values()
-
-    def run(self, steps_of: Callable[[str], Sequence[Step]]) -> None:
-        """Follow some steps from the initial rows."""
-        todo = [(self.key_of(row), row) for row in self.compiled.initial_rows()]
+    def run(self, steps_of: Callable[[str], Sequence[Step]], key_of: Callable[[str], object]) -> None:
+        """Follow some steps from the initial rows. key_of: is equal for symmetric rows, of which one is searched."""
+        ending = set(map(key_of, self.ends))
+        todo = [(key_of(row), row) for row in self.compiled.initial_rows()]
         sources: dict[object, list[object]] = {key: [] for key, _ in todo}
         while todo and len(sources) <= self.max_states and self.keep_going(self.visited + len(sources)):
             key, row = todo.pop()
             steps = steps_of(row)
-            if not steps:
-                self._ends.setdefault(key, row)
+            if not steps and key not in ending:
+                ending.add(key)
+                self.ends.append(row)
             for step in reversed(steps):
-                reached = self.key_of(step.row)
+                reached = key_of(step.row)
                 if reached not in sources:
                     todo.append((reached, step.row))
                 sources.setdefault(reached, []).append(key)
         self.visited += len(sources)
         self.complete = self.complete and not todo
-        ending = list(self._ends)
         while ending:
-            ending += sources.pop(ending.pop(), ())
+            ending.update(sources.pop(ending.pop(), ()))
         self.endless = self.complete and bool(sources)
 
 

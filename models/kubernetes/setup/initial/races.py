@@ -115,7 +115,8 @@ class Races:
     racing: frozenset[Instance] = field(init=False)
     """The instances found so far. At first these schedule the pods that influence each other."""
     _first: Cluster = field(init=False)
-    _only_grows: bool = field(init=False, default=True)
+    only_grows: bool = field(init=False, default=True)
+    """Whether all steps so far have only let the cluster grow."""
     _read: dict[Instance, set[int]] = field(init=False, factory=dict)
     _written: dict[Instance, set[int]] = field(init=False, factory=dict)
 
@@ -135,11 +136,11 @@ class Races:
     def check_growth(self, row: str) -> None:
         """Record whether a row has a step that is not known to only grow the cluster."""
         compiled = self.compiled
-        for instance, evaluation in compiled.enabled_with(row) if self._only_grows else ():
+        for instance, evaluation in compiled.enabled_with(row) if self.only_grows else ():
             if instance.action not in GROWING or instance.action is autoscaler_controller.scale:
                 reached = filter(None, (compiled.apply(row, instance, each) for each in evaluation.outcomes))
                 if any(instance.action not in GROWING or self._resizes(instance, row, each) for each in reached):
-                    self._only_grows = False
+                    self.only_grows = False
 
     def _resizes(self, scale: Instance, before: str, after: str) -> bool:
         """Whether an autoscaler changes a size, other than up to its minimum. Then orders differ in their pods."""
@@ -153,7 +154,7 @@ class Races:
         ends: the rows of that search in which nothing more happens.
         """
         before, instances = self.racing, self.compiled.instances
-        if self._changes_objects() or not self._only_grows:
+        if self._changes_objects() or not self.only_grows:
             self.racing |= self._with_writers(each for each in instances if not _only_derives(each))
         elif self._competes(ends):
             scope = self._first.scope
