@@ -153,8 +153,8 @@ def a_value_can_be_chosen(s: Paxos, v: Value) -> Claims:
 # --- system
 
 
-def system(ballots: int = 2) -> System[Paxos]:
-    """Return Paxos with three acceptors, two values and this many ballots."""
+def system(ballots: int = 3) -> System[Paxos]:
+    """Return Paxos with three acceptors, two values and this many ballots. Only with three do votes compete."""
     numbers = tuple(map(Ballot, range(ballots)))
     votes = [Vote(acceptor=a, ballot=b, value=v) for a, b, v in product(ACCEPTORS, numbers, VALUES)]
     messages: list[Message] = [Prepare(ballot=b) for b in numbers]

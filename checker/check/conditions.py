@@ -141,7 +141,7 @@ def _words_of(compiled: Compiled, functions: Sequence[FunctionType]) -> set[str]
     values += [*types_in(schema.root.cls), *schema.decode, *schema.universes.values()]
     for function in functions:
         nodes = list(ast.walk(definition(function) or ast.Pass()))
-        compared = {constant for node in nodes for constant in _compared_constants(node)}
+        compared: set[ast.AST] = {constant for node in nodes for constant in _compared_constants(node)}
         compared |= {node.value for node in nodes if isinstance(node, ast.MatchValue)}
         values += [node.value for node in nodes if isinstance(node, ast.Constant) and node not in compared]
         values += [function.__globals__.get(name) for name in names_in(function.__code__)]

@@ -71,7 +71,8 @@ class Comparison:
 
     def _is_of_class(self, specified: Any, real: Any, hint: Any, path: str) -> bool:
         """Whether a value stands for the same alternative of a union: by the name of its class, else by its fields."""
-        cls, records = type(specified), records_in(hint)
+        cls: Any = type(specified)
+        records = records_in(hint)
         if cls not in records:
             return True
         name = real.name if isinstance(real, enum.Enum) else real if isinstance(real, str) else type(real).__name__

@@ -42,7 +42,7 @@ class Copy:
         self._own: dict[int, Any] = {}  # the records and collections of the copy, by their `id`
         self._picks: list[int] = []
         self._option_counts: list[int] = []
-        self._changed_early: set[str] | None = None
+        self._changed_early: list[set[str]] = []  # the fields that differed at each call of `require_change`
         self.labels: list[str] = []
         """The choices of the last run, as text."""
         self._shares_values = shares_values
@@ -55,13 +55,13 @@ class Copy:
 
     def run(self, function: Callable[[Any], Any], picks: Iterable[int] = ()) -> Any:
         """Call a function with the state. picks: the option to take at each choice; after them, the first one."""
-        self._picks, self._option_counts, self.labels, self._changed_early = list(picks), [], [], None
+        self._picks, self._option_counts, self.labels, self._changed_early = list(picks), [], [], []
         token = INTERPRETER.set(self)
         try:
             result = function(self.root)
         finally:
             INTERPRETER.reset(token)
-        if self._changed_early is not None and self._changed_early.isdisjoint(self._changed()):
+        if any(paths.isdisjoint(self._changed()) for paths in self._changed_early):
             raise Disabled
         return result
 
@@ -81,7 +81,7 @@ class Copy:
 
     def require_change(self) -> None:
         """One of the fields that the action has changed so far must still differ when it ends."""
-        self._changed_early = self._changed()
+        self._changed_early.append(self._changed())
 
     def _changed(self) -> set[str]:
         before, now = ({each.path: each.value for each in all_fields(root)} for root in (self.original, self.root))
@@ -108,7 +108,8 @@ class Copy:
         if id(parent) not in self._own:
             raise attrs.exceptions.FrozenInstanceError
         self.is_changed = True
-        hint = fields_of(type(parent)).get(name)  # None for a property with a setter
+        cls: Any = type(parent)
+        hint = fields_of(cls).get(name)  # None for a property with a setter
         object.__setattr__(parent, name, value if hint is None else self.stored(value, hint, getattr(parent, name)))
 
     def stored(self, value: Any, hint: Any, old: Any) -> Any:
@@ -138,7 +139,7 @@ class Copy:
 
     def free_id(self, id_type: Any, pool: Iterable[Any]) -> Any:
         """The first id that is in no Table or SetOf of its type, and that no field which can hold it contains."""
-        used = []
+        used: list[Any] = []
         for each in all_fields(self.root):
             if each.kind in ("table", "set"):
                 used += each.value if resolved(typing.get_args(each.hint)[0]) == id_type else ()

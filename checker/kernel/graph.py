@@ -112,7 +112,7 @@ class Graph:
             node.error = f"a function raises {type(error).__name__}: {error}"
 
     def _edge(self, node: Node, step: Step) -> Edge:
-        false = {}
+        false: dict[Obligation, str] = {}
         for each in self.obligations:
             prop = each.prop if each.prop.kind == "step" else each.prop.kept_by
             for made in () if prop is None else value_of(Obligation(prop, each.arguments), node.state, step):

@@ -269,11 +269,12 @@ class Field(NamedTuple):
 
 def all_fields(parent: Any, path: str = "") -> list[Field]:
     """Everything that a state, a record or a collection holds."""
+    cls: Any = type(parent)
     if isinstance(parent, Entries):
         parts = [(f"{path}[{key!r}]", key, parent.value_type, parent.entries[key]) for key in parent]
     else:
         parts = [
-            (f"{path}.{name}", name, hint, getattr(parent, name)) for name, hint in fields_of(type(parent)).items()
+            (f"{path}.{name}", name, hint, getattr(parent, name)) for name, hint in fields_of(cls).items()
         ]
     found = []
     for below, name, hint, value in parts:

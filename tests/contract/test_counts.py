@@ -29,7 +29,7 @@ def test_the_classics(check, system, states, outcomes):
 
 def test_paxos(check):
     """As many states as TLC finds in MCPaxosTiny of the TLA+ examples; one value is chosen, and each can be."""
-    result = check(paxos.system())
+    result = check(paxos.system(ballots=2))
 
     assert (result.states, result.depth) == (3_921, 16)
     assert result.exit_code() == 0
