@@ -12,10 +12,10 @@ from __future__ import annotations
 
 import dis
 import enum
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Hashable, Iterable
 from functools import lru_cache
 from types import CodeType, FunctionType
-from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar, TypeVarTuple
+from typing import Any, Generic, NoReturn, TypeVar, TypeVarTuple
 
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
@@ -26,9 +26,6 @@ from clusterproof.runtime.ordered_sets import has_no_order
 from clusterproof.runtime.recorder import Reader, Recorder, current_recorder
 from clusterproof.runtime.records import parts_of
 from clusterproof.state_class import is_state_class, shown
-
-if TYPE_CHECKING:
-    from clusterproof.runtime.shapes import Shape
 
 K = TypeVar("K")
 Arguments = TypeVarTuple("Arguments")
@@ -110,7 +107,7 @@ class Scan:
     """The name of the method."""
     ids: tuple[Any, ...]
     id_type: Any
-    place: Shape | None
+    place: Hashable | None
     """The shape of the collection, if it is a view of the state."""
     reader: Reader | None
     """The reader of the collection, if it is a view of the state."""

@@ -3,15 +3,11 @@
 from __future__ import annotations
 
 import enum
-from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from clusterproof.data_classes import frozen
+from clusterproof.declared_action import DeclaredAction, DeclaredComponent
 from clusterproof.errors import SpecError
-
-if TYPE_CHECKING:
-    from clusterproof.components import Action, Component
-    from clusterproof.runtime.instances import Instance
 
 
 class Fairness(enum.Enum):
@@ -22,7 +18,7 @@ class Fairness(enum.Enum):
     STRONG = "strong"
     """An action that is enabled again and again is taken."""
 
-    def __call__(self, *actions: Action[...] | Component, each: Any = None) -> Promise:
+    def __call__(self, *actions: DeclaredAction | DeclaredComponent, each: Any = None) -> Promise:
         """Return one promise for several actions, for `System(fair=[...])`: one of them happens, with any arguments.
 
         Args:
@@ -62,7 +58,7 @@ class Promise:
     """A fairness condition for several actions together, as `weak(a, b)` and `strong(a, b)` return it."""
 
     fairness: Fairness
-    actions: tuple[Action[...], ...]
+    actions: tuple[DeclaredAction, ...]
     each: Any = None
     """An id type, if there is one condition for each id."""
 
@@ -80,38 +76,3 @@ class FairnessGroup:
 
     def __str__(self) -> str:
         return self.text
-
-
-def groups_of(promises: Iterable[Promise], instances: Sequence[Instance], first: int) -> tuple[FairnessGroup, ...]:
-    """The groups of instances that the promises are about, numbered from `first`. Raises SpecError if one is empty."""
-    found: list[FairnessGroup] = []
-    for promise in promises:
-        members: dict[Any, set[int]] = {}
-        for instance in instances:
-            if instance.action in promise.actions:
-                members.setdefault(_id_of(promise, instance), set()).add(instance.number)
-        if not members:
-            names = ", ".join(action.name for action in promise.actions)
-            raise SpecError(f"fair: {names}: no component of this system has these actions.\n  add it to components")
-        names = " or ".join(action.name for action in promise.actions)
-        for identity, numbers in members.items():
-            text = names if promise.each is None else f"{names} of {identity}"
-            found.append(
-                FairnessGroup(
-                    number=first + len(found), fairness=promise.fairness, members=frozenset(numbers), text=text
-                )
-            )
-    return tuple(found)
-
-
-def _id_of(promise: Promise, instance: Instance) -> Any:
-    if promise.each is None or instance.action is None:
-        return None
-    hints = instance.action.parameters.values()
-    ids: Iterator[Any] = (a for a, hint in zip(instance.arguments, hints, strict=True) if hint is promise.each)
-    for identity in ids:
-        return identity
-    name = getattr(promise.each, "__name__", promise.each)
-    raise SpecError(
-        f"fair: {instance.action} takes no {name}.\n  leave out each={name}, or give the action a parameter"
-    )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any, get_args
+from typing import Any, get_args
 
 from clusterproof.claims import Property
 from clusterproof.components import Action, Component, unbounded
@@ -11,12 +11,12 @@ from clusterproof.errors import SpecError
 from clusterproof.fairness import Promise
 from clusterproof.runtime.ordered_sets import ordered
 
-if TYPE_CHECKING:
-    from clusterproof.system import System
 
+def refuse_mistakes(system: Any, choices: Mapping[str, Any]) -> None:
+    """Raise SpecError for the first mistake in a new System, whose arguments may have any type.
 
-def refuse_mistakes(system: System[Any], choices: Mapping[str, Any]) -> None:
-    """Raise SpecError for the first mistake. choices: the Literal type of each argument that has one."""
+    choices: the Literal type of each argument that has one.
+    """
     for name, literal in choices.items():
         given, allowed = getattr(system, name), get_args(literal)
         if given not in allowed:
@@ -29,12 +29,10 @@ def refuse_mistakes(system: System[Any], choices: Mapping[str, Any]) -> None:
             shown = getattr(several, "__name__", several)
             raise SpecError(f"System({name}={shown}) needs a list.\n  write {name}=[...]")
     for prop in system.properties:
-        unchecked: Any = prop
-        if not isinstance(unchecked, Property):
-            name = getattr(unchecked, "__name__", unchecked)
+        if not isinstance(prop, Property):
+            name = getattr(prop, "__name__", prop)
             raise SpecError(f"properties: {name} is a plain function.\n  write @always (or @step, ...) above it")
-    for each in system.fair:
-        promise: Any = each
+    for promise in system.fair:
         if not isinstance(promise, Promise):
             message = f"fair: {getattr(promise, '__name__', promise)} is no promise about several actions.\n"
             raise SpecError(
@@ -45,7 +43,7 @@ def refuse_mistakes(system: System[Any], choices: Mapping[str, Any]) -> None:
         name = getattr(limit, "__name__", limit)
         raise SpecError(f"constraint: {name} is no property of states.\n  write @always above it, and yield claims")
     _refuse_components(system.components)
-    _refuse_budgets(system)
+    _refuse_budgets(system.components, system.budgets)
     _refuse_groups("alike", system.alike)
     _refuse_groups("exchanged", system.exchanged)
 
@@ -62,9 +60,9 @@ def _refuse_components(components: Iterable[Any]) -> None:
         names.add(component.name)
 
 
-def _refuse_budgets(system: System[Any]) -> None:
-    actions = {action for component in system.components for action in component.actions}
-    for action, budget in system.budgets.items():
+def _refuse_budgets(components: Iterable[Component], budgets: Mapping[Any, Any]) -> None:
+    actions = {action for component in components for action in component.actions}
+    for action, budget in budgets.items():
         if action not in actions:
             given: Any = action
             message = f"budgets: {getattr(given, '__name__', given)} is not an action of this system's components.\n"
@@ -74,7 +72,7 @@ def _refuse_budgets(system: System[Any]) -> None:
         if times is not unbounded and not (isinstance(times, int) and times >= 0):
             raise SpecError(f"budgets: {action}: {budget!r} is not a number of times.\n  write 0, 1, 2... or unbounded")
     for action in actions:
-        if action.fault and action not in system.budgets:
+        if action.fault and action not in budgets:
             message = f"fault {action} has no budget.\n"
             raise SpecError(message + f"  write System(..., budgets={{{action.name}: 1}}), or unbounded")
 

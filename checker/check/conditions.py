@@ -39,7 +39,7 @@ MAX_STATES, MAX_CALLS = 2_000, 2_000
 
 MAX_LINES = 10
 
-_KINDS = {
+_KINDS: dict[type, str] = {
     str: "a text",
     Number: "a number",
     tuple: "a tuple",

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from clusterproof.checker.explore import results
 from clusterproof.checker.explore.database import StoredCounterexample
+from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.findings import Finding
 from clusterproof.checker.search.replay.replay import ReplayError, steps_named
 from clusterproof.checker.search.shared.answers import located
 from clusterproof.checker.search.walks.candidates import path_until_error, try_steps
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.instances import PropertyInstance
-
-if TYPE_CHECKING:
-    from clusterproof.checker.explore.exploration import Exploration
 
 MAX_STARTS = 64
 """The number of initial states from which a stored counterexample is tried."""

@@ -12,18 +12,15 @@ from attrs import field
 from hypothesis.database import ExampleDatabase
 
 from clusterproof.checker.explore.database import CounterexampleStore
-from clusterproof.checker.explore.earlier_runs import replay_stored
 from clusterproof.checker.explore.findings import Finding, Findings, key_of
 from clusterproof.checker.explore.profiles import Profile
 from clusterproof.checker.explore.rounds import PortableCounterexample, PortablePath, Rounds, WalkReport
 from clusterproof.checker.explore.scopes import ScopeChoice, ScopeContexts
-from clusterproof.checker.explore.shrinking import shrink_findings
 from clusterproof.checker.explore.stop import StopConditions, StopExploration
 from clusterproof.checker.explore.tally import Tally
 from clusterproof.checker.explore.workers import Workers
-from clusterproof.checker.results.stop_reason import INTERRUPTED, USER_ERROR, StoppedBy, StopReason, stopped_by
+from clusterproof.checker.results.stop_reason import USER_ERROR, StoppedBy, StopReason, stopped_by
 from clusterproof.checker.search.shared.options import Progress
-from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
@@ -85,26 +82,6 @@ class Exploration:
         )
         self._reported = self.stop.started, 0
 
-    def run(self) -> None:
-        """Try stored counterexamples, search, and shrink. One Ctrl-C ends the search, and another the shrinking."""
-        first = self.context(0)
-        self.stop.started = time.monotonic()  # the time to build a large system does not count
-        self.store = CounterexampleStore(self.database, first.compiled.system.name)
-        with deferred_interrupts() as self.stop.interrupted:
-            walking = time.monotonic()
-            try:
-                self.recalled = replay_stored(self)
-                # A system without properties is searched for exceptions.
-                if first.property_instances or not first.compiled.system.properties:
-                    self._search()
-            except StopExploration:
-                pass
-            except KeyboardInterrupt:
-                self.cut = INTERRUPTED
-            self.walking_seconds = time.monotonic() - walking
-        with deferred_interrupts() as interrupted:
-            shrink_findings(self, interrupted)
-
     def context(self, scope: int) -> WalkContext:
         """The context of a scope, which counts as used from now on."""
         context = self._contexts.of(scope)
@@ -114,7 +91,7 @@ class Exploration:
         return context
 
     # ---------------------------------------------------------------- walking
-    def _search(self) -> None:
+    def search(self) -> None:
         """Add up the reports of walks until there is a reason to end."""
         self.cut = self._reason_to_end()
         if self.cut:

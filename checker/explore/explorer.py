@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
@@ -9,11 +10,17 @@ import attrs
 from hypothesis.database import ExampleDatabase
 
 from clusterproof.checker.explore import results
+from clusterproof.checker.explore.database import CounterexampleStore
+from clusterproof.checker.explore.earlier_runs import replay_stored
 from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.profiles import PROFILES, Profile
 from clusterproof.checker.explore.scopes import ScopeChoice
+from clusterproof.checker.explore.shrinking import shrink_findings
+from clusterproof.checker.explore.stop import StopExploration
 from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.search.shared.options import Progress
+from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.errors import SpecError
 from clusterproof.system import Bounds, System
 
@@ -90,5 +97,26 @@ def explore_scopes(
         workers=workers,
         progress=progress,
     )
-    exploration.run()
+    _run(exploration)
     return results.result_of(exploration, profile_name=name)
+
+
+def _run(exploration: Exploration) -> None:
+    """Try stored counterexamples, search, and shrink. One Ctrl-C ends the search, and another the shrinking."""
+    first, stop = exploration.context(0), exploration.stop
+    stop.started = time.monotonic()  # the time to build a large system does not count
+    exploration.store = CounterexampleStore(exploration.database, first.compiled.system.name)
+    with deferred_interrupts() as stop.interrupted:
+        walking = time.monotonic()
+        try:
+            exploration.recalled = replay_stored(exploration)
+            # A system without properties is searched for exceptions.
+            if first.property_instances or not first.compiled.system.properties:
+                exploration.search()
+        except StopExploration:
+            pass
+        except KeyboardInterrupt:
+            exploration.cut = INTERRUPTED
+        exploration.walking_seconds = time.monotonic() - walking
+    with deferred_interrupts() as interrupted:
+        shrink_findings(exploration, interrupted)

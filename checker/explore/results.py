@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from collections import Counter
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 import attrs
 
@@ -14,6 +13,7 @@ from clusterproof.checker.check.mistakes import likely_mistakes
 from clusterproof.checker.check.obligations import Obligations, unchecked_warnings
 from clusterproof.checker.check.selection import result_for, with_traces
 from clusterproof.checker.explore.database import StoredCounterexample
+from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.findings import Finding, Key, key_of
 from clusterproof.checker.explore.tally import Tally
 from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
@@ -32,9 +32,6 @@ from clusterproof.checker.search.walks.candidates import stem_of, try_steps
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.monitor import PropertyStatus
 from clusterproof.runtime.instances import PropertyInstance
-
-if TYPE_CHECKING:
-    from clusterproof.checker.explore.exploration import Exploration
 
 
 def result_of(exploration: Exploration, *, profile_name: str) -> CheckResult:

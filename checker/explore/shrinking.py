@@ -5,14 +5,11 @@ from __future__ import annotations
 import contextlib
 import time
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from clusterproof.checker.explore import results
+from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.findings import Finding, key_of
 from clusterproof.checker.search.walks.shrink import for_any_object, shrunk
-
-if TYPE_CHECKING:
-    from clusterproof.checker.explore.exploration import Exploration
 
 SECONDS_AFTER_INTERRUPT = 3.0
 """The time for shrinking after Ctrl-C."""

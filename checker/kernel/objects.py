@@ -273,9 +273,7 @@ def all_fields(parent: Any, path: str = "") -> list[Field]:
     if isinstance(parent, Entries):
         parts = [(f"{path}[{key!r}]", key, parent.value_type, parent.entries[key]) for key in parent]
     else:
-        parts = [
-            (f"{path}.{name}", name, hint, getattr(parent, name)) for name, hint in fields_of(cls).items()
-        ]
+        parts = [(f"{path}.{name}", name, hint, getattr(parent, name)) for name, hint in fields_of(cls).items()]
     found = []
     for below, name, hint, value in parts:
         kind = kind_of(hint)

@@ -3,23 +3,20 @@
 from __future__ import annotations
 
 import inspect
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from clusterproof.declared_action import DeclaredAction
 from clusterproof.runtime.evaluation import Evaluator
-from clusterproof.runtime.instances import text_of
 from clusterproof.runtime.schema import Schema, patch
 
-if TYPE_CHECKING:
-    from clusterproof.components import Action
 
-
-def outcomes_of(action: Action[Any], state: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[str, Any]:
+def outcomes_of(action: DeclaredAction, state: Any, args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[str, Any]:
     """Return the next states by the labels of their choices. Budgets do not apply."""
     arguments = inspect.signature(action.function).bind(state, *args, **kwargs).args[1:]
     schema = Schema(state)
     row = schema.row(state)
     evaluator = Evaluator(schema)
-    evaluation = evaluator.run_action(action, arguments, row, f"{action}({', '.join(map(text_of, arguments))})")
+    evaluation = evaluator.run_action(action, arguments, row, f"{action}({', '.join(map(str, arguments))})")
     found: dict[str, Any] = {}
     for outcome in evaluation.outcomes:
         issued = [schema.value_at(row, s.number) or 0 for s in schema.slots if s.role in ("serial", "held serial")]

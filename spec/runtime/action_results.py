@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from clusterproof.declared_action import DeclaredAction
 from clusterproof.errors import SpecError
 from clusterproof.runtime.ordered_sets import ordered
 from clusterproof.runtime.recorder import Recorder
 
-if TYPE_CHECKING:
-    from clusterproof.components import Action
 
-
-def result_of(action: Action[Any], returned: Any, recorder: Recorder) -> Any:
+def result_of(action: DeclaredAction, returned: Any, recorder: Recorder) -> Any:
     """Convert a return value to a value, and add it to the step's label. Raises SpecError for a misplaced `return`."""
     if returned.__class__ is recorder.state_class:
         message = f"{recorder.who} returned a state: an action changes the state it was given.\n"

@@ -17,9 +17,9 @@ from clusterproof.claims import Property, StepInfo
 from clusterproof.components import Action, Component, unbounded
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
-from clusterproof.fairness import Fairness, FairnessGroup, groups_of
+from clusterproof.fairness import Fairness, FairnessGroup
 from clusterproof.runtime.evaluation import Evaluation, Evaluator, Judgement
-from clusterproof.runtime.instances import Instance, PropertyInstance, Step, Steps, text_of
+from clusterproof.runtime.instances import Instance, PropertyInstance, Step, Steps, groups_of, text_of
 from clusterproof.runtime.outcomes import Outcome
 from clusterproof.runtime.renumbering import Renumbering
 from clusterproof.runtime.schema import Schema, patch

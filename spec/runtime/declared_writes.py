@@ -7,17 +7,15 @@ pod that is the argument p of the action.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.declared_action import DeclaredAction
 from clusterproof.errors import SpecError
 from clusterproof.runtime.schema import Schema
 from clusterproof.runtime.shapes import Shape
-
-if TYPE_CHECKING:
-    from clusterproof.components import Action
 
 
 @define(eq=False)
@@ -26,10 +24,12 @@ class DeclaredWrites:
 
     schema: Schema
     _fields: dict[tuple[Any, ...], frozenset[int]] = field(init=False, factory=dict)
-    _declared: dict[tuple[Action[Any], tuple[Any, ...]], tuple[frozenset[int], ...]] = field(init=False, factory=dict)
+    _declared: dict[tuple[DeclaredAction, tuple[Any, ...]], tuple[frozenset[int], ...]] = field(
+        init=False, factory=dict
+    )
     _joined: dict[tuple[frozenset[int], ...], frozenset[int]] = field(init=False, factory=dict)
 
-    def slots(self, action: Action[Any] | None, arguments: tuple[Any, ...]) -> frozenset[int] | None:
+    def slots(self, action: DeclaredAction | None, arguments: tuple[Any, ...]) -> frozenset[int] | None:
         """The slots that an action may write with these arguments; None if it declares nothing, like the clock."""
         fields = self.fields(action, arguments)
         if fields is None:
@@ -38,7 +38,7 @@ class DeclaredWrites:
             self._joined[fields] = frozenset().union(*fields)
         return self._joined[fields]
 
-    def fields(self, action: Action[Any] | None, arguments: tuple[Any, ...]) -> tuple[frozenset[int], ...] | None:
+    def fields(self, action: DeclaredAction | None, arguments: tuple[Any, ...]) -> tuple[frozenset[int], ...] | None:
         """The slots of each declared field. Raises SpecError for an unknown field or parameter."""
         if action is None or action.writes is None:
             return None
@@ -52,14 +52,16 @@ class DeclaredWrites:
                 raise SpecError(f"{action}, writes: {error}") from None
         return self._declared[key]
 
-    def recomputed(self, action: Action[Any] | None, arguments: tuple[Any, ...]) -> frozenset[int]:
+    def recomputed(self, action: DeclaredAction | None, arguments: tuple[Any, ...]) -> frozenset[int]:
         """The slots of the fields that an action recomputes, see Action."""
         if action is None or action.recomputes is True:
             return self.slots(action, arguments) or frozenset()
         named = dict(zip(action.parameters, arguments, strict=True))
         return frozenset().union(*(self._field(name, named) for name in action.recomputes or ()))
 
-    def refuse_others(self, written: Iterable[int], action: Action[Any], arguments: tuple[Any, ...], who: str) -> None:
+    def refuse_others(
+        self, written: Iterable[int], action: DeclaredAction, arguments: tuple[Any, ...], who: str
+    ) -> None:
         """Raise SpecError if a slot was written that the action does not declare: proofs rely on the declaration."""
         fields = self.fields(action, arguments)
         if fields is None:

@@ -9,12 +9,13 @@ from __future__ import annotations
 from collections.abc import Callable, Generator, Iterator
 from functools import partial
 from types import GeneratorType
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 from attrs import evolve, field
 
 from clusterproof.claims import RESPONSES, Claim, Property, StepInfo, Whenever
 from clusterproof.data_classes import define, frozen
+from clusterproof.declared_action import DeclaredAction
 from clusterproof.errors import DroppedClaimError, MissingIdError, SpecError, UserCodeError
 from clusterproof.runtime.action_parts import IndivisibleError
 from clusterproof.runtime.action_results import result_of
@@ -38,9 +39,6 @@ from clusterproof.runtime.slot_roles import enumerated
 from clusterproof.runtime.source_lines import at, line_of
 from clusterproof.runtime.split_sets import SplitReader
 from clusterproof.runtime.views import make_node
-
-if TYPE_CHECKING:
-    from clusterproof.components import Action
 
 T = TypeVar("T")
 
@@ -168,7 +166,7 @@ class Evaluator:
         return Reader(self.recorder, offset, None, schema.visible)
 
     def run_action(
-        self, action: Action[Any], arguments: tuple[Any, ...], row: str, who: str, budget_slot: int = -1
+        self, action: DeclaredAction, arguments: tuple[Any, ...], row: str, who: str, budget_slot: int = -1
     ) -> Evaluation:
         """Evaluate an action. Raises SpecError or UserCodeError, naming the step."""
         evaluate = partial(self._run_action, action, arguments, row, who, budget_slot)
@@ -189,7 +187,7 @@ class Evaluator:
             raise SpecError(message + "  store the number itself in a HeldSerial, and compare the numbers")
 
     def _run_action(
-        self, action: Action[Any], arguments: tuple[Any, ...], row: str, who: str, budget_slot: int
+        self, action: DeclaredAction, arguments: tuple[Any, ...], row: str, who: str, budget_slot: int
     ) -> Evaluation:
         recorder = self.recorder
         recorder.begin(who, may_write=False)
@@ -214,7 +212,7 @@ class Evaluator:
             self._drafts.reset()
             self._before.row = None
 
-    def gate(self, action: Action[Any], arguments: tuple[Any, ...], row: str) -> tuple[bool, tuple[int, ...]]:
+    def gate(self, action: DeclaredAction, arguments: tuple[Any, ...], row: str) -> tuple[bool, tuple[int, ...]]:
         """Whether the component of an action runs on a row, and the slots that this depends on."""
         self.recorder.begin(str(action), may_write=False)
         self._before.row = row
@@ -224,7 +222,7 @@ class Evaluator:
         finally:
             self._before.row = None
 
-    def _runs(self, action: Action[Any], arguments: tuple[Any, ...]) -> bool:
+    def _runs(self, action: DeclaredAction, arguments: tuple[Any, ...]) -> bool:
         runs_when = action.component.runs_when
         if runs_when is None:
             return True
@@ -237,7 +235,12 @@ class Evaluator:
             self._drafts.reset()
 
     def _run_branch(
-        self, action: Action[Any], arguments: tuple[Any, ...], row: str, outcomes: list[Outcome], exhausted: list[str]
+        self,
+        action: DeclaredAction,
+        arguments: tuple[Any, ...],
+        row: str,
+        outcomes: list[Outcome],
+        exhausted: list[str],
     ) -> None:
         recorder, enabled, returned = self.recorder, True, None
         try:
@@ -274,7 +277,7 @@ class Evaluator:
         if recorder.tracks_lines:
             self.schema.check_types(outcome.writes, recorder.lines, recorder.who)
 
-    def _call(self, function: Callable[..., Any], arguments: tuple[Any, ...], action: Action[Any]) -> Any:
+    def _call(self, function: Callable[..., Any], arguments: tuple[Any, ...], action: DeclaredAction) -> Any:
         try:
             try:
                 return self._called(function)(self._view, *arguments)
@@ -287,7 +290,7 @@ class Evaluator:
         except (Exception, SystemExit) as error:
             raise UserCodeError(self.recorder.who, error, at(line_of(error))) from error
 
-    def _is_left_out(self, takes: Action[Any] | Property[Any], arguments: tuple[Any, ...]) -> bool:
+    def _is_left_out(self, takes: DeclaredAction | Property[Any], arguments: tuple[Any, ...]) -> bool:
         """Whether a function has failed on a member of an Enum or a Literal that is its argument, but no id."""
         places = [number for number, each in enumerate(arguments) if each in self.recorder.unknown_ids[-1:]]
         return any(enumerated(list(takes.parameters.values())[number]) for number in places)

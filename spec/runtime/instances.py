@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 import enum
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from clusterproof.claims import Property, StepInfo
+from clusterproof.components import Action
 from clusterproof.data_classes import frozen
-from clusterproof.fairness import Fairness
+from clusterproof.errors import SpecError
+from clusterproof.fairness import Fairness, FairnessGroup, Promise
 from clusterproof.runtime.action_parts import ActionPart
-
-if TYPE_CHECKING:
-    from clusterproof.components import Action
 
 
 def text_of(value: object) -> str:
@@ -117,3 +117,38 @@ class Steps:
         return not (self.exhausted or self.beyond) and all(
             step.row == row or step.instance.fault for step in self.steps
         )
+
+
+def groups_of(promises: Iterable[Promise], instances: Sequence[Instance], first: int) -> tuple[FairnessGroup, ...]:
+    """The groups of instances that the promises are about, numbered from `first`. Raises SpecError if one is empty."""
+    found: list[FairnessGroup] = []
+    for promise in promises:
+        members: dict[Any, set[int]] = {}
+        for instance in instances:
+            if instance.action in promise.actions:
+                members.setdefault(_id_of(promise, instance), set()).add(instance.number)
+        if not members:
+            names = ", ".join(action.name for action in promise.actions)
+            raise SpecError(f"fair: {names}: no component of this system has these actions.\n  add it to components")
+        names = " or ".join(action.name for action in promise.actions)
+        for identity, numbers in members.items():
+            text = names if promise.each is None else f"{names} of {identity}"
+            found.append(
+                FairnessGroup(
+                    number=first + len(found), fairness=promise.fairness, members=frozenset(numbers), text=text
+                )
+            )
+    return tuple(found)
+
+
+def _id_of(promise: Promise, instance: Instance) -> Any:
+    if promise.each is None or instance.action is None:
+        return None
+    hints = instance.action.parameters.values()
+    ids: Iterator[Any] = (a for a, hint in zip(instance.arguments, hints, strict=True) if hint is promise.each)
+    for identity in ids:
+        return identity
+    name = getattr(promise.each, "__name__", promise.each)
+    raise SpecError(
+        f"fair: {instance.action} takes no {name}.\n  leave out each={name}, or give the action a parameter"
+    )

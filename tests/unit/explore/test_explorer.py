@@ -249,7 +249,7 @@ def test_nothing_is_lost_when_a_run_is_killed(monkeypatch):
 
     database = InMemoryExampleDatabase()
     with monkeypatch.context() as patched:
-        patched.setattr("clusterproof.checker.explore.exploration.shrink_findings", killed)
+        patched.setattr("clusterproof.checker.explore.explorer.shrink_findings", killed)
         with pytest.raises(RuntimeError, match="killed"):
             explore_system(shop(nothing_is_lost), database=database, stop_at_first=True, **SHORT)
     again = explore_system(shop(nothing_is_lost), database=database, stop_at_first=True, **SHORT)
