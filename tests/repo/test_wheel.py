@@ -65,8 +65,11 @@ def test_wheel_is_typed_and_licensed(built: Built) -> None:
 
 
 def test_wheel_brings_the_command(built: Built) -> None:
-    """Installing the wheel installs the command `clusterproof`."""
-    assert "clusterproof = clusterproof.checker.cli:main" in built.text(".dist-info/entry_points.txt")
+    """Installing the wheel installs the command `clusterproof`, also as a plugin of kubectl."""
+    scripts = built.text(".dist-info/entry_points.txt").splitlines()
+
+    assert "clusterproof = clusterproof.checker.cli:main" in scripts
+    assert "kubectl-clusterproof = clusterproof.checker.cli:main" in scripts
 
 
 def test_sdist_can_be_read_on_its_own(built: Built) -> None:

@@ -216,7 +216,7 @@ def test_a_stuck_drain_comes_with_its_commands(tmp_path: Path, capsys: pytest.Ca
 
     report = " ".join(capsys.readouterr().out.split())
     assert "The worker drain never ends" in report
-    assert "nodes=n1 for node in $nodes; do kubectl --context staging drain $node" in report
+    assert "for node in n1; do kubectl --context staging drain $node" in report
     assert f"The state is that of {ago(0)}" in report
 
 

@@ -9,7 +9,7 @@ from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.references import Ref
 
 KUBECTL = "kubectl --context staging"
-WORKERS = f"$({KUBECTL} get nodes -o name -l '!node-role.kubernetes.io/control-plane')"
+WORKERS = f"{KUBECTL} get nodes -o name -l '!node-role.kubernetes.io/control-plane'"
 RESTARTABLE = ("Deployment", "StatefulSet", "DaemonSet")
 
 
@@ -24,8 +24,8 @@ def commands_for(row: ServiceResult, only_nodes: Collection[str]) -> Iterator[st
             place = "" if workload.namespace == "default" else f" -n {quote(workload.namespace)}"
             yield f"{KUBECTL}{place} rollout restart {quote(f'{workload.kind.lower()}/{workload.name}')}"
     if "upgrade" in failing:
-        yield f"nodes={quote(' '.join(sorted(only_nodes))) if only_nodes else WORKERS}"
-        yield "for node in $nodes; do"
+        named = f"for node in {' '.join(map(quote, sorted(only_nodes)))}; do"
+        yield from (named,) if only_nodes else (f"{WORKERS} |", "while read -r node; do")
         yield f"  {KUBECTL} drain $node --ignore-daemonsets --delete-emptydir-data || break"
         yield f"  {KUBECTL} uncordon $node"
         yield "done"

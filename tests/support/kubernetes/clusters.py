@@ -8,8 +8,6 @@ from typing import Any
 import attrs
 
 from clusterproof import Action, Map, Property, System, Table, evolve
-from clusterproof.checker.inputs.clusters.parameters import with_parameters
-from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes import api as objects
 from clusterproof.models.kubernetes.api.storage import StorageKind
@@ -334,7 +332,6 @@ def small_system(
     startup_seconds: int = 0,
     storage: Sequence[StorageKind] = ("network disk",),
     delays: bool = False,
-    settings: Mapping[str, str] | None = None,
     properties: Iterable[str | Property[Any]] = CATALOGUE,
 ) -> System[Cluster]:
     """Return a system with only the given faults and user actions, and with all properties unless told otherwise.
@@ -371,7 +368,6 @@ def small_system(
         traffic=Traffic(backends=read_backends(manifests(*documents))) if delays else None,
     )
     applied = [manifests(*documents), *([manifests(*second)] if second else [])]
-    applied = with_parameters(applied, Request(settings=settings or {}))
     parts = [part for p in properties for part in (CATALOGUE[p] if isinstance(p, str) else (p,))]
     nodes = topology(workers, pods=pods, mapped=mapped, version=version, control_planes=control_planes)
     nodes = attrs.evolve(nodes, default_storage=tuple(storage))

@@ -26,17 +26,22 @@ from support.kubernetes.clusters import (
     ingress,
     job,
     load_balancer,
+    manifests,
     pod,
     quota,
     replica_set,
     service,
     small_system,
     stateful_set,
+    topology,
 )
 from support.kubernetes.dependencies import app, probe, system_with_needs
 
 from clusterproof import System
-from clusterproof.models.kubernetes.check_scope import FaultBudget
+from clusterproof.checker.inputs.clusters.parameters import with_parameters
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
+from clusterproof.models.kubernetes.cluster import cluster_system
 
 PROBE = "readinessProbe: {httpGet: {path: /, port: 80}, initialDelaySeconds: 5}"
 LIVENESS, STARTUP = "livenessProbe: {tcpSocket: {port: 80}}", "startupProbe: {tcpSocket: {port: 80}}"
@@ -51,6 +56,12 @@ PRE_STOP = "lifecycle: {preStop: {sleep: {seconds: 3}}}"
 
 def _system(*documents: str, **options: Any) -> Callable[[], System[Any]]:
     return lambda: small_system(*documents, properties=(), **options)
+
+
+def _too_large_for_memory() -> System[Any]:
+    applied = with_parameters([manifests(pod())], Request(settings={"pod/bare.memory": "1Ti"}))
+    scope = Scope(start="apply", default_faults=False, faults={"exhaust-memory": FaultBudget()})
+    return cluster_system(applied, topology(1), scope)[0]
 
 
 SYSTEMS: Mapping[str, Callable[[], System[Any]]] = {
@@ -86,9 +97,7 @@ SYSTEMS: Mapping[str, Callable[[], System[Any]]] = {
         deployment(container="resources: {limits: {memory: 1Gi}}"),
         faults={"exhaust-memory": 1, "exceed-memory-limit": 1},
     ),
-    "a pod does not fit into memory": _system(
-        pod(), start="apply", faults={"exhaust-memory": 1}, settings={"pod/bare.memory": "1Ti"}
-    ),
+    "a pod does not fit into memory": _too_large_for_memory,
     "node left out of load balancers": _system(
         deployment(), targets={"exclude_from_balancers": (WORKER,)}, actions={"exclude-from-balancers": 1}
     ),
