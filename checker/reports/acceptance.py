@@ -111,11 +111,12 @@ def _can_be_accepted(answer: Answer) -> bool:
     return is_note or answer.state in ("finding", "warning", "question")
 
 
-def accepted_lines(answers: Iterable[Answer]) -> Iterator[str]:
+def accepted_lines(answers: Sequence[Answer]) -> Iterator[str]:
     """List the findings with a valid or expired acceptance, in one line for each object and reason."""
-    alike: dict[tuple[str, str], list[str]] = {}
-    for answer in answers:
-        if answer.note:
-            alike.setdefault((answer.about, answer.note), []).append(answer.name)
+    alike: dict[tuple[str, str], dict[str, None]] = {}
+    stuck = {(each.about, each.name) for each in answers if each.is_stuck and not each.note}
+    for answer in (each for each in answers if each.note):
+        name = f"the outage in {answer.name}" if (answer.about, answer.name) in stuck else answer.name
+        alike.setdefault((answer.about, answer.note), {})[name] = None
     for (about, note), names in alike.items():
         yield f"{f'{about}: ' if about else ''}{', '.join(names)}, {note}"

@@ -28,7 +28,8 @@ def junit_text(report: Report) -> str:
     root = Element("testsuites")
     suite = SubElement(root, "testsuite", {"name": name, **{key: str(number) for key, number in numbers.items()}})
     for answer in answers:
-        case = SubElement(suite, "testcase", {"classname": name, "name": printable(str(answer))})
+        title = f"{answer} ends" if answer.is_stuck else str(answer)  # the same cell may also have an outage
+        case = SubElement(suite, "testcase", {"classname": name, "name": printable(title)})
         if answer.state != "holds":
             found = SubElement(case, _ELEMENTS[answer.state], {"message": printable(_message(answer))})
             found.text = "\n".join(map(printable, _lines(answer)))

@@ -14,9 +14,10 @@ Accepted = Mapping[tuple[str, str], str]
 
 def accepted_outages(result: DrillResult) -> Accepted:
     """The outages that fail no run. An address that only shows the outage of a Service follows it."""
-    found: dict[tuple[str, str], str] = {(a.about, a.name): a.state for a in result.answers if is_expected(a)}
+    failing = set(result.outages)  # a cell whose outage is accepted may still be stuck
+    expected = (a for a in result.answers if is_expected(a) and (a.about, a.name) not in failing)
+    found: dict[tuple[str, str], str] = {(a.about, a.name): a.state for a in expected}
     rows = {row.name: row for row in (*result.entry_points, *result.rows)}
-    failing = set(result.outages)
     for row in result.entry_points if found else ():
         for event, outcome in row.outcomes.items():
             fails = any((name, event) in failing for name in (row.name, *row.services, *outcome.fails_with))

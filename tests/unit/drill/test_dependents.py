@@ -99,6 +99,15 @@ def test_a_baseline_keeps_an_outage_and_a_stuck_event_apart(earlier: tuple[bool,
     assert [each.is_stuck for each in findings(known)] == new
 
 
+def test_an_accepted_outage_does_not_hide_a_stuck_upgrade() -> None:
+    """The run fails, and the screen names the budget."""
+    apps = app("web", needs="db", **TWICE), app("db"), budget("web", at_least=2)
+    result = drilled("upgrade", *apps, accept="upgrade<=30s")
+
+    assert result.exit_code == 1
+    assert "PodDisruptionBudget/web forbids the eviction" in screen(result)
+
+
 def test_a_guess_fails_no_build() -> None:
     """A declared dependency fails a build that accepts the outage of the database, and a guessed one does not."""
     guessed, declared = (
