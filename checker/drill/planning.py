@@ -54,7 +54,7 @@ def planned_drill(request: Request) -> DrillPlan:
     _events(request, request.drill.events if request.drill else ())  # a wrong name is refused before the reading
     plan = plan_of(request, drilled_inputs(request))
     if not plan.applications:
-        raise refusal(_nothing_to_drill(plan.coverage), plan.coverage.folders)
+        raise nothing_to_drill(plan.coverage)
     return plan
 
 
@@ -204,7 +204,12 @@ def _applications(request: Request, inputs: Inputs, choice: DrillChoice) -> Sequ
     )
 
 
-def _nothing_to_drill(coverage: Coverage) -> str:
+def nothing_to_drill(coverage: Coverage) -> UsageError:
+    """The error for manifests without a workload to drill."""
+    return refusal(_why_nothing(coverage), coverage.folders)
+
+
+def _why_nothing(coverage: Coverage) -> str:
     """The message for manifests without a workload to drill. It says why workloads were left out, if any were."""
     if coverage.refused:
         return sentence(coverage.refused[0])

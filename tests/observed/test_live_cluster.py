@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from observed.control_plane import GUEST, ControlPlane
 
 from clusterproof.checker.cli import main
@@ -164,6 +165,22 @@ def test_routes_and_operators_are_read(api_server: ControlPlane, log_in: LogIn) 
     assert [(o.kind, o.name, o.reason) for o in read.omitted] == [("StatefulSet.example.com", "cache", Reason.OPERATOR)]
     assert "hidden" not in read.texts[LIVE]
     assert "live-node" in read.texts[LIVE_NODES]
+
+
+def test_a_change_from_the_cluster(
+    api_server: ControlPlane, log_in: LogIn, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    """The manifests that were applied are no change, and another selector is refused."""
+    log_in(api_server.kubeconfig)
+    own = yaml.safe_dump_all(each for each in yaml.safe_load(OBJECTS)["items"][:4] if each["kind"] != "Secret")
+    words = ["drill", "-f", str(tmp_path / "new.yaml"), "-n", TEAM, "--event", "change", "--from", "live"]
+    (tmp_path / "new.yaml").write_text(own)
+    same = main(words), capsys.readouterr().out
+    (tmp_path / "new.yaml").write_text(own.replace("app: web", "app: shop"))
+
+    assert (same[0], "No object that was read differs from the cluster" in same[1]) == (0, True), same
+    assert main(words) == 2
+    assert "takes shop.example.com" in capsys.readouterr().out
 
 
 def test_the_report_is_about_the_cluster(

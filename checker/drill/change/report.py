@@ -88,12 +88,18 @@ def _headline(found: ChangeResult) -> str:
     rows = [row for row in result.all_rows if not applied.isdisjoint((row.name, *row.services, *row.controllers))]
     longest = max((row.outcomes[CHANGE.name].seconds for row in rows), default=0)
     refused = "The API server would refuse a part of this change." if result.is_refused else ""
+    existed = {row.name for row in found.earlier.all_rows}
+    if longest and not refused and existed.isdisjoint(row.name for row in rows):
+        return f"This change adds {some_names([names[row.name] for row in rows])}, which would never work."
     if longest:
-        who = some_names([names[row.name] for row in rows if row.outcomes[CHANGE.name].seconds == longest])
+        worst = [row for row in rows if row.outcomes[CHANGE.name].seconds == longest]
+        takes = "may take" if all(row.outcomes[CHANGE.name].likelihood for row in worst) else "takes"
+        who = some_names([names[row.name] for row in worst])
         how_long = "until you act" if longest == FOREVER else f"for {duration(longest)}"
-        return f"{refused} {'The rest' if refused else 'This change'} takes {who} down {how_long}.".lstrip()
+        return f"{refused} {'The rest' if refused else 'This change'} {takes} {who} down {how_long}.".lstrip()
     if rows and not refused:
-        return f"The rollout of {some_names([names[row.name] for row in rows if not row.is_address])} gets stuck."
+        gets = "may get" if all(row.outcomes[CHANGE.name].likelihood for row in rows) else "gets"
+        return f"The rollout of {some_names([names[row.name] for row in rows if not row.is_address])} {gets} stuck."
     if refused or failing:
         return refused or f"This change brings {counted(len(alerts(failing)), 'new finding')}."
     is_partial = (

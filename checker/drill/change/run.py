@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from contextlib import suppress
 
 import attrs
 
@@ -21,7 +22,7 @@ from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE, OK
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.lost_names import LostName, Use, lost_names
-from clusterproof.checker.drill.planning import plan_of, planned_drill
+from clusterproof.checker.drill.planning import nothing_to_drill, plan_of
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.result import DrillResult
@@ -84,7 +85,8 @@ class ChangePlan:
         played = self._played(names, earlier, runner, has_scenes=has_scenes)
         found = self._result(new, new.run(runner, has_scenes=has_scenes, has_fixes=needs_fixes), earlier, played)
         if not needs_fixes and not runner.interrupted and any(each.event for each in findings(found.result.answers)):
-            found = self._result(new, new.run(runner, has_scenes=has_scenes), earlier, played)
+            with suppress(KeyboardInterrupt):  # the answers are complete without fixes
+                found = self._result(new, new.run(runner, has_scenes=has_scenes), earlier, played)
         return found
 
     def _played(
@@ -151,8 +153,6 @@ class ChangePlan:
 def planned_change(old: Side, new: Side, change: Change, since: str) -> ChangePlan:
     """The plans for a change. Both versions run on the same nodes, and have the same events. Raises UsageError."""
     stage("comparing")
-    if not change.new.objects and (change.after.omitted or not change.old.objects):
-        planned_drill(new.request)  # raises, and says why there is nothing to drill
     choice, inputs = new.request.drill or DrillChoice(), new.inputs
     events = choice.events and (*(each for each in choice.events if each != CHANGE.name), ROLLOUT)
     request = attrs.evolve(new.request, drill=attrs.evolve(choice, events=events))
@@ -164,6 +164,8 @@ def planned_change(old: Side, new: Side, change: Change, since: str) -> ChangePl
             inputs, topology=max(inputs.topology, old.inputs.topology, key=lambda each: len(each.nodes))
         )
     plan, lost = plan_of(request, attrs.evolve(inputs, applied=(change.after,))), lost_names(change, request)
+    if not change.new.objects and (change.after.omitted or not change.old.objects):
+        raise nothing_to_drill(plan.coverage)
     failing = _failures(plan, changes.lost_names, change, lost)
     missing = [each for each in lost if (each.user, each.lost) in failing]
     before = attrs.evolve(change.before, nodes=change.after.nodes)
@@ -246,7 +248,8 @@ def _with_cause(answer: Answer, ordinary: DrillResult) -> Answer:
     found = next((e for e in same if e.rule == "never-answers" or e.is_stuck == answer.is_stuck), None)
     if found is None or answer.state != "finding" or answer.seconds != FOREVER:
         return answer
-    text = answer.text if answer.is_stuck or found.rule != "never-answers" else f"{answer.text}; {found.text}"
+    is_explained = found.rule == "never-answers" and answer.rule != found.rule and not answer.is_stuck
+    text = f"{answer.text}; {found.text}" if is_explained else answer.text
     return attrs.evolve(answer, text=text, change=found.change, help=found.help, file=found.file, line=found.line)
 
 

@@ -151,6 +151,8 @@ def compare(old: Version, new: Version, kubernetes_version: str, again: Callable
     if any(_may_be_random(old.objects[ref]) for ref in (*updated, *left)):
         twin = again().objects
         random = {ref for ref in left if ref not in twin}
+        stems = {(ref.kind, ref.name.rpartition("-")[0]) for ref in random}
+        came = [ref for ref in came if (ref.kind, ref.name.rpartition("-")[0]) not in stems]
         for ref in [ref for ref in updated if ref in twin]:
             updated[ref] -= _fields(old.objects[ref].written, twin[ref].written)
     kept = [ref for ref in left if ref not in random and (old.is_cluster or new.may_hide(ref, old))]

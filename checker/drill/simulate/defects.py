@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.drill.simulate.obstacles import why_lacking, why_never_answered
+from clusterproof.checker.drill.simulate.obstacles import why_lacking, why_never_answered, workloads_lacking_pods
 from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.data_classes import frozen
@@ -32,9 +32,11 @@ def known_defects(cluster: DrilledCluster) -> dict[str, Defect]:
 
 
 def defects_of(world: World) -> dict[str, Defect]:
-    """The defects in a deployed cluster, by subject. Before a change, what does not answer is part of the event."""
-    if world.cluster.transition:
-        return {}
+    """The defects in a deployed cluster, by subject."""
+    if world.cluster.transition:  # only the pods count, because a new Service that misses them is part of the change
+        lacking = workloads_lacking_pods(world.state, world.workload_of)
+        subjects = (each for each in world.subjects.values() if not lacking.isdisjoint(each.workloads))
+        return {each.name: Defect(False, why_lacking(world.part(each.workloads))) for each in subjects}
     found = known_defects(world.cluster)
     for name, subject in world.subjects.items():
         if subject.availability(world.state) is Availability.NONE_ANSWERED:

@@ -78,6 +78,7 @@ class Repository:
         links: dict[Path, str] = {}
         try:
             self._write(commit, folder, links)
+            self._add_subcharts(folder)
             (folder / GIT).mkdir(parents=True)
             (folder / GIT / "config").write_text(self._remotes())
         except OSError as error:
@@ -92,6 +93,18 @@ class Repository:
         for path in [each for each in links if border.holds(each.parent) and not border.holds(each)]:
             with suppress(OSError):
                 path.unlink()
+
+    def _add_subcharts(self, folder: Path) -> None:
+        """Copy the archives of `helm dependency build` from the work tree, if the revision names their versions."""
+        border = Border(self.root)
+        for chart in [each.parent for each in folder.rglob("Chart.yaml") if each.is_file()]:
+            wanted = "".join(each.read_text(errors="replace") for each in chart.glob("Chart.*") if each.is_file())
+            for archive in filter(border.holds, (self.root / chart.relative_to(folder)).glob("charts/*.tgz")):
+                version = re.search(r"-(v?\d+\.\d+\.\d+.*)", archive.stem)
+                is_wanted = version and re.search(rf"(?<![\w.]){re.escape(version[1])}(?![\w.])", wanted)
+                if is_wanted and archive.is_file() and not (chart / "charts" / archive.name).exists():
+                    (chart / "charts").mkdir(exist_ok=True)
+                    shutil.copyfile(archive, chart / "charts" / archive.name)
 
     def _remotes(self) -> str:
         """The lines with which Flux and Argo CD objects are recognised to name this repository."""

@@ -167,6 +167,29 @@ def test_a_workload_that_is_pruned_later(change: Callable[..., Any], option: str
     assert (ran.code, cell(data)) == (0, "ok")
 
 
+OWN = {"repoURL": "https://git.invalid/shop.git", "path": "app"}
+DEPLOYERS = [
+    ("Application", "argoproj.io/v1alpha1", {"source": OWN, "syncPolicy": {"automated": {"prune": True}}}, 1),
+    ("Application", "argoproj.io/v1alpha1", {"source": OWN, "syncPolicy": {"automated": {}}}, 0),
+    ("Kustomization", "kustomize.toolkit.fluxcd.io/v1", {"path": "app", "prune": True}, 1),
+    ("Kustomization", "kustomize.toolkit.fluxcd.io/v1", {"path": "app", "prune": False}, 0),
+]
+
+
+@pytest.mark.parametrize(("kind", "api", "spec", "code"), DEPLOYERS)
+def test_the_deployer_says_whether_it_prunes(
+    here: Path, command: Callable[..., Any], kind: str, api: str, spec: Any, code: int
+) -> None:
+    """A ConfigMap that leaves a folder is lost only if Argo CD or Flux deletes it."""
+    for side, objects in (("old", [READER, SETTINGS]), ("new", [READER])):
+        (here / side / "app").mkdir(parents=True)
+        (here / side / "app/all.yaml").write_text(as_text(*objects))
+        (here / side / "deploy.yaml").write_text(as_text(thing(kind, "shop", api, spec=spec)))
+    ran = command("drill", "-f", "new", "--from", "old", *QUICK)
+
+    assert (ran.code, "not pruned" in " ".join(ran.out.split())) == (code, code == 0)
+
+
 def test_the_outage_of_every_rollout_is_known(change: Callable[..., Any]) -> None:
     """A new image for a pod that is always down during its rollout does not fail, and neither does a new Service."""
     single: dict[str, Any] = {"replicas": 1, "strategy": {"type": "Recreate"}}
@@ -174,6 +197,16 @@ def test_the_outage_of_every_rollout_is_known(change: Callable[..., Any]) -> Non
     ran, data = change([workload(**single), SERVICE], after, "--event", "worker-lost", *QUICK)
 
     assert (ran.code, cell(data), cell(data, "Service/other")) == (0, "down", "ok")
+
+
+def test_the_old_version_begins_where_its_pods_run(change: Callable[..., Any]) -> None:
+    """A random placement in which two workloads could never share their disk is no outage of the change."""
+    disk, pod = claim("a", accessModes=["ReadWriteOnce"]), mounting("a")["spec"]["template"]["spec"]["volumes"]
+    shared = [workload(name, replicas=1, pod={"volumes": pod}) for name in ("web", "jobs")]
+    after = [disk, *shared, marked(SERVICE, {"team": "a"})]
+    ran, data = change([disk, *shared, SERVICE], after, "--event", "change", "--placements", "4", "--cores", "1")
+
+    assert (ran.code, cell(data)) == (0, "ok")
 
 
 def test_a_new_outage_in_another_event_fails(change: Callable[..., Any]) -> None:

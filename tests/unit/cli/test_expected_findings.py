@@ -160,6 +160,36 @@ def test_only_new_findings_fail(here: Path, command: Callable[..., Any]) -> None
     assert "  fixed   One pod: cart-service stops answering for 10s when a container crashes\n" in better.out
 
 
+ROUTE = """---
+{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: cart},
+  spec: {defaultBackend: {service: {name: typo, port: {number: 80}}}}}
+"""
+INVALID = "---\n{apiVersion: v1, kind: Service, metadata: {name: debug}, spec: {ports: [{port: -1}]}}\n"
+
+
+@pytest.mark.parametrize(("more", "code"), [(ROUTE, 1), (INVALID, 2)])
+def test_only_new_mistakes_and_refusals_fail(cart: None, command: Callable[..., Any], more: str, code: int) -> None:
+    """They fail once, and the output has only the differences."""
+    command(*CRASH, "--json", "old.json")
+    Path("cart.yaml").write_text(Path("cart.yaml").read_text() + more)
+    new = command(*CRASH, "--baseline", "old.json", "--json", "next.json")
+    again = command(*CRASH, "--baseline", "next.json")
+
+    assert (new.code, again.code) == (code, 0)
+    assert new.out.count("\n") < 8
+    assert again.out.startswith("Nothing changed since next.json")
+
+
+def test_a_baseline_of_an_earlier_release_has_no_warnings(cart: None, command: Callable[..., Any]) -> None:
+    """Old mistakes do not count as new because of that."""
+    Path("cart.yaml").write_text(Path("cart.yaml").read_text() + ROUTE)
+    written = json.loads(command(*CRASH, "--json", "-").out)
+    Path("old.json").write_text(json.dumps({key: each for key, each in written.items() if key != "warnings"}))
+    ran = command(*CRASH, "--baseline", "old.json")
+
+    assert (ran.code, "write it again" in ran.out) == (0, True)
+
+
 def test_an_empty_baseline_knows_no_findings(cart: None, command: Callable[..., Any]) -> None:
     """With the empty baseline of a run without findings, every finding is new."""
     Path("old.json").write_text("")

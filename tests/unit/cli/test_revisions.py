@@ -113,6 +113,15 @@ def test_a_copy_runs_nothing_and_has_no_link_to_the_outside(root: Path, here: Pa
     assert not (here / "ran").exists()
 
 
+def test_a_revision_gets_the_subcharts_of_its_versions(root: Path, here: Path) -> None:
+    """Git ignores downloaded archives, and the old chart would not render without them."""
+    chart = "dependencies: [{name: a, version: 1.2.3}, {name: b, version: 2.0.0}]"
+    commit({".gitignore": "*.tgz", "Chart.yaml": chart, "charts/a-1.2.3.tgz": "", "charts/b-2.0.1.tgz": ""})
+    Repository(root).copy("main", here / "copy")
+
+    assert [each.name for each in (here / "copy/charts").iterdir()] == ["a-1.2.3.tgz"]
+
+
 def test_a_file_that_cannot_be_read_is_not_deleted(root: Path, command: Callable[..., Any]) -> None:
     """Its objects are unknown, both when it breaks and when it is repaired."""
     commit({"k8s/env.yaml": SETTINGS + "---\napiVersion: v1\nkind: [\n"})
