@@ -73,6 +73,8 @@ class Model:
     handle: Callable[[Objects, Request, Fresh], tuple[Objects, Response]] = field(init=False)
     target: Callable[[Request], Target] = field(init=False)
     cleanups: Callable[[Objects], list[Request]] = field(init=False)
+    unready: dict[tuple[Objects, bool], list[Key]] = field(init=False, factory=dict)
+    """A cache of the workloads that are not ready, by the objects and `makes_pods`."""
     _kinds: dict[str, Kind] = field(init=False)
 
     def __attrs_post_init__(self) -> None:

@@ -44,6 +44,18 @@ class ApiServer:
         self.crds = crds
         self.kinds = (*(kind for crd in self.crds for kind in custom_kinds(crd)), *built_in_kinds())
         self._by_plural = {(kind.api_version, kind.plural): kind for kind in self.kinds}
+        self._by_name = {
+            (name.lower(), version): kind
+            for kind in reversed(self.kinds)
+            for name in (
+                kind.kind,
+                kind.qualified,
+                kind.plural,
+                kind.resource,
+                *kind.discovery[0].get("shortNames", ()),
+            )
+            for version in ("", kind.api_version)
+        }
         self._by_kind = {(kind.group, kind.kind): kind for kind in reversed(self.kinds)}
 
     def kind(self, name: str, api_version: str = "") -> Kind:
@@ -51,10 +63,8 @@ class ApiServer:
 
         A custom kind comes before a built-in kind of the same name.
         """
-        for kind in self.kinds:
-            names = (kind.kind, kind.qualified, kind.plural, kind.resource, *kind.discovery[0].get("shortNames", ()))
-            if api_version in ("", kind.api_version) and name.lower() in map(str.lower, names):
-                return kind
+        if kind := self._by_name.get((name.lower(), api_version)):
+            return kind
         where = f" in {api_version}" if api_version else ""
         raise LookupError(f"there is no kind {name}{where}; if it is a custom kind, give its CustomResourceDefinition")
 

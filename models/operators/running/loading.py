@@ -6,6 +6,7 @@ import asyncio
 import dis
 import importlib
 import importlib.util
+import re
 import sys
 import sysconfig
 from collections.abc import Callable, Generator
@@ -213,7 +214,16 @@ def _swap(owner: dict[str, object] | type, name: str, value: object) -> object:
 
 def is_installed(file: str) -> bool:
     """Whether a file belongs to Python or to a library."""
-    return file.startswith(_INSTALLED) or "site-packages" in file or "dist-packages" in file
+    if file.startswith(_INSTALLED) or "site-packages" in file or "dist-packages" in file:
+        return True
+    return any(Path(file).is_relative_to(each) for folder in sys.path if folder for each in _packages_in(folder))
+
+
+@cache
+def _packages_in(folder: str) -> frozenset[Path]:
+    """The packages and modules that `pip install --target` has put into a folder."""
+    records = (each.read_text(encoding="utf-8") for each in Path(folder).glob("*.dist-info/RECORD"))
+    return frozenset(Path(folder, re.split("[/,]", line)[0]) for each in records for line in each.splitlines() if line)
 
 
 def existing_path(written: str | Path, relative_to: Path) -> Path:

@@ -15,9 +15,8 @@ import sys
 import threading
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator, MutableMapping, MutableSequence, MutableSet
-from contextlib import suppress
 from functools import partial
-from types import CellType, FunctionType, MethodType, ModuleType, SimpleNamespace
+from types import CellType, FunctionType, MappingProxyType, MethodType, ModuleType, SimpleNamespace
 from typing import Any
 
 from attrs import field
@@ -32,6 +31,7 @@ _STATELESS = ("Api", "Client", "Configuration", "Config", "Session", "Logger", "
 """Library objects whose class name ends like this hold no facts about the cluster, so they are interchangeable."""
 _HANDLES = ("lock", "RLock", "Condition", "Task", "Thread")
 """The same for the objects of libraries through which code runs concurrently, other than the locks that are watched."""
+_PLAIN = (dict, MappingProxyType, list, set)
 _ABSENT = "clusterproof: no value"
 
 Content = dict[Any, Any] | list[Any] | set[Any]
@@ -48,6 +48,8 @@ class Memory:
     _number_of: dict[int, int] = field(factory=dict)
     _original: dict[int, tuple[Any, Content]] = field(factory=dict)
     """By its number, each container with its content after the import."""
+    _unchanged: dict[int, object] = field(factory=dict)
+    """Modules and classes with the internal names that their content lacks, for a quick comparison."""
     _stateless: dict[str, object] = field(factory=dict)
     _ignored: set[int] = field(factory=set)
     _restored_locks: list[object] = field(factory=list)
@@ -107,6 +109,7 @@ class Memory:
         """Accept changes made between runs as the new snapshot. They come from other code, such as a test module."""
         for number, content in [*self._changed()]:
             self._original[number] = self._original[number][0], content
+            self._unchanged.pop(number, None)
             self.track(_members(content))
 
     def differs_from(self, saved: bytes) -> bool:
@@ -178,12 +181,17 @@ class Memory:
     # ---------------------------------------------------------------- containers
     def _changed(self) -> Iterator[tuple[int, Content]]:
         for number, (container, original) in self._original.items():
-            with suppress(ValueError):  # arrays refuse to be compared
-                if type(container) is type(original) and container == original:
+            whole = vars(container) if isinstance(container, type) else container
+            try:
+                if type(whole) in _PLAIN and whole == self._unchanged.get(number, original):
                     continue
+            except ValueError:  # arrays refuse to be compared
+                pass
             now = self._content(container)
             if now is not None and _differs(original, now):
                 yield number, now
+            elif type(whole) in (dict, MappingProxyType):
+                self._unchanged[number] = dict(whole)
 
     def _content(self, value: Any) -> Content | None:
         """A shallow copy of a container's content; None for anything else."""

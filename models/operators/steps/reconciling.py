@@ -81,6 +81,8 @@ def begin(m: Model, w: World, task: Task) -> Move:
     text = task.body or (owner.text if owner else "")
     daemons = () if task.timer else running_daemons(w.delayed, task.key)
     run = Run(RunInput(task, w.memory, kopf_state, seed, w.clock + w.tick, daemons), m.uid_in(text) if text else "")
+    if m.is_kopf and m.reduces_orders and not task.timer and task.reason != "retry":
+        run = run._replace(disturbed=True)  # an event does not come again, so nothing asks whether it was a no-op
     w, ended = _until_next_call(m, w._replace(runs=(*w.runs, run)), len(w.runs))
     if is_writing and not (ended and ended.is_bookkeeping):
         raise CannotFollowError(_OVERLAP_MESSAGE)

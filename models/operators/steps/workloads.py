@@ -30,7 +30,11 @@ _REVISION = "controller-revision-hash"
 
 def unready(m: Model, objects: Objects) -> list[Key]:
     """The objects that are not ready yet."""
-    return [each.key for each in objects if each.resource in BECOME_READY and _next_request(m, objects, each)]
+    if (objects, m.makes_pods) not in m.unready:
+        m.unready[objects, m.makes_pods] = [
+            each.key for each in objects if each.resource in BECOME_READY and _next_request(m, objects, each)
+        ]
+    return m.unready[objects, m.makes_pods]
 
 
 def become_ready(m: Model, w: World, key: Key) -> Move:
