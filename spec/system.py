@@ -169,6 +169,8 @@ class System(Generic[S]):
     """Whether one field holds the whole state. The learned engine then gains nothing, so "auto" does not use it."""
     stepwise: bool = field(default=False, kw_only=True)
     """Whether a check searches without faults first, then with each fault alone, and only then with all."""
+    to_shrink: str = field(default="", kw_only=True)
+    """What the user can write so that there are fewer states. A stepwise check says it if a bound ends the search."""
     obstacle: str = field(default="", kw_only=True)
     """An error or an UnsupportedStep that some execution is known to meet. A check then only looks for short bugs."""
 

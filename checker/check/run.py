@@ -60,7 +60,7 @@ from clusterproof.system import System
 LIMITS = {StoppedBy.SECONDS, StoppedBy.STATES, StoppedBy.MEMORY, StoppedBy.REFUTATION}
 """The reasons for stopping that mean that the search was too large."""
 
-BRIEF_STATES = 300
+BRIEF_STATES = 100
 """The states that are searched although the system has an obstacle."""
 
 MAX_RANDOM_STEPS = 1_000_000
@@ -179,6 +179,10 @@ class Run:
             for found in random_findings(self.whole, unknown, bounds, steps or MAX_RANDOM_STEPS):
                 results[next(each for each in unknown if each.key == (found.name, found.object_name))] = found
                 report_refuted([found], self.on_refuted)
+        if stopped_by(cut) in LIMITS and self.system.to_shrink and not self.summary.explorations[-1].exhausted:
+            for instance in (each for each in unknown if results[each].verdict is Verdict.UNDETERMINED):
+                reason = f"{results[instance].reason}\n  for fewer states, {self.system.to_shrink}"
+                results[instance] = attrs.evolve(results[instance], reason=reason)
         return results
 
     def _call_unfinished(self, why: str) -> None:
@@ -188,8 +192,10 @@ class Run:
         self, property_instances: Sequence[PropertyInstance], faults: Sequence[str] | None = None
     ) -> tuple[EngineRun, Results]:
         """Let the engine answer the properties. faults: the only ones that may happen; None for all."""
-        bounds = attrs.evolve(self.options.bounds, seconds=self.time.left())
-        options = attrs.evolve(self.options, bounds=bounds)
+        seconds = self.time.left()
+        if seconds and faults == () and self.single_faults.names:
+            seconds /= 2  # if it needs more, no larger search can finish, and random runs use the time better
+        options = attrs.evolve(self.options, bounds=attrs.evolve(self.options.bounds, seconds=seconds))
         if faults is None:
             options = attrs.evolve(options, on_refuted=partial(self._report_early, property_instances))
         part = self.whole if faults is None else self.single_faults.only(faults)
@@ -201,7 +207,9 @@ class Run:
             run = attrs.evolve(run, answers=answers)
         self.unmerged += run.unmerged
         self.time.note(refuted=any(a.verdict is Verdict.REFUTED for a in run.answers), resumed=run.resumed)
-        self.summary = SearchSummary.of(self.whole, run)
+        earlier, self.summary = self.summary.explorations, SearchSummary.of(self.whole, run)
+        if stopped_by(run.cut) in LIMITS and earlier and earlier[-1].states > run.states:  # report the largest search
+            self.summary.explorations = [attrs.evolve(earlier[-1], cut=run.cut)]
         self.summary.warnings = [*self.summary.warnings, *unused_symmetry(self.whole, run, self.options)]
         self.summary.assumptions[:0] = constraint_assumptions(self.whole, run)
         results = {answer.instance: self._with_traces(answer, run.states_behind(answer)) for answer in run.answers}

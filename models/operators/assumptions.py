@@ -10,9 +10,10 @@ from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.undisturbed import Undisturbed
 from clusterproof.models.operators.running.variations import HORIZON
 from clusterproof.models.operators.starting import Loader
-from clusterproof.models.operators.steps.reconciling import SEEDS
+from clusterproof.models.operators.steps.environment import MAX_CLOCK_JUMPS
 from clusterproof.models.operators.steps.requests import send_request
 from clusterproof.models.operators.steps.workloads import BECOME_READY
+from clusterproof.models.operators.world import SEEDS
 
 _INTENDED = "this error, which happens without any fault, is intended: "
 
@@ -61,6 +62,11 @@ def assumptions_of(m: Model, run: Undisturbed) -> Iterator[str]:
     if any(each.read_clock for each in used):
         days = HORIZON // 86_400
         yield f"time passes only by wait(), and to deadlines within {days} days if the operator asks to be called"
+    if any(move.world.clock_jumps > MAX_CLOCK_JUMPS for move in run.moves):
+        yield SpecificAssumption(
+            f"the operator always has another deadline; after {MAX_CLOCK_JUMPS}, the clock jumps by "
+            f"{HORIZON // 86_400} days and stops"
+        )
     if any(each.resource in BECOME_READY for move in run.moves for each in move.world.objects):
         yield "workloads become ready in one step, and stay so" + ("" if m.makes_pods else "; they have no pods")
         yield "pods start even if a Secret, ConfigMap or claim is missing; no TTL or retention policy deletes anything"

@@ -20,6 +20,7 @@ from clusterproof.models.operators.api_server import (
     Response,
 )
 from clusterproof.models.operators.api_server.etcd import SYSTEM_NAMESPACES
+from clusterproof.models.operators.api_server.messages import MERGE_PATCH
 from clusterproof.models.operators.definitions import DEFINITION, Definitions
 from clusterproof.models.operators.model import UserCommand
 from clusterproof.models.operators.running.outside import Service, service_for
@@ -113,9 +114,11 @@ class Setup:
         for body in sorted([*namespaces, *existing], key=lambda each: each["kind"] != "Namespace"):
             if body["kind"] != DEFINITION:
                 kind = kind_named(self.server, body["kind"], body["apiVersion"])
-                response = self._handle(
-                    Request.of("POST", kind.path(body["metadata"].get("namespace") or "default"), body)
-                )
+                namespace = body["metadata"].get("namespace") or "default"
+                response = self._handle(Request.of("POST", kind.path(namespace), body))
+                if response.code < 400 and body.get("status") and "status" in kind.subresources:
+                    path = kind.path(namespace, body["metadata"]["name"], "status")
+                    response = self._handle(Request.of("PATCH", path, {"status": body["status"]}, MERGE_PATCH))
                 if response.code >= 400:
                     raise SpecError(f"existing: the API server refuses an object: {response.body().get('message')}")
 

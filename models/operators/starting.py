@@ -54,7 +54,7 @@ class Loader:
 
     def __attrs_post_init__(self) -> None:
         self._replacer = Replacer(self.program)
-        self.runner = Runner(self.setup.server, self.program, Memory(self.program.is_own))
+        self.runner = Runner(self.setup.server, self.program, Memory(self.program.is_own), services=self.setup.services)
         self.runner.answer_at_import, self.runner.programs = self._answer, self._replacer.programs
         self._replacer.read(self.outside, self.setup.services, self.runner.send)
 

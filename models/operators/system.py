@@ -125,6 +125,7 @@ def _system(
         state_of(m, first),
         opaque=True,
         stepwise=True,
+        to_shrink="assume that handlers never overlap: write workers=1" * _may_overlap(m, oracle.reference_run),
         obstacle=_obstacle(oracle.reference_run),
         components=components,
         properties=[*properties.built_in(), *map(properties.from_invariant, invariants)],
@@ -141,6 +142,11 @@ def _system(
             show=lambda s: objects_shown(m, s.packed.world),
         ),
     )
+
+
+def _may_overlap(m: Model, run: Undisturbed) -> bool:
+    tasks = {(move.task.key, move.task.timer) for move in run.moves if move.task and move.task.reason != "startup"}
+    return m.workers > 1 and len(tasks) > 1
 
 
 def _obstacle(run: Undisturbed) -> str:

@@ -15,6 +15,9 @@ from clusterproof.models.operators.api_server import Key, Objects, Request, Resp
 BEGINNING = 1_893_456_000
 """The time at which every execution starts: 2030-01-01T00:00:00Z."""
 
+SEEDS, TICKS = 8, 3
+"""Seeds and the seconds of the clock repeat after this many uses, so that endless writes form a loop."""
+
 TIME = re.compile(r"203\d-\d\d-\d\d[T ]\d\d:\d\d(:\d\d(\.\d+)?)?|\b(189|19\d)\d{7}(\d{3})?(\.\d+)?\b")
 """A reading of the model's clock, in the usual formats."""
 
@@ -156,6 +159,8 @@ class RunResult(NamedTuple):
     used_random: bool = False
     read_clock: bool = False
     locks: LockUse = LockUse()
+    exits: bool = False
+    """Whether the run has ended the process, which Kubernetes starts again."""
     is_bookkeeping: bool = False
     """Whether only kopf has run, and none of the operator's code."""
 

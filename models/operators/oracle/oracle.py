@@ -151,9 +151,11 @@ class Oracle:
         """The claim or Secret that the last step destroyed, unless the user asked for that, or it can be rebuilt."""
         if w.loss is None or is_ignored(title := self.model.title(w.loss.key), self.model.ignored):
             return []
+        rests = [rest.objects if (rest := self.reference_run.rest_after(done)) else () for done in range(w.done + 1)]
+        if self._follows_an_input(w.loss.key, rests):
+            return []
         if w.loss.overwritten:
             return [f"{title} gets new random data, although its owner lives"]
-        rests = [rest.objects if (rest := self.reference_run.rest_after(done)) else () for done in range(w.done + 1)]
         needed = find_object(rests[-1], w.loss.key)
         if needed is None or (needed.resource == "secrets" and self._is_derived(w, title)):
             return []
@@ -163,6 +165,17 @@ class Oracle:
         ):
             return []
         return [f"{title} is deleted, although its owner lives"]
+
+    def _follows_an_input(self, key: Key, rests: list[Objects]) -> bool:
+        """Whether the reference run rebuilds a Secret because the user has changed an object that it is made from."""
+        m, made_for = self.model, self._leftovers.made_for.get(self.model.title(key))
+        for command, (before, after) in zip(m.script, pairwise(rests), strict=False):
+            edited = next((each for each in before if command.verb != "delete" and command.targets(each.key)), None)
+            old, new = find_object(before, key), find_object(after, key)
+            is_input = edited and edited.key != key and made_for not in (None, m.title(edited.key))
+            if is_input and old and new and old.body().get("data") != new.body().get("data"):
+                return True
+        return False
 
     def _is_derived(self, w: World, title: str) -> bool:
         """Whether the operator has made a Secret, and each random value in it still exists in another place."""

@@ -20,7 +20,7 @@ from clusterproof.models.operators.running.loading import place_of
 from clusterproof.models.operators.running.memory import Memory
 from clusterproof.models.operators.world import CannotFollowError, RunInput, Suspension, Task
 
-MAX_ROUNDS = 12
+MAX_ROUNDS = 20
 """The number of different points on the way to one."""
 
 _NEVER_GO_ON = ("JUMP_FORWARD", "JUMP_BACKWARD", "JUMP_BACKWARD_NO_INTERRUPT", "RAISE_VARARGS", "RERAISE")
@@ -55,17 +55,11 @@ def can_suspend(frames: Sequence[FrameType]) -> bool:
     return is_alone and not any(_is_in_a_for_loop(each.f_code, each.f_lasti) for each in frames)
 
 
-def live_variables(frames: Sequence[FrameType], daemon: Daemon) -> Iterator[tuple[int, str, object]]:
+def live_variables(frames: Sequence[FrameType]) -> Iterator[tuple[int, str, object]]:
     """The depth, name and value of each local variable that the code may still read."""
-
-    def own(value: object) -> object:
-        if type(value) is dict and any(map(daemon.is_given, value.values())):  # **kwargs
-            return {name: own(each) for name, each in value.items()}
-        return None if daemon.is_given(value) else value
-
     for depth, frame in enumerate(frames):
         live = _live_names(frame.f_code, frame.f_lasti)
-        yield from ((depth, name, own(value)) for name, value in frame.f_locals.items() if name in live)
+        yield from ((depth, name, value) for name, value in frame.f_locals.items() if name in live)
 
 
 def suspension_at(
@@ -73,9 +67,10 @@ def suspension_at(
 ) -> Suspension:
     """The point at the end of a round. Raises CannotFollowError."""
     task, variables = start.task, dict[str, bytes]()
-    for depth, name, value in live_variables(frames, daemon):
+    for depth, name, value in live_variables(frames):
         try:
-            variables[f"{name} {depth}"] = b"" if name in memory.ignored_names else memory.pickled(value)
+            kept = None if name in memory.ignored_names else (value, memory.place_of(value))
+            variables[f"{name} {depth}"] = memory.pickled(kept, daemon.is_given)
         except CannotFollowError:
             raise _cannot_follow(frames, task, f"keeps {name}, which cannot be copied", name) from None
     positions = [(each.f_code.co_qualname, each.f_lasti) for each in frames]

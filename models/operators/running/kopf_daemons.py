@@ -41,12 +41,12 @@ def new_stopper() -> Any:
 
 def daemon_for(handler: Any, cause: Any, memos: MutableMapping[str, Any], shared_memo: Any) -> Daemon:
     """The hooks for a daemon. memos: the memo of each object by uid, if it differs from `shared_memo`."""
-    uid, given = cause.body["metadata"]["uid"], [*cause.sync_kwargs.values(), *cause.async_kwargs.values()]
+    uid, arguments = cause.body["metadata"]["uid"], [*cause.sync_kwargs.values(), *cause.async_kwargs.values()]
+    given = {id(each): each for each in arguments if not isinstance(each, str | int | None)}
     may_cancel = handler.cancellation_timeout is not None
 
     def is_given(value: object) -> bool:
-        is_view = type(value).__module__.startswith("kopf.") and not isinstance(value, dict)
-        return is_view or any(value is each for each in given if not isinstance(each, str | int | None))
+        return id(value) in given
 
     def before_sleep() -> object:
         if may_cancel and cause.stopper.is_set():  # kopf abandons it

@@ -188,6 +188,13 @@ class KopfHandlers:
 
     def run(self, start: RunInput) -> RunResult:
         """Do a task, inside a sandbox."""
+        try:
+            return self._run(start)
+        except SystemExit as raised:
+            error = f"the process ends with {error_text(raised, self.runner.program)}"
+            return RunResult(error, mishaps=(error,), exits=True)
+
+    def _run(self, start: RunInput) -> RunResult:
         task, handling = start.task, _Handling()
         if task.reason == "startup":
             try:
@@ -269,6 +276,7 @@ class KopfHandlers:
             (execution, "invoke_handler", invoke),
             (daemons, "spawn_daemons", spawn),
             (daemons, "stop_daemons", stop),
+            (posting, "enqueue", lambda **_: None),  # Events are dropped
             (throttlers, "throttled", lambda **_: nullcontext(enter_result=True)),
             (api, "request", partial(inspect.unwrap(api.request), context=Context(send))),
             (persistence, "progress_storage", progress),

@@ -144,7 +144,8 @@ class Program:
             root = root.parent
         self.folders = (*dict.fromkeys(map(str, (file.parent, root, relative_to, Path.cwd()))),)
         parts = [*file.relative_to(root).with_suffix("").parts]
-        if parts[0] in sys.modules or parts[0] in sys.stdlib_module_names or "clusterproof" in parts:
+        is_shadowed = len(parts) > 1 and (file.parent / parts[0]).is_dir()
+        if parts[0] in sys.modules or parts[0] in sys.stdlib_module_names or "clusterproof" in parts or is_shadowed:
             parts = [FILE_PREFIX + file.stem]  # for example, operator.py
         self.package = parts[0]
         with self.importable():

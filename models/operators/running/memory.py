@@ -14,7 +14,7 @@ import queue
 import sys
 import threading
 from collections import defaultdict, deque
-from collections.abc import Callable, Iterable, Iterator, MutableMapping, MutableSequence, MutableSet
+from collections.abc import Callable, Iterable, Iterator, Mapping, MutableMapping, MutableSequence, MutableSet
 from functools import partial
 from types import CellType, FunctionType, MappingProxyType, MethodType, ModuleType, SimpleNamespace
 from typing import Any
@@ -87,11 +87,20 @@ class Memory:
 
     def holds_new(self, value: object) -> bool:
         """Whether the global variables hold a mutable object that was made after the import. `restore` copies those."""
+        return self.can_change(value) and not self.is_tracked(value) and self._new_objects().is_tracked(value)
+
+    def place_of(self, value: object) -> tuple[int, object] | None:
+        """The number of a tracked dict and the key under which it has got a mutable object since the import."""
+        changes = self._differences().items() if self.can_change(value) else ()
+        tables = ((number, now) for number, now in changes if isinstance(now, dict))
+        return next(((number, key) for number, now in tables for key, each in now.items() if each is value), None)
+
+    def _new_objects(self) -> Memory:
+        """The objects that the changes reach, up to those that existed after the import."""
         inside = Memory(self.is_own)
-        inside.track(
-            [each for now in self._differences().values() for each in _members(now) if not self.is_tracked(each)]
-        )
-        return self.can_change(value) and inside.is_tracked(value) and not self.is_tracked(value)
+        inside._number_of = dict(self._number_of)
+        inside.track(each for now in self._differences().values() for each in _members(now))
+        return inside
 
     def modules(self) -> list[dict[str, object]]:
         """The variables of each of the operator's modules."""
@@ -163,10 +172,37 @@ class Memory:
         for number, _ in [*self._changed()]:
             _fill(*self._original[number])
 
-    def pickled(self, value: object) -> bytes:
+    def switch_to(self, saved: bytes, shared: Mapping[str, object]) -> str:
+        """Replace the present changes by saved ones, while code holds some objects. Those stay in their places.
+
+        Returns the name of a shared object whose place is not known.
+        """
+        places = {name: (self.place_of(value), value) for name, value in shared.items() if self.holds_new(value)}
+        self.reset()
+        self.restore(saved)
+        for name, (place, value) in places.items():
+            if place is None or type(self._content(getattr(value, "__dict__", value))) is not dict:
+                return name
+            table: Any = self._differences().get(place[0], {})
+            copy = table.get(place[1])
+            if type(copy) is type(value) and copy is not value:
+                _fill(getattr(value, "__dict__", value), getattr(copy, "__dict__", copy))
+                self._replace_everywhere(copy, value)
+        return ""
+
+    def _replace_everywhere(self, old: object, new: object) -> None:
+        changed = [(self._original[number][0], now) for number, now in self._changed()]
+        for container, content in (*changed, *self._new_objects()._original.values()):  # noqa: SLF001
+            if any(each is old for each in _members(content)):
+                entries = content.items() if isinstance(content, dict) else enumerate(content)
+                swapped = {key: new if each is old else each for key, each in entries}
+                _fill(container, swapped if isinstance(content, dict) else [*swapped.values()])
+
+    def pickled(self, value: object, is_left_out: Callable[[object], bool] | None = None) -> bytes:
         """A value as bytes that are equal for equal values. Objects that existed after the import stay references."""
         written = io.BytesIO()
-        pickler = _Pickler(written, self._reference)
+        reference = self._reference if is_left_out is None else lambda each: is_left_out(each) or self._reference(each)
+        pickler = _Pickler(written, reference)
         try:
             pickler.dump(value)
         except (pickle.PicklingError, TypeError, AttributeError) as error:

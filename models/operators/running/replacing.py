@@ -169,7 +169,10 @@ def _checked_call(name: str, function: Function, /, *arguments: object, **named:
         inspect.signature(function).bind(*arguments, **named)
     except TypeError as error:
         entered_sandbox().refuse(f"calls {name} with arguments that its stand-in does not take ({error})")
-    return function(*arguments, **named)
+    answer = function(*arguments, **named)
+    if any(type(answer) is type(each) and answer == each for each in (None, {}, (0, ""), (0, "{}"))):
+        entered_sandbox().empty_answer = name
+    return answer
 
 
 def _with_known_arguments(name: str, function: Function, /, **offered: object) -> object:

@@ -21,7 +21,9 @@ from clusterproof.models.operators.running.loading import Program
 from clusterproof.models.operators.running.locks import HeldLocks
 from clusterproof.models.operators.running.memory import Memory
 from clusterproof.models.operators.running.operator import Operator, error_text
-from clusterproof.models.operators.running.sandbox import FREE_SLEEPS, Sandbox, Unwind
+from clusterproof.models.operators.running.outside import Service
+from clusterproof.models.operators.running.programs import PROGRAM
+from clusterproof.models.operators.running.sandbox import FREE_SLEEPS, Sandbox, Unwind, stand_in_advice
 from clusterproof.models.operators.transports import NetworkError, intercepted
 from clusterproof.models.operators.world import (
     Call,
@@ -82,6 +84,7 @@ class Runner:
     """Answers the calls of services while there is no run."""
     programs: Mapping[str, Callable[..., object]] = field(factory=dict)
     """The stand-ins for programs, by name."""
+    services: Sequence[Service] = ()
     _progress: dict[tuple[RunInput, Replies], Progress] = field(factory=dict)
     _failed: dict[tuple[RunInput, Replies], Exception] = field(factory=dict)
     _constant: dict[Request, Response | None] = field(factory=dict)
@@ -188,9 +191,12 @@ class Runner:
         if locks.kept or locks.taken:
             raise CannotFollowError(self.explain("still holds a lock when it returns or sleeps, which is not modelled"))
         logged = (f"it logs {each}" for each in self.logged(sandbox) if each not in result.error)
+        mishaps = (*result.mishaps, *logged)
+        if sandbox.empty_answer and (result.error or mishaps):
+            raise CannotFollowError(_after_an_empty_answer(sandbox.empty_answer, result.error or mishaps[-1]))
         attempt.ended = result._replace(
             memory=self.memory.saved(),
-            mishaps=(*result.mishaps, *logged),
+            mishaps=mishaps,
             used_random=sandbox.used_random,
             read_clock=sandbox.read_clock,
             locks=locks,
@@ -258,7 +264,14 @@ class Runner:
             if reply is None:
                 self._unwind(attempt)
             attempt.replies.append(reply)
+        if not (isinstance(request, Request) and request.agent == "kopf"):
+            attempt.sandbox.empty_answer = self._empty_service(request, attempt.replies[number])
         return attempt.replies[number]
+
+    def _empty_service(self, request: Request | ServiceCall | Sleep, reply: Response) -> str:
+        is_empty = isinstance(request, Request) and reply == Response(200, "{}")
+        stateless = (each for each in self.services if not each.has_state)
+        return next((each.name for each in stateless if is_empty and each.serves(getattr(request, "path", ""))), "")
 
     def _call(self, attempt: _Attempt, request: Request | ServiceCall | Sleep) -> Call:
         sandbox, (place, advice) = attempt.sandbox, self.program.caller()
@@ -310,12 +323,10 @@ class Runner:
         del attempt.rounds[0]
         start = attempt.rounds[0][0] if attempt.rounds else attempt.start
         if self.memory.differs_from(start.memory):
-            for _, name, value in live_variables(frames, daemon):
-                if self.memory.holds_new(value):
-                    message = f"shares {name} with the handlers while it sleeps, which is not modelled"
-                    raise CannotFollowError(self.explain(message, f'without=["{start.task.timer}"]'))
-            self.memory.reset()
-            self.memory.restore(start.memory)
+            shared = {name: value for _, name, value in live_variables(frames) if not daemon.is_given(value)}
+            if name := self.memory.switch_to(start.memory, shared):
+                message = f"shares {name} with the handlers while it sleeps, which is not modelled"
+                raise CannotFollowError(self.explain(message, f'without=["{start.task.timer}"]'))
         attempt.sandbox.restart(start.seed, start.now)
         daemon.after_sleep(start.task)
 
@@ -345,6 +356,16 @@ class Runner:
         raise Unwind
 
 
+def _after_an_empty_answer(name: str, error: str) -> str:
+    """The line that the checker has proposed for a stand-in may be the cause of an error, so that is no finding."""
+    advice = "a stand-in that answers as the real one does"
+    if name.startswith(PROGRAM) and "JSON" in error:
+        advice = stand_in_advice(name, 'lambda args: (0, "{}")')
+    elif "NoneType" in error:
+        advice = f"{stand_in_advice(name, 'lambda *args, **kwargs: {}')}, or {advice}"
+    return f"{error}, after the empty answer of the stand-in for {name}\n  write {advice}"
+
+
 def _raise_at_next_line(_frame: FrameType, event: str, _argument: object) -> Any:
     if event == "line":
         raise Unwind
@@ -357,6 +378,8 @@ def constant_reply(server: ApiServer, request: Request) -> Response | None:
         return None
     target = server.target(request)
     if target.verb == "discover":
+        return server.handle((), request, Fresh.numbered(0))[1]
+    if "/customresourcedefinitions/" in request.path and request.method in ("PUT", "PATCH"):
         return server.handle((), request, Fresh.numbered(0))[1]
     is_event = target.kind is not None and target.kind.kind == "Event" and not target.kind.is_custom
     return Response(201, request.body) if is_event and target.verb == "create" else None

@@ -10,8 +10,10 @@ import inspect
 import io
 import logging
 import os
+import platform
 import random
 import signal
+import ssl
 import subprocess
 import sys
 import threading
@@ -71,6 +73,8 @@ class Sandbox:
     """Gets the work of each thread and task that the code leaves running. None refuses them."""
     on_lock: Callable[[object, str], None] = lambda _lock, _event: None
     is_own: Callable[[str], bool] = lambda _module: False
+    empty_answer: str = ""
+    """The name of a stand-in that has given an empty answer since the last request."""
     programs: Mapping[str, Callable[..., object]] = field(factory=dict)
     """The stand-ins for programs, by name."""
     logged: list[tuple[str, BaseException]] = field(factory=list)
@@ -113,7 +117,8 @@ class Sandbox:
         """Go on with other random numbers and another time, as if nothing had been used."""
         random.seed(seed % 2**32)
         self.seed, self._seeded, self._bytes = seed, random.getstate(), None
-        self.now, self.slept, self.sleeps, self.read_clock, self.logged = now, 0.0, 0, False, []
+        self.now, self.slept, self.sleeps, self.read_clock = now, 0.0, 0, False
+        self.logged, self.empty_answer = [], ""
 
     def is_own_thread(self) -> bool:
         """Whether the calling thread is the one in the sandbox."""
@@ -421,6 +426,8 @@ def _install() -> None:
         # Each replay has a new loop, but the operator's locks and queues stay.
         (sys.modules["asyncio.mixins"]._LoopBoundMixin, "_get_loop", lambda *_: asyncio.get_running_loop()),  # noqa: SLF001
         (logging.Logger, "isEnabledFor", _drop_log),
+        (vars(platform)["_Processor"], "get", lambda *_: ""),  # it would start uname, in the imports of many libraries
+        (ssl.SSLContext, "load_default_certs load_verify_locations load_cert_chain", lambda *_, **__: None),  # slow
         (signal, "signal", lambda *_: signal.SIG_DFL),
         (threading.Event, "wait", _wait_for_event),
         (threading.Condition, "wait", _wait_in_vain),

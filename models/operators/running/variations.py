@@ -15,7 +15,15 @@ from clusterproof.data_classes import define
 from clusterproof.models.operators.api_server import Request, Response
 from clusterproof.models.operators.running.rerun import Progress, Replies, Runner
 from clusterproof.models.operators.running.sandbox import HIGHEST, LOWEST
-from clusterproof.models.operators.world import VERSION, Call, CannotFollowError, RunInput, ServiceCall, without_times
+from clusterproof.models.operators.world import (
+    VERSION,
+    Call,
+    CannotFollowError,
+    RunInput,
+    ServiceCall,
+    Suspension,
+    without_times,
+)
 
 HORIZON = 2**22
 """The clock jumps only to deadlines within this many seconds: 48 days."""
@@ -43,11 +51,7 @@ class Variations:
             raise CannotFollowError(self._problems[start, replies])
 
     def _orders_versions(self, start: RunInput, replies: Replies, found: Progress) -> str:
-        task = start.task._replace(body=_reversed(start.task.body))
-        reversed_start = start._replace(task=task, memory=_reversed_bytes(start.memory))
-        other = self.runner.run_variant(
-            reversed_start, tuple(Response(each.code, _reversed(each.text)) for each in replies)
-        )
+        other = self.runner.run_variant(_reversed_input(start), _reversed_replies(replies))
         expected = [_reversed(repr(each.request)) for each in found.calls]
         same_memory = other.ended and found.ended and _reversed_bytes(found.ended.memory) == other.ended.memory
         if same_memory and _requeues_alike(found, other) and expected == [repr(each.request) for each in other.calls]:
@@ -129,6 +133,23 @@ def _decision(found: Progress, other: Progress) -> str:
 def _reversed(text: str) -> str:
     """A text in which the resourceVersions have the opposite order."""
     return VERSION.sub(lambda version: version[0][:4] + version[0][4:].translate(_COMPLEMENT), text)
+
+
+def _reversed_input(start: RunInput, *, is_earlier: bool = False) -> RunInput:
+    rounds = tuple(
+        each._replace(
+            start=_reversed_input(each.start, is_earlier=True),
+            replies=_reversed_replies(each.replies),
+            point=_reversed_bytes(each.point),
+        )
+        for each in (() if is_earlier else start.task.suspended.rounds)
+    )
+    task = start.task._replace(body=_reversed(start.task.body), suspended=Suspension(rounds=rounds))
+    return start._replace(task=task, memory=_reversed_bytes(start.memory))
+
+
+def _reversed_replies(replies: Replies) -> Replies:
+    return tuple(Response(each.code, _reversed(each.text)) for each in replies)
 
 
 def _reversed_bytes(memory: bytes) -> bytes:

@@ -8,12 +8,15 @@ from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Request, Stored
 from clusterproof.models.operators.api_server.messages import MERGE_PATCH
 from clusterproof.models.operators.model import Model, UserCommand
+from clusterproof.models.operators.running.variations import HORIZON
 from clusterproof.models.operators.steps.move import Exchange, Move
 from clusterproof.models.operators.steps.requests import deliver_event, mark_changed, request_title, send_request
 from clusterproof.models.operators.steps.workloads import CLAIMS, PODS, become_ready, unready
-from clusterproof.models.operators.world import CannotFollowError, Sleep, World, find_object
+from clusterproof.models.operators.world import Sleep, World, find_object
 
 MAX_CLOCK_JUMPS = 4
+"""After this many deadlines, such as those of a cache that expires, one last jump passes all later ones."""
+
 _AGENT = "kubectl"
 
 
@@ -156,10 +159,7 @@ def time_passes(m: Model, w: World) -> list[Move]:
     seconds = min((each.deadline for each in w.delayed if each.deadline), default=0)
     if not (seconds and all(each.noop for each in w.delayed) and is_idle(m, w)):
         return []
-    if w.clock_jumps == MAX_CLOCK_JUMPS:
-        raise CannotFollowError(
-            f"the operator waits for one deadline after another; the clock moves to {MAX_CLOCK_JUMPS}"
-        )
+    seconds = HORIZON if w.clock_jumps == MAX_CLOCK_JUMPS else seconds
     after = mark_changed(w._replace(clock=w.clock + seconds, clock_jumps=w.clock_jumps + 1))
     return [Move(f"{seconds}s", after, "clock", f"{seconds} seconds pass")]
 

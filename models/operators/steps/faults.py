@@ -6,9 +6,8 @@ from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Objects
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.steps.move import Move
-from clusterproof.models.operators.steps.reconciling import SEEDS
 from clusterproof.models.operators.steps.requests import changes
-from clusterproof.models.operators.world import CannotFollowError, Event, World
+from clusterproof.models.operators.world import SEEDS, CannotFollowError, Event, World
 
 
 def start_process(m: Model, w: World, seen: Objects | None = None) -> World:

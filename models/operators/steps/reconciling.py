@@ -13,11 +13,14 @@ from clusterproof.models.operators.running.programs import PROGRAM
 from clusterproof.models.operators.running.rerun import Progress
 from clusterproof.models.operators.steps.data_loss import with_losses
 from clusterproof.models.operators.steps.delayed import running_daemons, updated
-from clusterproof.models.operators.steps.environment import is_at_rest, is_environment_idle, is_idle
+from clusterproof.models.operators.steps.environment import MAX_CLOCK_JUMPS, is_at_rest, is_environment_idle, is_idle
+from clusterproof.models.operators.steps.faults import start_process
 from clusterproof.models.operators.steps.move import Exchange, Lost, Move
 from clusterproof.models.operators.steps.requests import mark_changed, read, request_title, send_request
 from clusterproof.models.operators.world import (
     NO_OBJECT,
+    SEEDS,
+    TICKS,
     Call,
     CannotFollowError,
     Run,
@@ -29,9 +32,6 @@ from clusterproof.models.operators.world import (
     World,
     find_object,
 )
-
-SEEDS, TICKS = 8, 3
-"""Seeds and the seconds of the clock repeat after this many uses, so that endless writes form a loop."""
 
 MAX_QUEUED = 60
 
@@ -270,6 +270,8 @@ def _finish_run(m: Model, w: World, at: int, result: Progress, ended: RunResult)
     m.variations.require_deterministic(start, run.replies, result)
     if run.old_cache is not None:
         return w
+    if ended.exits:
+        return start_process(m, w)
     if ended.memory != start.memory:
         if w.memory != start.memory or any(each.old_cache is None for each in w.runs):
             raise CannotFollowError(_OVERLAP_MESSAGE)
@@ -279,9 +281,8 @@ def _finish_run(m: Model, w: World, at: int, result: Progress, ended: RunResult)
     if task.reason in _EXCLUSIVE:
         return w
     is_noop = not run.disturbed and ended.memory == start.memory
-    deadline = (
-        m.variations.deadline(start, run.replies, result) if is_noop and ended.delayed and ended.read_clock else 0
-    )
+    may_wait = is_noop and ended.delayed and ended.read_clock and w.clock_jumps <= MAX_CLOCK_JUMPS
+    deadline = m.variations.deadline(start, run.replies, result) if may_wait else 0
     w = w._replace(delayed=updated(w.delayed, task, ended, is_noop=is_noop, deadline=deadline))
     if task.is_stopping and ended.delayed[0].once:  # the deletion of its object waits for that
         w = mark_changed(w)

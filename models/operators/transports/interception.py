@@ -34,6 +34,7 @@ _pending: dict[str, Callable[[Any], None]] = {
     "loguru._logger": _silence_loguru,
     "urllib.request": http_libraries.patch_urllib,
     "urllib3": http_libraries.patch_urllib3,
+    "easykube.kubernetes.config": kubernetes_clients.patch_easykube_configuration,
     "kr8s._async_utils": kubernetes_clients.patch_kr8s_thread,
     "kr8s._auth": kubernetes_clients.patch_kr8s_credentials,
     "lightkube.config.client_adapter": kubernetes_clients.patch_lightkube_certificates,

@@ -66,6 +66,16 @@ def patch_kubeconfig_class(module: Any) -> None:
     replace(module.KubeConfig, "from_service_account", load)
 
 
+def patch_easykube_configuration(module: Any) -> None:
+    """Patch `easykube.kubernetes.config`, which accepts only kubeconfigs with a client certificate."""
+
+    def load(_: Any, cls: Any, *__: Any, **options: Any) -> Any:
+        return cls(**{"base_url": SERVER, "default_namespace": "default", "verify": False, **options})
+
+    for name in ("from_environment", "from_kubeconfig", "from_serviceaccount"):
+        replace(module.Configuration, name, load)
+
+
 def patch_lightkube_certificates(module: Any) -> None:
     """Patch `lightkube.config.client_adapter`."""
     replace(module, "verify_cluster", without_certificates)

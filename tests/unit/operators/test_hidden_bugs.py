@@ -2,6 +2,8 @@
 
 import functools
 import secrets
+import time
+from datetime import datetime
 
 import pytest
 import requests
@@ -235,6 +237,44 @@ def test_secret_that_can_be_rebuilt_may_be_deleted(value, refuted):
             )
 
     assert [*answers(system_of(reconcile, [new(), edit("Thing/x", spec={"size": 2})], faults={}))] == refuted
+
+
+def test_secret_may_follow_its_input():
+    """A key store with a new password is no loss if the user has changed the certificate in it."""
+
+    def reconcile(api, name):
+        certificate, old = api.get("ConfigMap", "input")["data"], api.find("Secret", name)
+        if old and old["metadata"]["labels"] != certificate:
+            old = api.delete("Secret", name)
+        if not old:
+            content = {"metadata": {"name": name, "labels": certificate}, "stringData": {"key": secrets.token_hex()}}
+            api.create({"kind": "Secret", **content}, owner=api.get("Thing", name))
+
+    user, existing = [new(), edit("ConfigMap/input", data={"crt": "b"})], config_map("input", crt="a")
+    assert answers(system_of(reconcile, user, existing=existing, watches=["ConfigMap"], faults={})) == {}
+
+
+def test_existing_object_keeps_its_status():
+    """The status of another controller's object is part of the scenario."""
+    kafka = {"apiVersion": "other.example.org/v1", "kind": "Kafka", "metadata": {"name": "x"}, "status": {"port": 1}}
+
+    def reconcile(api, name):
+        api.get("Kafka", name)["status"]
+
+    assert answers(system_of(reconcile, [new()], existing=kafka, faults={})) == {}
+
+
+def test_deadline_behind_endless_ones_is_reached():
+    """An operator that always waits for its next refresh gets a verdict, which covers a much later expiry."""
+
+    def reconcile(api, name):
+        thing, now = api.get("Thing", name), time.time()
+        assert now - datetime.fromisoformat(thing["metadata"]["creationTimestamp"]).timestamp() < 86_400, "expired"
+        if now > thing.get("status", {}).get("refreshed", 0) + 60:
+            api.patch_status("Thing", name, {"refreshed": now})
+        return 10
+
+    assert "expired" in happened(system_of(reconcile, [new()], faults={}), "comes-to-rest")
 
 
 @pytest.mark.parametrize("draw", [secrets.token_hex, secrets.token_urlsafe])

@@ -340,6 +340,39 @@ def test_daemon_that_never_stops_blocks_the_deletion(kopf_system, option, refute
     assert [*answers(kopf_system(source, [new(), delete("Thing/x")], faults={}))] == refuted
 
 
+def test_daemon_shares_an_object_with_the_handlers(kopf_system):
+    """What a handler changes in a registered object reaches the daemon that holds it."""
+    source = """
+        KNOWN = {}
+
+        @kopf.on.update("things")
+        def note(name, spec, **_):
+            KNOWN.setdefault(name, {})["size"] = spec["size"]
+
+        @kopf.daemon("things")
+        def write(name, spec, stopped, **_):
+            entry = KNOWN.setdefault(name, {"size": spec["size"]})
+            while not stopped.wait(1):
+                ensure(name, size=entry["size"])
+    """
+
+    assert answers(kopf_system(source, LIFE[:2], faults={})) == {}
+
+
+def test_exit_starts_the_process_again(kopf_system):
+    """An operator may end itself after an error, because Kubernetes restarts it."""
+    source = """
+        @kopf.on.create("things")
+        def make(name, **_):
+            try:
+                ensure(name)
+            except pykube.HTTPError:
+                raise SystemExit(1)
+    """
+
+    assert answers(kopf_system(source, [new()], faults={"lose-request": 1})) == {}
+
+
 def test_daemon_that_counts_says_what_to_write(kopf_system):
     """A variable that changes in every round is named, and the verdict names a daemon that is left out."""
     source = """

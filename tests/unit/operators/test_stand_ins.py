@@ -73,6 +73,21 @@ def test_library_function_is_replaced_during_the_import(system):
     assert answers(system(source, **pasted(str(refusal.value)))) == {}
 
 
+def test_error_after_an_empty_answer_is_no_finding(system):
+    """The proposed stand-in knows nothing about the real output, so it must not refute anything."""
+    source = """
+        import json
+
+        def reconcile(api, name):
+            api.find("Thing", name)
+            json.loads(subprocess.check_output(["helm", "list"]))
+    """
+    result = answers(system(source, outside={"program:helm": lambda args: (0, "")}))["comes-to-rest"]
+
+    assert result.verdict.name == "UNDETERMINED"
+    assert answers(system(source, **pasted(result.reason))) == {}
+
+
 class Helm:
     """Refuses to install a release twice."""
 
