@@ -50,7 +50,7 @@ def for_new_version(options: argparse.Namespace) -> argparse.Namespace:
         return options
     if not options.earlier:
         raise UsageError("--from is empty; write a git revision such as origin/main, a folder, a file, or live")
-    for name in ("baseline", "live", "node", "zone"):
+    for name in ("baseline", "live", "node", "zone", "out"):
         if getattr(options, name):
             raise UsageError(f"--from and --{name} do not go together; leave one out")
     if options.earlier == STANDARD_INPUT and STANDARD_INPUT in options.filename:

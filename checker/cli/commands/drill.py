@@ -77,7 +77,7 @@ def run(options: argparse.Namespace) -> int:
         found = attrs.evolve(found, result=attrs.evolve(found.result, is_strict=options.strict))
         report = _report(found.result, change_summary(found), options, explained)
         report = attrs.evolve(report, data=partial(change_json, found))
-        plan, result = found.plan, found.ordinary
+        result = found.ordinary
     else:
         result = attrs.evolve(found if baseline is None else since_baseline(found, baseline), is_strict=options.strict)
         summary = None if baseline is None else baseline_summary(result, baseline, options.baseline)

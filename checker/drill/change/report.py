@@ -179,7 +179,7 @@ def _limits(found: ChangeResult) -> Iterator[str]:
     fixed = sum((each.name, each.about) in holding for each in all_findings(found.earlier.answers))
     if known or fixed:
         yield f"Older findings: {', '.join(f'{n} {word}' for word, n in (('remain', known), ('fixed', fixed)) if n)}."
-    if found.untouched and found.plan.applications:
+    if found.untouched and result.drilled:
         yield f"It cannot reach {counted(found.untouched, 'other application')}."
 
 

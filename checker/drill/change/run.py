@@ -8,17 +8,16 @@ from contextlib import suppress
 import attrs
 
 from clusterproof.checker.drill.change import applying
+from clusterproof.checker.drill.change.column import with_column
 from clusterproof.checker.drill.change.judging import ROLLOUT, new_notes, of_the_change, since_version, with_news
 from clusterproof.checker.drill.change.reach import reached, within
 from clusterproof.checker.drill.change.reading import Side
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.notes import Note
-from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, ServiceResult
 from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.cluster_drill import drill_cluster, with_scenes
-from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE, OK
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.lost_names import LostName, Use, lost_names
@@ -32,7 +31,6 @@ from clusterproof.checker.drill.rules.table import notes_of_change
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.clusters.inputs import Inputs
-from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_of
 from clusterproof.checker.inputs.targets.request import DrillChoice
 from clusterproof.checker.reports.acceptance import with_accepted
 from clusterproof.checker.reports.answers import Answer, findings
@@ -51,9 +49,8 @@ class ChangeResult:
     """The name of the old version."""
     result: DrillResult
     """The drill of the new version, with the event `change` and the notes on the change. Old findings are known."""
-    plan: DrillPlan
     ordinary: DrillResult
-    """The result of `plan` alone, whose outages can be played again."""
+    """The same without what the comparison adds, for its fixes."""
     earlier: DrillResult
     notes: Sequence[Note]
     """The notes that the old version does not have."""
@@ -106,7 +103,9 @@ class ChangePlan:
         dead += applying.dead_addresses(manifests, {*missing, *(row.name for row in dead)}, answered)
         cluster = applying.with_transition(within(plan, names), within(self.old, names), change, held)
         silent = [attrs.evolve(row, broken=Reason(Why.DIAGNOSED)) for row in dead]  # their callers fail with them
-        player, rows = Player(attrs.evolve(cluster, unsimulated=silent)), dict[str, ServiceResult]()
+        existed = {row.name for row in answered}  # the running pods do not call a Service that is new
+        calls = [each for each in cluster.dependencies if each.service in existed]
+        player, rows = Player(attrs.evolve(cluster, unsimulated=silent, dependencies=calls)), dict[str, ServiceResult]()
         if cluster.applications:
             rows |= drill_cluster(player, [CHANGE], plan.sampling, runner).rows
             rows |= with_scenes(player, rows, runner) if has_scenes else {}
@@ -116,7 +115,7 @@ class ChangePlan:
         self, plan: DrillPlan, ordinary: DrillResult, earlier: DrillResult, played: Mapping[str, ServiceResult]
     ) -> ChangeResult:
         old = {row.name: row for row in earlier.all_rows}
-        result = _with_column(ordinary, played, old, self.change.before)
+        result = with_column(ordinary, played, old, self.change.before)
         rows = {row.name: row for row in result.all_rows}
         cells = with_accepted(drill_answers(result.drilled, [CHANGE], result.written), plan.accepted)
         applied = [_with_cause(each, ordinary) for each in of_the_change(cells, rows, old)]
@@ -142,7 +141,6 @@ class ChangePlan:
             change=self.change,
             since=self.since,
             result=attrs.evolve(with_news(result, new, refused), is_change=True, unrendered=self.change.unrendered),
-            plan=plan,
             ordinary=ordinary,
             earlier=earlier,
             notes=new,
@@ -192,54 +190,6 @@ def _failures(plan: DrillPlan, rule: Rule, change: Change, lost: Sequence[LostNa
     notes = rule.notes(attrs.evolve(plan.facts, change=change, lost=lost))
     answers = with_accepted(map(note_answer, notes), plan.accepted)
     return {note.objects[:2] for note, answer in zip(notes, answers, strict=True) if answer.state == "finding"}
-
-
-def _with_column(
-    result: DrillResult, played: Mapping[str, ServiceResult], old: Mapping[str, ServiceResult], before: Manifests
-) -> DrillResult:
-    """Add the cells of the event `change`, and the rows that only that event has."""
-
-    def cell(row: ServiceResult | None) -> Outcome:
-        if row is None:
-            return NOT_POSSIBLE
-        outcome, was = row.outcomes[CHANGE.name], old.get(row.name)
-        is_starting = (was is None or was.broken) and outcome.seconds != FOREVER  # it did not answer before
-        return attrs.evolve(OK, stuck=outcome.stuck, unknown=outcome.unknown) if is_starting else outcome
-
-    def extended(row: ServiceResult) -> ServiceResult:
-        found = played.get(row.name)
-        own = row.without_calls and attrs.evolve(
-            row.own, outcomes={CHANGE.name: cell(found and found.own), **row.own.outcomes}
-        )
-        # It would never answer in an empty cluster, but here the old pods run.
-        is_running = row.name in old and not old[row.name].broken and cell(found).is_outage
-        outcomes = {CHANGE.name: cell(found), **row.outcomes}
-        return attrs.evolve(row, outcomes=outcomes, without_calls=own, broken=None if is_running else row.broken)
-
-    drilled = [
-        attrs.evolve(
-            one, all_rows=(*map(extended, one.all_rows),), all_fixed_rows=(*map(extended, one.all_fixed_rows),)
-        )
-        for one in result.drilled
-    ]
-    known, sources = (
-        {row.name for row in result.all_rows},
-        {full_name(each): each.source for each in workloads_of(before)},
-    )
-    others = dict.fromkeys((each.name for each in result.played), NOT_POSSIBLE)
-    more = [
-        attrs.evolve(row, outcomes={**row.outcomes, **others}, broken=None, without_calls=None)
-        for row in played.values()
-        if row.name not in known and row.name in old and cell(row).is_outage
-    ]
-    return attrs.evolve(
-        result,
-        drilled=[*drilled, *(ApplicationResult(all_rows=(r,), all_fixed_rows=(r,), sources=sources) for r in more)],
-        events=(CHANGE, *result.events),
-        played=(CHANGE, *result.played),
-        with_all_cells=result.with_all_cells
-        and {row.name: row for row in (*map(extended, result.with_all_cells.values()), *more)},
-    )
 
 
 def _with_cause(answer: Answer, ordinary: DrillResult) -> Answer:

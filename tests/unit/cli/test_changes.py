@@ -209,6 +209,14 @@ def test_the_old_version_begins_where_its_pods_run(change: Callable[..., Any]) -
     assert (ran.code, cell(data)) == (0, "ok")
 
 
+def test_running_pods_do_not_need_a_new_service(change: Callable[..., Any]) -> None:
+    """A dependency that comes together with its Service is no outage."""
+    after = [workload(marks={"clusterproof/needs": "db"}, container=NEW_IMAGE), SERVICE, workload("db"), service("db")]
+    ran, data = change([WEB, SERVICE], after)
+
+    assert (ran.code, cell(data), cell(data, "Service/db")) == (0, "ok", "ok")
+
+
 def test_a_new_outage_in_another_event_fails(change: Callable[..., Any]) -> None:
     """The old version is the baseline, and the finding comes with its fix."""
     ran, _ = change([WEB, SERVICE], [workload(replicas=1), SERVICE], "--event", "container-crash", *QUICK)
@@ -247,7 +255,7 @@ def test_a_dump_has_more_than_the_files(change: Callable[..., Any]) -> None:
 
 def test_every_file_and_the_long_report(change: Callable[..., Any], here: Path) -> None:
     """The page, the other files and -v also show rows that only the event `change` has."""
-    files = ("--html", "a.html", "--sarif", "a.sarif", "--junit", "a.xml", "--out", "traces", "--write-fixes", "fixes")
+    files = ("--html", "a.html", "--sarif", "a.sarif", "--junit", "a.xml", "--write-fixes", "fixes")
     before = [WEB, SERVICE, ingress(), workload("cart"), service("cart")]
     after = [RELABELLED, NARROW, ingress("typo"), workload("cart"), service("cart", app="none")]
     ran, _ = change(before, after, "-v", *files, "--event", "container-crash", *QUICK)

@@ -1,0 +1,59 @@
+"""Adds the event `change`, which is played on a cluster of its own, to the result for the new version."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+
+import attrs
+
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
+from clusterproof.checker.drill.model.events import CHANGE
+from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
+from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE
+from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_of
+from clusterproof.models.kubernetes.api import Manifests
+
+
+def with_column(
+    result: DrillResult, played: Mapping[str, ServiceResult], old: Mapping[str, ServiceResult], before: Manifests
+) -> DrillResult:
+    """Add the cells of the event, and the rows that only it has. old: the rows of the old version."""
+
+    def extended(rows: Iterable[ServiceResult]) -> tuple[ServiceResult, ...]:
+        return tuple(_extended(row, played.get(row.name), old.get(row.name)) for row in rows)
+
+    drilled = [
+        attrs.evolve(one, all_rows=extended(one.all_rows), all_fixed_rows=extended(one.all_fixed_rows))
+        for one in result.drilled
+    ]
+    gone = old.keys() - {row.name for row in result.all_rows}
+    others = dict.fromkeys((each.name for each in result.played), NOT_POSSIBLE)
+    more = [
+        attrs.evolve(row, outcomes={**row.outcomes, **others}, broken=None, without_calls=None)
+        for row in played.values()
+        if row.name in gone and row.outcomes[CHANGE.name].is_outage
+    ]
+    sources = {full_name(each): each.source for each in workloads_of(before)}
+    drilled += (ApplicationResult(all_rows=(row,), all_fixed_rows=(row,), sources=sources) for row in more)
+    complete = (*extended(result.with_all_cells.values()), *more) if result.with_all_cells else ()
+    return attrs.evolve(
+        result,
+        drilled=drilled,
+        events=(CHANGE, *result.events),
+        played=(CHANGE, *result.played),
+        with_all_cells={row.name: row for row in complete},
+    )
+
+
+def _extended(row: ServiceResult, played: ServiceResult | None, old: ServiceResult | None) -> ServiceResult:
+    answered = old is not None and not old.broken
+    cell = NOT_POSSIBLE if played is None else played.outcomes[CHANGE.name]
+    if played is not None and not answered and cell.seconds != FOREVER:  # its first start is no outage
+        cell = Outcome(stuck=cell.stuck, unknown=cell.unknown)
+    return attrs.evolve(
+        row,
+        outcomes={CHANGE.name: cell, **row.outcomes},
+        without_calls=row.without_calls and _extended(row.own, played and played.own, old),
+        broken=None if answered and cell.is_outage else row.broken,  # in an empty cluster it would never answer
+    )
