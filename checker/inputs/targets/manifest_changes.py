@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 MAX_LISTED = 4
@@ -24,17 +24,22 @@ def recorded_fields(applied: Sequence[Any], folders: Iterable[Any] = ()) -> dict
     """
     from clusterproof.models.kubernetes.manifests.resources import Resource
     from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
-    from clusterproof.models.kubernetes.manifests.written import plain
 
     secrets = SecretValues({value for each in folders for value in each.secrets.values})
     secrets.learn(Resource(each.node, "") for manifests in applied for each in manifests.written)
+    return _fields(applied, secrets.masked_object)
+
+
+def _fields(applied: Sequence[Any], masked: Callable[[Any], Any]) -> dict[str, dict[str, object]]:
+    from clusterproof.models.kubernetes.manifests.written import plain
+
     found: dict[str, dict[str, object]] = {}
     for number, manifests in enumerate(applied):
         for each in manifests.written:
             namespace = "" if each.metadata.namespace == "default" else each.metadata.namespace
             name = "/".join(filter(None, (each.kind, namespace, each.metadata.name)))
             name += " (applied later)" * (number > 0)
-            leaves = _leaves("", secrets.masked_object(plain(each.node)))
+            leaves = _leaves("", masked(plain(each.node)))
             found[name] = {path: _recorded_value(value) for path, value in leaves}
     return found
 
@@ -43,7 +48,8 @@ def changes_since(recorded: object, applied: Sequence[Any]) -> str:
     """Describe the changes in one line; empty if nothing has, or if the trace does not contain the old values."""
     if not isinstance(recorded, Mapping) or not all(isinstance(fields, Mapping) for fields in recorded.values()):
         return ""
-    lines = list(_changes(recorded, recorded_fields(applied)))
+    versions = (recorded_fields(applied), _fields(applied, lambda value: value))  # earlier releases masked nothing
+    lines = min(([*_changes(recorded, each)] for each in versions), key=len)
     more = [f"and {len(lines) - MAX_LISTED} more"] if len(lines) > MAX_LISTED else []
     return "; ".join([*lines[:MAX_LISTED], *more])
 

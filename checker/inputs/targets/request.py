@@ -187,7 +187,7 @@ class Request:
         if not self.needs:
             del data["needs"]
         if self.texts:
-            from clusterproof.checker.inputs.targets.masked_texts import masked_texts
+            from clusterproof.checker.inputs.repository.isolation.masked_texts import masked_texts
 
             data["texts"] = masked_texts(self.texts, (each.secrets for each in self.rendered.values()))
         return data
