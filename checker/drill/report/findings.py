@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections import ChainMap
+from collections.abc import Iterator, Mapping, Sequence
 from enum import Enum, auto
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
@@ -49,7 +50,7 @@ class Harm:
     outcome: Outcome
     """The typical outage of that row."""
     down: Sequence[ServiceResult]
-    """The other rows that go down with it, addresses first."""
+    """The other rows that go down with it."""
     guessed: Sequence[ServiceResult]
     """The rows that are only guessed to."""
     places: tuple[Source, Source]
@@ -115,6 +116,15 @@ class _Finder:
         self._result, self._accepted = result, accepted_outages(result)
         self._rows = {row.name: row for row in result.all_rows}
         self._events = {event.name: event for event in result.events}
+        # By event and row, the rows that go down with it, and those that are guessed to.
+        self._down: dict[tuple[str, str], list[ServiceResult]] = {}
+        self._guessed: dict[tuple[str, str], list[ServiceResult]] = {}
+        for row in self._rows.values():
+            for event, outcome in row.outcomes.items():
+                for name in (*row.services, *outcome.fails_with) if outcome.seconds else ():
+                    self._down.setdefault((event, name), []).append(row)
+                for name in outcome.may_fail_with:
+                    self._guessed.setdefault((event, name), []).append(row)
 
     def harms(self) -> Iterator[Harm]:
         for one in self._result.drilled:
@@ -142,7 +152,7 @@ class _Finder:
     def _remaining(self, one: ApplicationResult) -> Iterator[Harm]:
         """The outages of a row's own making that no fix and no question ends."""
         asked = {(e.service, e.event) for fix in one.questions if fix.rule != GENERAL_FIX for e in fix.effects}
-        fixed = {**self._rows, **{row.name: row for row in one.all_fixed_rows}}
+        fixed = ChainMap({row.name: row for row in one.all_fixed_rows}, self._rows)
         seen: set[tuple[str, ...]] = set()
         for left in (*one.fixed_rows, *one.fixed_entry_points):
             row = self._rows[left.name]
@@ -169,9 +179,12 @@ class _Finder:
         row, event, outcome = self._typical([each for each in cells if not each[0].is_address] or cells)
         workload = fix.workload if fix else next((w for w in row.workloads if w in one.single_pods), row.workloads[0])
         source = one.sources[workload]
-        hit = {row.name, *(each.name for each in one.rows if each.workloads == row.workloads)}
-        others = [each for each in self._rows.values() if each.name not in hit] if outcome.seconds else []
-        down = [each for each in others if self._falls(each, event, hit)]
+        hit = [row.name, *(each.name for each in one.rows if each.workloads == row.workloads)]
+
+        def reached(index: Mapping[tuple[str, str], Sequence[ServiceResult]]) -> list[ServiceResult]:
+            found = {each.name: each for name in hit for each in index.get((event, name), ()) if each.name not in hit}
+            return [*found.values()] if outcome.seconds else []
+
         words = {self._accepted.get((each.name, name), "") for each, name, own in cells if own.is_outage}
         return Harm(
             problem=problem,
@@ -179,8 +192,8 @@ class _Finder:
             row=row,
             event=self._events[event],
             outcome=outcome,
-            down=down,
-            guessed=[each for each in others if not hit.isdisjoint(each.outcomes[event].may_fail_with)],
+            down=reached(self._down),
+            guessed=reached(self._guessed),
             places=places_of_fix(fix, self._result.written, source) if fix else (source, source),
             expected=min(words, default=""),
             fix=fix,
@@ -193,8 +206,3 @@ class _Finder:
         level, longest, _ = max(outcome.badness for _, _, outcome in cells)
         worst = [each for each in cells if each[2].badness[0] == level and each[2].seconds >= longest * NEARLY]
         return min(worst, key=lambda each: [*self._events].index(each[1]))
-
-    @staticmethod
-    def _falls(row: ServiceResult, event: str, causes: Iterable[str]) -> bool:
-        outcome = row.outcomes[event]
-        return bool(outcome.seconds) and not {*row.services, *outcome.fails_with}.isdisjoint(causes)

@@ -91,12 +91,14 @@ class Screen:
         self._rows = [row for row in result.all_rows if row.broken is None and (not about or row.name in about)]
         self._terminal_width = self._width = terminal.width if self._is_full else min(terminal.width, PLAIN_WIDTH)
         self._detail = EVERYTHING if self._is_full else SHORTER_AND_SHORTER[0]
+        self._tables: dict[int | None, Table] = {}
 
     def text(self) -> str:
         """The whole report. A narrow terminal gets the same contents in more lines."""
         if not self._is_full:
             self._width = PLAIN_WIDTH
-            for self._detail in (*FOR_SMALL_INPUTS * (len(self._result.rows) <= SMALL), *SHORTER_AND_SHORTER):  # noqa: B020
+            for detail in (*FOR_SMALL_INPUTS * (len(self._result.rows) <= SMALL), *SHORTER_AND_SHORTER):
+                self._detail = detail
                 if len(self._report().splitlines()) <= MAX_LINES:
                     break
             self._width = self._terminal_width
@@ -169,7 +171,10 @@ class Screen:
         return sentences(*group) + f" [{group[0].rule}]" * self._is_full
 
     def _table(self) -> Table:
-        return table_of(self._rows, self._result.events, self._names, self._detail.rows)
+        limit = self._detail.rows
+        if limit not in self._tables:
+            self._tables[limit] = table_of(self._rows, self._result.events, self._names, limit)
+        return self._tables[limit]
 
     def _below(self, table: Table) -> Iterator[str]:
         result, hidden = self._result, [" ".join(each.heading) for each in table.hidden]

@@ -17,6 +17,7 @@ MAX_NAMES_WIDTH = 34
 MIN_LABEL, MAX_LABEL = 26, 40
 """The limits of the first column, where long names are cut."""
 GAP = 2
+PODS = "  pods"
 WIDTH = 100
 
 
@@ -57,15 +58,16 @@ def _fitting(rows: Sequence[ServiceResult], events: Sequence[Event], names: Mapp
         return max(found)[0], sum(level > 0 for level, _, _ in found), max(found)[1]
 
     label = min(len(names[rows[0].name]), MIN_LABEL) if len(rows) == 1 else MIN_LABEL
-    kept = sorted(events, key=harm, reverse=True)
-    while len(kept) > 1 and label + _width(rows, kept) > WIDTH:
+    widths = {event: GAP + _column_width(rows, event) for event in sorted(events, key=harm, reverse=True)}
+    kept = [*widths]
+    while len(kept) > 1 and label + len(PODS) + sum(map(widths.__getitem__, kept)) > WIDTH:
         kept.pop()
     return [event for event in events if event in kept]
 
 
 def _width(rows: Sequence[ServiceResult], events: Iterable[Event]) -> int:
     """The width of the table without its first column."""
-    return len("  pods") + sum(GAP + _column_width(rows, event) for event in events)
+    return len(PODS) + sum(GAP + _column_width(rows, event) for event in events)
 
 
 def _column_width(rows: Sequence[ServiceResult], event: Event) -> int:

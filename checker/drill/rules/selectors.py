@@ -65,11 +65,10 @@ def autoscalers_without_requests(facts: Facts) -> Iterator[Note]:
 def idle_spreads(facts: Facts) -> Iterator[Note]:
     """The workloads with several pods whose anti-affinity or spread selects no pod."""
     index = WorkloadIndex(workloads_of(facts.manifests))
+    made = {name for each in facts.applications for name in each.makers}  # these may have more labels than are known
     for workload in index.workloads:
-        if (replicas_of(workload) or 0) < 2:
+        if (replicas_of(workload) or 0) < 2 or full_name(workload) in made:
             continue
-        if any(full_name(workload) in each.makers for each in facts.applications):
-            continue  # its operator may set more labels than are known
         pod = placed_pod(workload)
         preferred = (each.pod_affinity_term for each in pod.spec.preferred_pod_anti_affinity)
         if any(not index.matched_by(workload, term) for term in (*pod.spec.required_pod_anti_affinity, *preferred)):
