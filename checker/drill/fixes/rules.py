@@ -290,6 +290,6 @@ def applied(application: Application, rule: FixRule, name: str) -> tuple[Fix, Ap
         for claim in Invented(claims=missing_claims(application.manifests)).of(workload)[:1]:
             fix = attrs.evolve(fix, question=f"can several nodes mount the claim {claim.name} at a time?")
     try:
-        return fix and (fix, patched(application, workload, fix))
+        return None if fix is None else (fix, patched(application, workload, fix))
     except ManifestError:
         return None

@@ -109,7 +109,7 @@ class Screen:
         return [*self._paragraph(first_sentences(self._result)), "", *self._table().lines, ""]
 
     def _report(self) -> str:
-        findings = [*(self._finding(number, each) for number, each in enumerate(self._shown, 1))]
+        findings = [[*self._finding(number, each)] for number, each in enumerate(self._shown, 1)]
         if not self._is_full and not self._detail.fixes:
             findings = [[line for each in findings for line in each]]
         table = self._table()

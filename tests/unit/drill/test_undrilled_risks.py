@@ -102,3 +102,19 @@ def test_an_upgrade_without_a_budget_rests_on_its_pace(budgets: list[str]) -> No
     result = planned(app("web", replicas=2), *budgets, event="upgrade").run(Runner(cores=1), has_fixes=False)
 
     assert any(note.rule == "drain-pace" for note in result.notes) == (not budgets)
+
+
+def test_an_interrupted_drill_counts_workloads_with_some_answers() -> None:
+    """The headline and the number of drilled workloads agree after Ctrl-C."""
+
+    def interrupt(_: str, done: int, _total: int) -> None:
+        if done:
+            raise KeyboardInterrupt
+
+    choice = DrillChoice(events=("container-crash", "worker-lost"), placements=0)
+    plan = planned_drill(Request(manifests=("a",), texts={"a": app("web")}, drill=choice))
+
+    text = Screen(result=plan.run(Runner(cores=1, progress=interrupt)), terminal=Terminal()).text()
+
+    assert text.startswith("Interrupted: answers are missing. When ")
+    assert "Drilled 1 of 1 workload, 1 of them only in part." in text
