@@ -13,7 +13,7 @@ from support.kubernetes.dependencies import app, env
 from clusterproof.checker.cli import main
 from clusterproof.checker.drill.rules.table import RULES
 
-LONG = "a-very-long-name-that-goes-on-and-on-and-on-until-it-ends"
+LONG = "a-very-long-name-that-goes-on-and-on-and-on-to-here"
 
 
 def ingress(service: str, host: str = "shop.example.com") -> str:

@@ -50,7 +50,7 @@ def test_a_story_opens_in_a_browser(tmp_path: Path, capsys: pytest.CaptureFixtur
 
     text = shown(f"{page.as_uri()}#story-0-1", tmp_path / "profile")
 
-    assert "Changes to make 1. One pod: cart" in text
+    assert "Findings, the worst first 1. cart has one pod" in text
     assert "Step 1 of 4. 0s: worker-" in text
     assert "cart-a dead kubectl still says 1/1 Running" in text
 
@@ -66,7 +66,7 @@ def test_the_map_shows_what_falls_with_a_service(tmp_path: Path, capsys: pytest.
 
     assert "shop.example.com fails web fails 3 pods cart if down" in text
     assert "A single point of failure: it has one pod. While it is down shop.example.com fails web fails" in text
-    assert text.index("While it is down") < text.index("1. One pod: cart") < text.index("Address or Service")
+    assert text.index("While it is down") < text.index("1. cart has one pod") < text.index("Address or Service")
 
 
 def test_the_explorer_works_in_a_browser(tmp_path: Path) -> None:

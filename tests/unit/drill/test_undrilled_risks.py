@@ -107,8 +107,8 @@ def test_an_upgrade_without_a_budget_rests_on_its_pace(budgets: list[str]) -> No
 def test_an_interrupted_drill_counts_workloads_with_some_answers() -> None:
     """The headline and the number of drilled workloads agree after Ctrl-C."""
 
-    def interrupt(_: str, done: int, _total: int) -> None:
-        if done:
+    def interrupt(_: str, done: int, total: int) -> None:
+        if done == total - 1:
             raise KeyboardInterrupt
 
     choice = DrillChoice(events=("container-crash", "worker-lost"), placements=0)
