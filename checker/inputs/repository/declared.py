@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 import shutil
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing
 from fnmatch import fnmatchcase
 from functools import partial
@@ -108,8 +108,8 @@ class _Reader:
 
     def units(self, source: DeclaredSource) -> Iterator[Rendered]:
         """Render a source. Raises ManifestError if one of its paths is wrong."""
-        for each in source.values:
-            self._existing(source, each)
+        for file in source.values:
+            self._existing(source, file)
         if source.kind == COMMAND:
             found = [self._rendered(Unit(COMMAND, source.text), source)]
         elif source.repository:
@@ -160,7 +160,7 @@ class _Reader:
             else:
                 yield file
 
-    def _files(self, files: Iterator[Path] | Sequence[Path], source: DeclaredSource) -> list[Rendered]:
+    def _files(self, files: Iterable[Path], source: DeclaredSource) -> list[Rendered]:
         """A unit for each folder, so that Flux and Argo CD can replace those that they render again."""
         folders: dict[Path, list[Path]] = {}
         for file in files:

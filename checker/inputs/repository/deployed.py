@@ -104,4 +104,4 @@ def _mask(unit: Rendered, secrets: SecretValues) -> None:
 
 
 def _files(units: Iterable[Rendered]) -> set[str]:
-    return {each.file for unit in units for each in (*unit.resources, *unit.errors)}
+    return {file for unit in units for file in [e.file for e in unit.resources] + [e.file for e in unit.errors]}

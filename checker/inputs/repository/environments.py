@@ -146,13 +146,24 @@ class Environments:
     def _own_alternative(self, path: Path) -> Alternative | None:
         if self.folder not in path.parents or path.name in _SHARED:
             return None
-        above = path.parent.name
-        if (above in (*_ENVIRONMENT_FOLDERS, "overlays") or above.endswith("-clusters")) and path.is_dir():
-            return Alternative(path.parent, path.name)
+        if _holds_environments(path.parent) and path.is_dir():
+            return None if _groups_stages(path) else Alternative(path.parent, path.name)
+        if _holds_environments(path.parent.parent) and path.is_dir() and _groups_stages(path.parent):
+            return Alternative(path.parent.parent, f"{path.parent.name}/{path.name}")
         if not stage_of(path.stem):
             return None
         neighbours = [each for each in path.parent.iterdir() if each.is_dir() == path.is_dir() and each.name[0] != "."]
         return _by_suffix(path, neighbours) or _among_stages(path, neighbours)
+
+
+def _holds_environments(folder: Path) -> bool:
+    return folder.name in (*_ENVIRONMENT_FOLDERS, "overlays") or folder.name.endswith("-clusters")
+
+
+def _groups_stages(folder: Path) -> bool:
+    """Whether the environments are one level deeper, as in clusters/eu/prod beside clusters/eu/staging."""
+    stages = {_STAGES.get(each.name) for each in folder.iterdir() if each.is_dir()} - {None}
+    return len(stages) > 1 and not stage_of(folder.name) and folder.name not in _SHARED
 
 
 def _by_suffix(path: Path, neighbours: list[Path]) -> Alternative | None:

@@ -13,6 +13,7 @@ from unit.repository.repositories import chart, deployed, needs_helm, omitted, r
         (["k8s/pre-prod", "k8s/production"], "k8s/production"),
         (["envs/staging", "envs/blue"], "envs/blue"),
         (["clusters/alpha", "clusters/beta"], "clusters/alpha"),
+        (["clusters/bots", "clusters/eu/cloud", "clusters/eu/dev", "clusters/eu/prod"], "clusters/eu/prod"),
         (["edge-clusters/alpha", "edge-clusters/beta"], "edge-clusters/alpha"),
         (["staging-eu", "prod-eu", "dev-us"], "prod-eu"),
         (["apps/web-dev", "apps/web-prod", "apps/web-qa"], "apps/web-prod"),

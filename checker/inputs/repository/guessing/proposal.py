@@ -64,16 +64,19 @@ class Proposal:
 
 
 def proposal_for(folder: Path, settings: Settings) -> Proposal:
-    """Guess what a folder deploys in one environment. A folder without any YAML file has no entries."""
+    """Guess what a folder deploys in one environment."""
     with closing(Workspace(folder, settings)) as workspace:
-        search, deployed = Search.of(workspace), Deployed(units=())
-        with suppress(ManifestError):
+        search = Search.of(workspace)
+        try:
             deployed = search.guess()
+            entries = [*_Proposer(search, deployed).entries()]
+        except ManifestError as error:  # the user can still write a command
+            deployed, entries = Deployed(units=()), [Entry(fields={"path": "."}, doubt=f"it {error.message}")]
         commands = [each for each in search.values.recipes if each.is_command]
         return Proposal(
             environment=deployed.environment or (settings.environment if deployed.environments else ""),
             environments=deployed.environments,
-            entries=[*_Proposer(search, deployed).entries()],
+            entries=entries,
             excluded=_excluded(deployed),
             recipes=sorted(commands, key=lambda each: (each.is_documentation, search.values.distance_of(each))),
         )
@@ -101,6 +104,9 @@ class _Proposer:
             for entry in self._entries_of(each.unit, whole_folders=not doubt):
                 yield self._with_problem(evolve(entry, doubt=entry.doubt or doubt, is_question=bool(doubt)), each)
         yield from self._commands()
+        yield from self._skipped()
+
+    def _skipped(self) -> Iterator[Entry]:
         skipped = [each for each in self.deployed.skipped.items() if each[0].kind in (FILES, KUSTOMIZATION, CHART)]
         literal = [each for each in self.search.values.recipes if each.is_command and "$" not in each.text]
         for unit, why in sorted(skipped, key=lambda each: each[1] is Skipped.FIXTURE):
@@ -166,6 +172,7 @@ class _Proposer:
 
     def _paths(self, unit: Unit, *, whole_folders: bool) -> list[str]:
         """The fewest paths that name the files of a unit and nothing doubtful. A folder also covers future files."""
+        assert unit.path is not None
         files = next((each.files for each in self.search.candidates.found if each.unit == unit), None) or [unit.path]
         top, folder = self.search.workspace.folder, files[0].parent
         inner = [each for each in (folder, *folder.parents) if top in each.parents]
@@ -200,7 +207,7 @@ class _Proposer:
 
     def _chart(self, chart: Path) -> Entry:
         """A chart with the values that its recipe names, or else with those of the environment."""
-        values, fields = self.search.values, {"chart": self._relative(chart)}
+        values, fields = self.search.values, dict[str, Any](chart=self._relative(chart))
         supplier, own = values.supplier(chart), values.own(chart)
         recipe = supplier.recipe if supplier else None
         if recipe is not None and (tool := self.search.tools.get(recipe.file)) and tool.command:
