@@ -87,7 +87,7 @@ def test_what_argo_deploys_can_be_excluded(drill, pods):
 
 
 def test_a_command_needs_consent(drill, pods):
-    """Without the option, the command is printed and the run fails. No key gives consent."""
+    """Without the option, the command is printed and the run fails, whatever a key says."""
     text = "sources:\n- web.yaml\n- command: touch ran; sed s/NAME/cart/ cart.in\n"
     write({OWN: text, "web.yaml": workload("web", 2), "cart.in": workload("NAME", 3)})
     code, said = drill()

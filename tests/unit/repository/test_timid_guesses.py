@@ -51,7 +51,7 @@ def test_values_add_to_those_of_the_environment():
 
 
 def test_the_main_part_is_missing(drill, monkeypatch):
-    """That comes first, and an outage of the rest is no answer. A check stops."""
+    """That comes first, and an outage of the rest is no answer."""
     write({**chart("shop"), "tools/debug.yaml": workload("debug")})
     monkeypatch.setenv("PATH", "")
     code, text = drill("-f", ".", event="container-crash")
