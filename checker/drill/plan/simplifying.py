@@ -49,7 +49,7 @@ class Simplifier:
             changes["security"] = ()
         for name in ("containers", "init_containers"):
             written = getattr(template.spec, name)
-            changes[name] = tuple(map(_simple, written))
+            changes[name] = tuple(_simple(each, keeps_settings=keeps_settings) for each in written)
         spec = attrs.evolve(
             template.spec,
             required_objects=(),
@@ -73,13 +73,13 @@ class Simplifier:
         return False
 
 
-def _simple(container: objects.Container) -> objects.Container:
+def _simple(container: objects.Container, *, keeps_settings: bool) -> objects.Container:
     return attrs.evolve(
         container,
         image="",
         is_server=False,
         environment={},
-        config_map_key_refs=(),
+        config_map_key_refs=container.config_map_key_refs if keeps_settings else (),
         config_map_env_from=(),
         readiness_probe=_simple_probe(container.readiness_probe),
         liveness_probe=_simple_probe(container.liveness_probe),

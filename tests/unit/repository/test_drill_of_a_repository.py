@@ -73,6 +73,15 @@ def test_a_service_that_never_answers_fails_with_any_event(drill):
     assert drill("-f", ".", event="container-crash")[0] == 1
 
 
+def test_a_missing_key_stops_a_workload(drill):
+    """A container that needs a key which its ConfigMap lacks never starts."""
+    variable = "        env: [{name: A, valueFrom: {configMapKeyRef: {name: a, key: b}}}]\n        readinessProbe:"
+    settings = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {c: d}}"
+    write({"web.yaml": workload("web", 2).replace("        readinessProbe:", variable), "settings.yaml": settings})
+
+    assert drill("-f", ".")[0] == 1
+
+
 def test_environments_are_named(drill):
     """The report says which environment it is about, the units can be listed, and a wrong name is refused."""
     write({f"k8s/{name}/web.yaml": workload("web", 2) for name in ("dev", "prod")})
