@@ -137,7 +137,7 @@ def _why(omission: Omission) -> str:
         Reason.DOUBTFUL: "that Kubernetes would refuse, in files that may not be deployed",
         Reason.FAILED: "that cannot be rendered",
         Reason.VALUES: "without the values to render (--values FILE)",
-        Reason.PLUGIN: "with plugins or post-renderers",
+        Reason.PLUGIN: "with plugins",
         Reason.TOOL: "(other tools are not run)",
         Reason.GENERATOR: "whose generators need more than the repository",
         Reason.FIELD: "with fields that are not understood",

@@ -24,7 +24,7 @@ class Reason(Enum):
     VALUES = "values missing"
     """It is a chart that does not render with its defaults, or that gets other values."""
     PLUGIN = "plugin"
-    """A plugin or a post-renderer makes or changes it."""
+    """A plugin makes or changes it."""
     TOOL = "other tool"
     """A tool that is not run deploys it, such as helmfile or Terraform."""
     GENERATOR = "generator"
