@@ -185,7 +185,7 @@ class Run:
                 results[instance] = attrs.evolve(results[instance], reason=reason)
         return results
 
-    def _call_unfinished(self, why: str) -> None:
+    def _call_unfinished(self, why: StopReason) -> None:
         self.summary.explorations = [attrs.evolve(one, cut=why) for one in self.summary.explorations]
 
     def _search(

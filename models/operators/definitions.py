@@ -74,7 +74,7 @@ class Definitions:
             return False
         schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
         version = {"name": body["apiVersion"].rpartition("/")[2], "served": True, "storage": True, "schema": schema}
-        spec = {
+        spec: Body = {
             "group": group,
             "scope": "Namespaced" if is_namespaced else "Cluster",
             "names": {"kind": kind, "plural": plural},

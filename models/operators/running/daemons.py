@@ -79,8 +79,9 @@ def suspension_at(
         if earlier.point == point:
             return Suspension(point, rounds[:count])
     if len(rounds) == MAX_ROUNDS:
-        name = max(variables, key=lambda name: len({each.variables.get(name) for each in rounds}), default="").split()
-        raise _cannot_follow(frames, task, f"changes {''.join(name[:1]) or 'its patch'} in every round", *name[:1])
+        slot = max(variables, key=lambda slot: len({each.variables.get(slot) for each in rounds}), default="")
+        name = slot.partition(" ")[0]
+        raise _cannot_follow(frames, task, f"changes {name or 'its patch'} in every round", name)
     return Suspension(point, (*rounds, Round(start, replies, point, variables)))
 
 

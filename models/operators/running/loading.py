@@ -81,7 +81,8 @@ class Program:
         loop = asyncio.events._get_running_loop()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
         stacks: list[list[FrameType]] = []
         for task in asyncio.all_tasks(loop) if loop else ():
-            frames, coroutine = list[FrameType](), task.get_coro()
+            coroutine: object = task.get_coro()
+            frames: list[FrameType] = []
             while frame := getattr(coroutine, "cr_frame", None):
                 frames[:0] = [frame] * self.is_own(frame.f_globals.get("__name__", ""))
                 coroutine = getattr(coroutine, "cr_await", None)

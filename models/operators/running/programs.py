@@ -32,13 +32,14 @@ class _Process(subprocess.Popen[Any]):
             advice = stand_in_advice(PROGRAM + self._name, 'lambda args: (0, "")')
             sandbox.refuse(f"starts a program, {self._name}", advice)
         self._is_text = any(options.get(each) for each in ("text", "universal_newlines", "encoding", "errors"))
-        self.stdin = _Input() if options.get("stdin") == subprocess.PIPE else None  # type: ignore[assignment]
-        if self.stdin is None:
+        self._input = _Input() if options.get("stdin") == subprocess.PIPE else None
+        vars(self)["stdin"] = self._input
+        if self._input is None:
             self.wait()
 
     @cached_property
     def _outputs(self) -> dict[str, Any]:
-        given = self.stdin.text if isinstance(self.stdin, _Input) else ""
+        given = self._input.text if self._input else ""
         self.returncode, out, errors = self._result(self._sandbox.programs[self._name](args=self._words, input=given))
         texts = {"stdout": out + errors * (self._options.get("stderr") == subprocess.STDOUT), "stderr": errors}
         pipes: dict[str, Any] = {}

@@ -26,6 +26,9 @@ from clusterproof.models.operators.world import ServiceCall
 
 Function = Callable[..., object]
 
+_EMPTY_ANSWERS: tuple[object, ...] = (None, {}, (0, ""), (0, "{}"))
+"""The answers of the stand-ins that the checker proposes."""
+
 
 def services_in(outside: Mapping[str, Function]) -> tuple[Service, ...]:
     """The entries of `outside` whose calls are steps: classes, and everything behind a URL. Raises SpecError."""
@@ -75,14 +78,17 @@ class Replacer:
         for name, stand_in in self.stand_ins.items():
             package = name.partition(".")[0]
             try:
-                found = importlib.util.find_spec(package) if "." in name and package != self.program.package else None
-                is_library = found is not None and (not found.has_location or is_installed(found.origin or ""))
+                found = importlib.util.find_spec(package) if "." in name else None
+                origin = found and (found.origin or next(iter(found.submodule_search_locations or ()), ""))
+                is_library = origin in ("built-in", "frozen") or is_installed(origin or "")
                 real = pkgutil.resolve_name(name) if is_library else None
             except (ImportError, AttributeError, ValueError):
                 continue
             if inspect.isroutine(real):
                 modules = [
-                    vars(each) for key, each in [*sys.modules.items()] if key.partition(".")[0] == package and each
+                    vars(each)
+                    for key, each in [*sys.modules.items()]
+                    if key.partition(".")[0] == package and inspect.ismodule(each)
                 ]
                 owner = pkgutil.resolve_name(name.rpartition(".")[0])
                 self._replace(name, owner, modules, _only_for_the_operator(real, _like(real, stand_in), owner))
@@ -127,11 +133,12 @@ def _own_attributes(name: str, modules: Sequence[dict[str, object]]) -> Iterator
         parts = module.removeprefix(FILE_PREFIX).split(".")
         prefixes = [".".join([*parts[at:], ""]) for at in range(len(parts))]
         for path in [name.removeprefix(each) for each in prefixes if name.startswith(each)] + [name] * ("." in name):
-            owner, value = None, sys.modules.get(module)
-            for attribute in path.split("."):
-                owner, value = value, getattr(value, attribute, _own_attributes)
-            if value is not _own_attributes:
-                yield owner, value
+            *inside, last = path.split(".")
+            owner: object = sys.modules.get(module)
+            for attribute in inside:
+                owner = getattr(owner, attribute, None)
+            if owner is not None and hasattr(owner, last):
+                yield owner, getattr(owner, last)
 
 
 def _like(real: object, stand_in: Function) -> Function:
@@ -170,7 +177,7 @@ def _checked_call(name: str, function: Function, /, *arguments: object, **named:
     except TypeError as error:
         entered_sandbox().refuse(f"calls {name} with arguments that its stand-in does not take ({error})")
     answer = function(*arguments, **named)
-    if any(type(answer) is type(each) and answer == each for each in (None, {}, (0, ""), (0, "{}"))):
+    if any(type(answer) is type(each) and answer == each for each in _EMPTY_ANSWERS):
         entered_sandbox().empty_answer = name
     return answer
 

@@ -23,6 +23,7 @@ from collections import OrderedDict
 from collections.abc import Callable, Coroutine, Generator, Mapping
 from contextlib import contextmanager
 from functools import partial, wraps
+from types import ModuleType
 from typing import Any, NoReturn, TypeVar
 
 import time_machine
@@ -195,7 +196,7 @@ class VirtualLoop(asyncio.BaseEventLoop):
 
         return super().create_task(later(), **options)
 
-    def add_signal_handler(self, *_arguments: Any, **_named: Any) -> None:  # type: ignore[override]
+    def add_signal_handler(self, *_arguments: Any, **_named: Any) -> None:
         """No signal ever comes."""
 
     def time(self) -> float:
@@ -308,7 +309,8 @@ _STAND_INS: list[tuple[object, str, object]] = []
 STAND_IN_FOR: dict[int, object] = {}
 """The stand-ins by the id of the real function, for modules that imported that function before the check."""
 
-_NAMESPACE_FILE = "/run/secrets/kubernetes.io/serviceaccount/namespace"
+_ACCOUNT = "/run/secrets/kubernetes.io/serviceaccount"
+_ACCOUNT_FILES = {f"{_ACCOUNT}/namespace": "default", f"{_ACCOUNT}/token": "none", f"{_ACCOUNT}/ca.crt": ""}
 _REAL_SLEEP, _REAL_OPEN, _REAL_STAT = asyncio.sleep, open, os.stat
 
 
@@ -327,7 +329,8 @@ def stand_in(owner: object, name: str, inside: Callable[..., object]) -> None:
 
 def put_in_sandboxes(owner: object, name: str, value: object) -> None:
     """Give an attribute of a module or a class another value while a sandbox is entered."""
-    STAND_IN_FOR[id(getattr(owner, name))] = value
+    if isinstance(owner, ModuleType):
+        STAND_IN_FOR[id(getattr(owner, name))] = value
     _STAND_INS.append((owner, name, value))
 
 
@@ -394,19 +397,21 @@ def _start_thread(sandbox: Sandbox, thread: Any) -> None:
     _in_the_background(sandbox, partial(target, *thread._args, **thread._kwargs) if target else partial(thread.run))  # noqa: SLF001
 
 
-def _is_namespace_file(path: object) -> bool:
-    return isinstance(path, str | os.PathLike) and str(path).removeprefix("/var") == _NAMESPACE_FILE
+def _in_the_pod(path: object) -> str:
+    return str(path).removeprefix("/var").rstrip("/") if isinstance(path, str | os.PathLike) else ""
 
 
 def _open(_sandbox: Sandbox, file: Any, mode: str = "r", *arguments: Any, **named: Any) -> object:
-    """Open a file. The operator runs in a pod in the namespace `default`."""
-    if _is_namespace_file(file):
-        return io.BytesIO(b"default") if "b" in mode else io.StringIO("default")
-    return _REAL_OPEN(file, mode, *arguments, **named)
+    """Open a file. The operator runs in a pod in the namespace `default`, with a service account."""
+    text = _ACCOUNT_FILES.get(_in_the_pod(file))
+    if text is None:
+        return _REAL_OPEN(file, mode, *arguments, **named)
+    return io.BytesIO(text.encode()) if "b" in mode else io.StringIO(text)
 
 
 def _stat(_sandbox: Sandbox, path: Any, **named: Any) -> object:
-    return _REAL_STAT(__file__ if _is_namespace_file(path) else path, **named)
+    inside = _in_the_pod(path)
+    return _REAL_STAT(__file__ if inside in _ACCOUNT_FILES else os.curdir if inside == _ACCOUNT else path, **named)
 
 
 def _install() -> None:

@@ -93,7 +93,7 @@ def task_title(m: Model, task: Task) -> str:
     """A task in a few words."""
     if task.reason == "startup":
         return "startup"
-    return " ".join(filter(None, [task.reason.lower(), task.timer, task.key != NO_OBJECT and m.title(task.key)]))
+    return " ".join(filter(None, [task.reason.lower(), task.timer, "" if task.key == NO_OBJECT else m.title(task.key)]))
 
 
 def after_silent_tasks(m: Model, w: World) -> World:

@@ -88,6 +88,19 @@ def test_error_after_an_empty_answer_is_no_finding(system):
     assert answers(system(source, **pasted(result.reason))) == {}
 
 
+def test_operator_has_a_service_account(system):
+    """The file with its namespace exists, so the code takes the branch for a cluster."""
+    source = """
+        ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"
+        assert os.path.isdir(ACCOUNT)
+
+        def reconcile(api, name):
+            api.get("Thing", name, open(f"{ACCOUNT}/namespace").read())
+    """
+
+    assert answers(system(source)) == {}
+
+
 class Helm:
     """Refuses to install a release twice."""
 
