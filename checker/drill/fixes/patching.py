@@ -7,7 +7,7 @@ other fields stay as the plan has prepared them.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 import attrs
 
@@ -22,8 +22,6 @@ from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
 
-Value = TypeVar("Value")
-
 
 def patched(application: Application, workload: Workload, fix: Fix) -> Application:
     """The application after a fix for one of its workloads. Raises ManifestError if Kubernetes would refuse it."""
@@ -34,7 +32,7 @@ def patched(application: Application, workload: Workload, fix: Fix) -> Applicati
     documents = application.documents.patched(patches, workload.source)
     read = (each.read(keys) for each in (application.documents, documents))
     before, after = (with_min_replicas(each, scalers(each)) for each in read)
-    changes = {
+    changes: dict[str, Any] = {
         field: _changed_objects(*(getattr(each, field) for each in (application.manifests, before, after)))
         for field in (*FIELDS, "pod_disruption_budgets", "webhook_configurations")
     }
@@ -62,11 +60,11 @@ def _name(each: Any) -> tuple[type, str, str]:
     return type(each), each.metadata.namespace, each.metadata.name
 
 
-def _changed_like(own: Value, before: Any, after: Any) -> Value:
+def _changed_like(own: Any, before: Any, after: Any) -> Any:
     """Make the changes to `own` that turn `before` into `after`, also in fields that `==` ignores."""
     if before is after or (own is None and before is not None):  # the plan has dropped what makes no difference
         return own
-    changed: Any = own if before == after else after
+    changed = own if before == after else after
     if attrs.has(type(own)) and type(own) is type(before) is type(after):
         names = (field.name for field in attrs.fields(type(own)) if field.init and field.name != "source")
         values = {name: _changed_like(*(getattr(each, name) for each in (own, before, after))) for name in names}
@@ -77,7 +75,7 @@ def _changed_like(own: Value, before: Any, after: Any) -> Value:
     elif isinstance(own, tuple) and _item_names(before) and _item_names(before) == _item_names(after):
         old, new = ({each.name: each for each in items} for items in (before, after))
         changed = tuple(_changed_like(each, old.get(each.name), new.get(each.name)) for each in own)
-    return changed  # type: ignore[no-any-return]
+    return changed
 
 
 def _item_names(items: Any) -> list[str]:
