@@ -1,4 +1,8 @@
-"""The command line of clusterproof."""
+"""The command line of clusterproof.
+
+A command only parses, calls one job and prints. It loads that job late, so that `--help` stays quick. Released options
+keep working, and a mistake of the user is one line without a traceback.
+"""
 
 from __future__ import annotations
 

@@ -1,1 +1,5 @@
-"""Finds and builds the system that a user names, for the command line and pytest."""
+"""Finds and builds the system that a user names, for the command line and pytest.
+
+Check files and traces are data from strangers: they never run code, and give no consent that only the command line can
+give. Every error names its file, line and key.
+"""
