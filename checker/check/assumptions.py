@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from clusterproof.assumption_kinds import BudgetAssumption
 from clusterproof.checker.search.shared.answers import has_clock, plain
 from clusterproof.checker.search.shared.marks import marks_named_by
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.external_inputs import purity_assumptions
+from clusterproof.runtime.user_code import user_functions
+from clusterproof.system import System
 
 TIMED_ASSUMPTIONS = (
     "every component acts as soon as it can",
@@ -18,7 +22,7 @@ SLOW_STEPS = "steps that are not urgent happen only at moments when something is
 def assumptions_of(compiled: Compiled) -> tuple[str, ...]:
     """The assumptions of every verdict: those of the system, its constraint, its timing and its budgets."""
     system = compiled.system
-    lines = [*system.assumptions, *purity_assumptions(system.functions)]
+    lines = [*system.assumptions, *impurities_of(system)]
     if system.constraint is not None:
         lines.append(f"the search stops where the constraint {system.constraint.name} does not hold")
     if has_clock(compiled):
@@ -31,6 +35,13 @@ def assumptions_of(compiled: Compiled) -> tuple[str, ...]:
         for action, budget in budgets
     )
     return tuple(dict.fromkeys(lines))
+
+
+def impurities_of(system: System[Any]) -> tuple[str, ...]:
+    """The assumptions about functions that use more than the state, also those in the user's other files."""
+    modules = {getattr(each, "__module__", None) for each in system.functions}
+    elsewhere = (each for each in user_functions(system.functions) if each.__module__ not in modules)
+    return purity_assumptions([*system.functions, *elsewhere])
 
 
 def declared_marks(compiled: Compiled) -> list[str]:

@@ -18,6 +18,7 @@ from pathlib import Path
 from types import FunctionType, UnionType
 from typing import Any
 
+import attrs
 from attrs import Factory
 
 from clusterproof.checker.search.engines.reference import engine as reference
@@ -31,6 +32,7 @@ from clusterproof.runtime.records import everything_in, types_in
 from clusterproof.runtime.rewriting import definition, names_in
 from clusterproof.runtime.serial_numbers import SerialNumber
 from clusterproof.runtime.user_code import instrumented, probe_call, reached_from, running, user_functions
+from clusterproof.state_class import is_state_class
 from clusterproof.system import Bounds, System
 from clusterproof.values import Timer
 
@@ -46,6 +48,7 @@ _KINDS: dict[type, str] = {
     list: "a list",
     AbstractSet: "a set",
     Mapping: "a mapping",
+    type: "a class",
 }
 
 
@@ -159,7 +162,8 @@ def _mixed_kinds(cls: type) -> Iterator[set[str]]:
 
 def _kind(cls: type) -> str:
     """A name that the classes of equal values share."""
-    return next((name for base, name in _KINDS.items() if issubclass(cls, base)), f"a {cls.__name__}")
+    otherwise = "a record" if attrs.has(cls) else f"a {cls.__name__}"  # messages of several classes share a set
+    return next((name for base, name in _KINDS.items() if issubclass(cls, base)), otherwise)
 
 
 # ---------------------------------------------------------------- measuring
@@ -209,8 +213,8 @@ class _Probe:
 
 
 def _is_plain(value: Any) -> bool:
-    """Whether it is known which kinds of values it can equal. Records of several classes often share a set."""
-    return isinstance(value, (*_KINDS, enum.Enum, *FUNCTIONS_AND_ITERATORS))
+    """Whether it is known which kinds of values it can equal."""
+    return isinstance(value, (*_KINDS, enum.Enum, *FUNCTIONS_AND_ITERATORS)) or is_state_class(value.__class__)
 
 
 class _Watch(ast.NodeTransformer):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
 from itertools import groupby
 
 import attrs
@@ -48,38 +49,21 @@ def with_second_opinion(
     answers: the obligations of the check, with the results that `result` has for them.
     bounds: only the seconds and the memory apply.
     """
-    started, semantics = time.monotonic(), Semantics(compiled.system, reads_seconds=compiled.ticks)
+    started = time.monotonic()
+    seconds = None if bounds.seconds is None else max(bounds.seconds, OVERTIME * result.seconds)
+    until = math.inf if seconds is None else started + seconds
     proved = {
         Obligation(each.prop, each.arguments): one for each, one in answers.items() if one.verdict is Verdict.PROVED
     }
-    obligations = [each for each in proved if each.prop is not NO_DEADLOCK]
-    whole, sample = Graph(semantics, obligations), Graph(semantics, obligations)
-    seconds = None if bounds.seconds is None else max(bounds.seconds, OVERTIME * result.seconds)
-    options = Options(
-        bounds=attrs.evolve(bounds, seconds=seconds), until=math.inf if seconds is None else started + seconds
-    )
-    is_complete, cut = False, ""
-    with deferred_interrupts() as interrupted:
-        watchdog = Watchdog(options, interrupted)
-
-        def poll() -> None:
-            watchdog.poll(states=0, frontier=0, depth=0, refuted=False)
-
-        try:
-            is_small = all(max(one.states, one.full_states) <= MAX_STATES for one in result.explorations)
-            is_complete = is_small and whole.search(_has_ended(whole, poll), early=False)
-            if not (is_complete and whole.search(_has_ended(whole, poll), early=True)):
-                sample.sample(runs_for(result), poll)
-        except Cut as stop:
-            cut = NO_TIME if stop.why.by is StoppedBy.SECONDS else stop.why
-    opinion = _Opinion(compiled, proved)
-    opinion.read(whole, is_complete=is_complete)
-    opinion.read(sample, is_complete=False)
     watched = [each for each, one in answers.items() if one.verdict is Verdict.PROVED or one.vacuous]
-    mistakes, constant = ([], []) if cut else constant_conditions(compiled.system, watched, options.until)
-    states = len(whole.visited) + len(sample.visited)
+    opinion, summary, mistakes, constant = _Opinion(compiled, proved), None, list[str](), list[str]()
+    try:
+        summary = _ask(opinion, result, Options(bounds=attrs.evolve(bounds, seconds=seconds), until=until))
+        if not summary.cut:
+            mistakes, constant = constant_conditions(compiled.system, watched, until)
+    except Exception as error:  # noqa: BLE001  (a bug in a safeguard says nothing against the proofs)
+        opinion.warnings[_ERROR] = f"the kernel could not repeat the proofs: {error!r}; {REPORT_IT}"
     known = (line for line in result.warnings if line != STOPPED_CLOCK or _TIMELOCK not in opinion.warnings)
-    summary = SecondOpinion(states=states, is_complete=is_complete, failed=bool(opinion.contradicted), cut=cut)
     return attrs.evolve(
         result,
         properties=tuple(map(opinion.corrected, result.properties)),
@@ -90,9 +74,38 @@ def with_second_opinion(
     )
 
 
+def _ask(opinion: _Opinion, result: CheckResult, options: Options) -> SecondOpinion:
+    """Let the kernel search within the printed assumptions, then outside them, and sample what is too large."""
+    semantics = Semantics(opinion.compiled.system, reads_seconds=opinion.compiled.ticks)
+    obligations = [each for each in opinion.proved if each.prop is not NO_DEADLOCK]
+    whole, sample = Graph(semantics, obligations), Graph(semantics, obligations)
+    is_complete, cut = False, ""
+    with deferred_interrupts() as interrupted:
+        poll = partial(Watchdog(options, interrupted).poll, states=0, frontier=0, depth=0, refuted=False)
+        try:
+            is_complete = _may_be_small(result, opinion.compiled) and whole.search(_has_ended(whole, poll), early=False)
+            if not (is_complete and whole.search(_has_ended(whole, poll), early=True)):
+                sample.sample(runs_for(result), poll)
+        except Cut as stop:
+            cut = NO_TIME if stop.why.by is StoppedBy.SECONDS else stop.why
+    is_complete = is_complete and Verdicts(whole, early=False).error() is None
+    opinion.read(whole, is_complete=is_complete)
+    opinion.read(sample, is_complete=False)
+    states = len(whole.visited) + len(sample.visited)
+    return SecondOpinion(states=states, is_complete=is_complete, failed=bool(opinion.contradicted), cut=cut)
+
+
 def runs_for(result: CheckResult) -> int:
     """The runs of actions that take about a tenth of the time of a check, estimated from its counts."""
     return MIN_SAMPLE + sum(one.calls for one in result.statistics) // 5 + 3 * math.isqrt(result.transitions)
+
+
+def _may_be_small(result: CheckResult, compiled: Compiled) -> bool:
+    """Whether a complete search is worth trying. The kernel needs a state for each second of a timer."""
+    sizes = [max(one.states, one.full_states) for one in result.explorations]
+    ticking = compiled.timer_slots if compiled.evaluator.timed else ()
+    sizes += [timer.seconds or 0 for slot in ticking for timer in compiled.schema.decode[slot] if timer]
+    return max(sizes, default=0) <= MAX_STATES
 
 
 def _has_ended(graph: Graph, poll: Callable[[], None]) -> Callable[[], bool]:
@@ -116,10 +129,9 @@ class _Opinion:
     def read(self, graph: Graph, *, is_complete: bool) -> None:
         """Note the violations in a graph. Those that need an early step lie outside the printed assumptions."""
         assumed = Verdicts(graph, early=False)
-        error = assumed.error()
-        for result, found in self._violations(assumed, is_complete=is_complete and error is None):
+        for result, found in self._violations(assumed, is_complete=is_complete):
             self.contradicted.setdefault(id(result), _text(found))
-        if error is not None:
+        if (error := assumed.error()) is not None:
             self._note_error(error)
         if (timelock := assumed.timelock()) is not None:
             self.warnings.setdefault(_TIMELOCK, f"{_text(timelock)}. No timer runs out then; give a step urgent=False")

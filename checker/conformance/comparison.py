@@ -15,7 +15,7 @@ import attrs
 
 from clusterproof.checker.conformance.driver import DriverError
 from clusterproof.checker.inputs.targets.errors import unknown
-from clusterproof.checker.logs.values import can_be_paired, is_same, key_names, records_in
+from clusterproof.checker.logs.values import can_be_paired, is_same, key_names, names_another_class, records_in
 from clusterproof.containers import Map, Table
 from clusterproof.data_classes import define, frozen
 from clusterproof.runtime.instances import text_of
@@ -73,8 +73,8 @@ class Comparison:
         """Whether a value stands for the same alternative of a union: by the name of its class, else by its fields."""
         cls: Any = type(specified)
         records = records_in(hint)
-        if cls not in records:
-            return True
+        if cls not in records:  # the type may also be a base class, or a union of NamedTuples
+            return hint is cls or not names_another_class(type(real).__name__, cls)
         name = real.name if isinstance(real, enum.Enum) else real if isinstance(real, str) else type(real).__name__
         if named := [each for each in records if each.__name__.lower() == name.lower()]:
             return cls in named

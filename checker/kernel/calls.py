@@ -109,8 +109,11 @@ class Copy:
             raise attrs.exceptions.FrozenInstanceError
         self.is_changed = True
         cls: Any = type(parent)
-        hint = fields_of(cls).get(name)  # None for a property with a setter
-        object.__setattr__(parent, name, value if hint is None else self.stored(value, hint, getattr(parent, name)))
+        if (field := attrs.fields_dict(cls).get(name)) is not None:  # otherwise it is a property with a setter
+            if field.validator is not None:
+                field.validator(parent, field, value)
+            value = self.stored(value, fields_of(cls)[name], getattr(parent, name))
+        object.__setattr__(parent, name, value)
 
     def stored(self, value: Any, hint: Any, old: Any) -> Any:
         """What a field holds after an assignment: an object of the state itself, and a copy of anything else.

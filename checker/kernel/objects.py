@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import copy
+import dis
 import enum
+import sys
 import typing
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Set as AbstractSet
 from functools import cache, cached_property
 from typing import Any, Literal, NamedTuple, Protocol
 
@@ -198,15 +201,20 @@ class Entries(_Counting, Mapping[Any, Any]):
                 self[key] = value
 
 
-class Members(_Counting, set[Any]):
+class Members(_Counting, AbstractSet[Any]):
     """A SetOf: a set in the order of its universe."""
 
     def __init__(self, owner: Owner, universe: tuple[Any, ...], members: Iterable[Any]) -> None:
-        super().__init__(members)
-        self.owner, self.universe = owner, universe
+        self.owner, self.universe, self.members = owner, universe, frozenset(members)
+
+    def __contains__(self, key: object) -> bool:
+        return key in self.members
 
     def __iter__(self) -> Iterator[Any]:
-        return (each for each in self.universe if each in self)
+        return (each for each in self.universe if each in self.members)
+
+    def __len__(self) -> int:
+        return len(self.members)
 
     def __deepcopy__(self, _memo: object = None) -> SetOf[Any]:
         return SetOf(self.universe, self)
@@ -220,32 +228,55 @@ class Members(_Counting, set[Any]):
         """Whether every id is a member."""
         return len(self) == len(self.universe)
 
+    def add(self, key: Any) -> None:
+        """Add an id."""
+        self.become(self.members | {key})
 
-def _combining(name: str) -> Callable[..., SortedSet]:
+    def discard(self, key: Any) -> None:
+        """Remove an id if it is a member."""
+        self.become(self.members - {key})
+
+    def become(self, members: frozenset[Any]) -> Members:
+        """Change in place."""
+        for unknown in members.difference(self.universe):
+            raise UnknownIdError(unknown)
+        self.owner.is_changed, self.members = True, members
+        return self
+
+
+def _combining(name: str) -> Callable[..., Any]:
     """An operation of Python's frozensets, with a sorted result."""
     return lambda own, *others: SortedSet(getattr(frozenset(own), name)(*map(frozenset, others)))
 
 
-def _changing(name: str) -> Callable[[Members, Any], Any]:
-    """An operation that changes a set of Python, for a set of the state."""
-
-    def change(members: Members, given: Any) -> Any:
-        members.owner.is_changed = True
-        result = getattr(set, name)(members, given if name in ("add", "discard") else set(given))
-        for unknown in set.difference(members, members.universe):
-            raise UnknownIdError(unknown)
-        return result
-
-    return change
+def _changing(name: str) -> Callable[[Members, Any], Members]:
+    """An operator such as `-=`, for a SetOf on its left."""
+    return lambda own, other: own.become(_combining(name)(own, other))
 
 
-for _name in ("and", "or", "sub", "xor", "rand", "ror", "rsub", "rxor"):
+def _reflected(name: str) -> Callable[[Members, Any], Any]:
+    """An operator for a SetOf on its right. Python calls it for `team -= s.down`, too, which has to change `team`."""
+
+    def combine(own: Members, left: Any) -> Any:
+        result, caller = _combining(name)(own, left), sys._getframe(1)  # noqa: SLF001  (documented)
+        so_far = (each for each in dis.get_instructions(caller.f_code) if each.offset <= caller.f_lasti)
+        if not (isinstance(left, set) and [*so_far][-1].argrepr.endswith("=")):
+            return result
+        left.clear()
+        left.update(result)
+        return left
+
+    return combine
+
+
+for _name in ("and", "or", "sub", "xor"):
     setattr(SortedSet, f"__{_name}__", _combining(f"__{_name}__"))
+    setattr(SortedSet, f"__r{_name}__", _combining(f"__r{_name}__"))
     setattr(Members, f"__{_name}__", _combining(f"__{_name}__"))
+    setattr(Members, f"__i{_name}__", _changing(f"__{_name}__"))
+    setattr(Members, f"__r{_name}__", _reflected(f"__r{_name}__"))
 for _name in ("union", "intersection", "difference", "symmetric_difference", "copy"):
     setattr(SortedSet, _name, _combining(_name))
-for _name in ("add", "discard", "__iand__", "__ior__", "__isub__", "__ixor__"):
-    setattr(Members, _name, _changing(_name))
 
 
 # ---------------------------------------------------------------- the fields of a whole state

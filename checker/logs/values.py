@@ -17,6 +17,7 @@ import attrs
 from clusterproof.containers import Table
 from clusterproof.runtime.declared_types import alternatives
 from clusterproof.runtime.instances import text_of
+from clusterproof.runtime.records import is_named_tuple
 from clusterproof.state_class import is_state_class
 from clusterproof.values import Timer
 
@@ -40,7 +41,7 @@ def differences(value: Any, logged: Any, path: str) -> Iterator[tuple[str, Any, 
             name = text_of(key)
             below = f"{path}[{name}]" if isinstance(value, Mapping) else f"{path}.{name}".lstrip(".")
             if name == CLASS:
-                yield from [(path, value, logged)] if _names_another_class(inner, type(value)) else ()
+                yield from [(path, value, logged)] if names_another_class(inner, type(value)) else ()
             elif name in parts:
                 yield from differences(parts[name], inner, below)
             else:
@@ -49,9 +50,11 @@ def differences(value: Any, logged: Any, path: str) -> Iterator[tuple[str, Any, 
         yield path, value, logged
 
 
-def _names_another_class(name: object, cls: type) -> bool:
-    """Whether a name is that of another state class. The real system may have its own names for the same records."""
-    return name != cls.__name__ and is_state_class(getattr(sys.modules.get(cls.__module__), str(name), None))
+def names_another_class(name: object, cls: type) -> bool:
+    """Whether a name is that of another class of records. The real system may have its own names for the same ones."""
+    other = getattr(sys.modules.get(cls.__module__), str(name), None)
+    is_alike = all(map(is_state_class, (cls, other))) or all(map(is_named_tuple, (cls, other)))
+    return name != cls.__name__ and is_alike
 
 
 def records_in(hint: Any) -> list[Any]:

@@ -47,7 +47,7 @@ def check_report(
     command, more: as in `Outcome`.
     """
     cuts = (subject.incomplete, *(one.cut for one in result.explorations), *(one.reason for one in result.properties))
-    cuts += (result.audit.cut,) if result.audit else ()
+    cuts += tuple(each.cut for each in (result.audit, result.second_opinion) if each is not None)
     is_interrupted = any(cut == INTERRUPTED or stopped_by(cut) is StoppedBy.USER for cut in cuts)
     fail_on = "undetermined" if is_interrupted else fail_on
     answers = expected.marked(verdict_answers(result.properties, subject, fail_on))

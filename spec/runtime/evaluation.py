@@ -40,7 +40,7 @@ from clusterproof.runtime.source_lines import at, line_of
 from clusterproof.runtime.split_sets import SplitReader
 from clusterproof.runtime.views import make_node
 
-T = TypeVar("T")
+T = TypeVar("T", "Evaluation", "Judgement")
 
 
 @frozen
@@ -171,20 +171,18 @@ class Evaluator:
         """Evaluate an action. Raises SpecError or UserCodeError, naming the step."""
         evaluate = partial(self._run_action, action, arguments, row, who, budget_slot)
         found = self.purity.evaluate(action.function, who, evaluate, Evaluation.result)
-        if self.recorder.has_printed_serial and self.schema.is_own:
-            self._refuse_digits(found, evaluate, lambda one: [(o.writes, o.fresh_slots) for o in one.outcomes])
+        self._refuse_digits(found, evaluate, lambda one: {(each.writes, each.fresh_slots) for each in one.outcomes})
         return found
 
     def _refuse_digits(self, found: T, evaluate: Callable[[], T], effect: Callable[[T], object]) -> None:
-        """Raise SpecError if other digits in the texts of serial numbers give another effect."""
-        self.recorder.serial_offset = 1001
-        try:
-            other = evaluate()
-        finally:
-            self.recorder.serial_offset = 0
-        if effect(other) != effect(found):
-            message = f"{self.recorder.who} uses the text of a serial number, but only its order is known.\n"
-            raise SpecError(message + "  store the number itself in a HeldSerial, and compare the numbers")
+        """Raise SpecError if a user's function has another effect with other serial numbers in the same order."""
+        serials, width = self.schema.serial_slots if self.schema.is_own else NO_SLOTS, len(self.schema.slots)
+        if serials and any(slot % width in serials for slot in found.reads):
+            with self.schema.other_serials():
+                other = evaluate()
+            if effect(other) != effect(found):
+                message = f"{self.recorder.who} uses the digits of a serial number, but only its order is known.\n"
+                raise SpecError(message + "  store the number itself in a HeldSerial, and compare the numbers")
 
     def _run_action(
         self, action: DeclaredAction, arguments: tuple[Any, ...], row: str, who: str, budget_slot: int
@@ -339,8 +337,7 @@ class Evaluator:
         """Evaluate a property on a row, or on a pair of rows for a step property."""
         evaluate = partial(self._judge, prop, arguments, row, after, step)
         found = self.purity.evaluate(prop.function, prop.name, evaluate, Judgement.verdict)
-        if self.recorder.has_printed_serial and self.schema.is_own:
-            self._refuse_digits(found, evaluate, Judgement.verdict)
+        self._refuse_digits(found, evaluate, Judgement.verdict)
         return found
 
     def _judge(

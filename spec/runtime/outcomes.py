@@ -61,7 +61,7 @@ def outcome_of(schema: Schema, recorder: Recorder, result: Any) -> Outcome:
             elif isinstance(value, SerialNumber) or is_fresh(value):
                 _refuse_no_serial(slot, value, recorder.who)
             if type(value) is SerialNumber:
-                value = int.__int__(value)  # int() is refused
+                value = int.__int__(value) - value.shift  # int() is refused
             if is_fresh(value):
                 fresh_slots.append(number)
             else:

@@ -135,10 +135,6 @@ class Recorder:
     """Whether a timer of an untimed system runs out by a step. Otherwise it is due as soon as it starts."""
     prints_paths: bool = False
     """Whether the text of a view is its path, which reads nothing, instead of its value."""
-    has_printed_serial: bool = False
-    """Whether this evaluation has turned a serial number into text."""
-    serial_offset: int = 0
-    """Is added to the serial numbers in texts, to find out whether their digits matter."""
     unknown_ids: list[Any] = Factory(list)
     """The keys of this run that were no ids of their collections."""
     pool_order: Any = None
@@ -202,7 +198,7 @@ class Recorder:
         self.who = who
         self.may_write = may_write
         self.reads = {}
-        self.needs_id = self.indivisible = self.has_printed_serial = False
+        self.needs_id = self.indivisible = False
         self.picks = []
         self.folds = []
         self._in_folds = set()

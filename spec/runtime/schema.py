@@ -10,6 +10,7 @@ import copy
 import sys
 import typing
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from itertools import compress, count
 from operator import ne
 from typing import Any
@@ -33,6 +34,9 @@ from clusterproof.values import Latch, Timer, is_fresh
 
 _PIECE = 64
 """The number of characters that `differing_slots` compares at once."""
+
+_SHIFT = 1001
+"""The difference between the serial numbers of `other_serials` and the usual ones."""
 
 _FEW_WRITES = 8
 """`patch` replaces up to this many characters one by one, which is faster than building a list."""
@@ -91,6 +95,7 @@ class Schema:
         """The time left on every running timer of an untimed system: 0 is due at once. None keeps the lengths."""
         self._link_references()
         self._keep_order_of_serials()
+        self.serial_slots = frozenset(slot.number for slot in self.slots if slot.role in ("serial", "held serial"))
 
     # ---------------------------------------------------------------- values <-> characters
     def encode(self, slot: int, value: Any) -> str:
@@ -124,12 +129,26 @@ class Schema:
                 self.visible[slot].append(None if value is None else self._serial(self.slots[slot], value))
         return code
 
-    def _serial(self, slot: Slot, rank: int) -> SerialNumber:
+    def _serial(self, slot: Slot, rank: int, shift: int = 0) -> SerialNumber:
         """A serial number as functions see it. Even ranks are those that no HeldSerial holds; see `renumbering`."""
-        number = SerialNumber(rank)
+        number = SerialNumber(rank + shift)
+        number.shift = shift
         if slot.role == "serial" and rank % 2 == 0 and self.is_own:
             number.unheld_in = slot.path
         return number
+
+    @contextmanager
+    def other_serials(self) -> Iterator[None]:
+        """A context in which functions see larger serial numbers, in the same order."""
+        usual = {slot: [*self.visible[slot]] for slot in self.serial_slots}
+        for slot in usual:  # the views hold these lists
+            ranks = self.decode[slot]
+            self.visible[slot][:] = [None if n is None else self._serial(self.slots[slot], n, _SHIFT) for n in ranks]
+        try:
+            yield
+        finally:
+            for slot, numbers in usual.items():
+                self.visible[slot][: len(numbers)] = numbers
 
     def untimed(self, timer: Any) -> Any:
         """A timer as an untimed system stores it, so that its length makes no states."""

@@ -18,15 +18,15 @@ class SerialNumber(int):
 
     unheld_in = ""
     """The path of its field, if no HeldSerial holds the number. Another field may then wrongly look equal to it."""
+    shift = 0
+    """The amount by which it exceeds its rank; see `Schema.other_serials`."""
     __hash__ = int.__hash__
 
     def __repr__(self) -> str:
-        return format(self)
+        return SerialText(int.__repr__(self))
 
     def __format__(self, how: str) -> str:
-        if (recorder := current_recorder()) is not None:
-            recorder.has_printed_serial = True
-        return SerialText(format(int.__int__(self) + (0 if recorder is None else recorder.serial_offset), how))
+        return SerialText(int.__format__(self, how))
 
     __str__ = __repr__
 

@@ -39,7 +39,7 @@ def reached_from(function: Callable[..., Any]) -> tuple[Any, ...]:
 def user_functions(roots: Iterable[Callable[..., Any]]) -> list[FunctionType]:
     """These functions and all that they may call, except for those of clusterproof and of libraries."""
     found: dict[FunctionType, None] = {}
-    for root in roots:
+    for root in (each for each in roots if not is_built_in(each)):
         package = str(getattr(root, "__module__", "")).partition(".")[0]
         found |= {each: None for each in reached_from(root) if type(each) is FunctionType and _is_own(each, package)}
     return list(found)
@@ -57,7 +57,7 @@ def _is_installed(module: str) -> bool:
     file = getattr(sys.modules[module], "__file__", None)
     if file is None:
         return module.partition(".")[0] in sys.stdlib_module_names
-    return "-packages" in file or file.startswith(sysconfig.get_path("stdlib"))
+    return "site-packages" in file or "dist-packages" in file or file.startswith(sysconfig.get_path("stdlib"))
 
 
 def _is_own(value: Any, package: str) -> bool:

@@ -52,7 +52,7 @@ class Variation:
         self.dropped = ""
         """The line of a statement that has dropped a claim or a generator."""
         members = {"__iter__": lambda own: iter(self._sorted(own)), "__repr__": lambda own: self._text(own)}  # noqa: PLW0108
-        self._classes = {cls: type(cls.__name__, (cls,), members) for cls in (set, frozenset)}
+        self._classes = {cls: type(cls.__name__, (cls,), members | {"__class__": cls}) for cls in (set, frozenset)}
 
     def _sorted(self, members: Any) -> list[Any]:
         plain = set.__iter__(members) if isinstance(members, set) else frozenset.__iter__(members)

@@ -166,9 +166,9 @@ def test_the_text_of_a_serial_number_is_refused() -> None:
     """A field cannot hold the digits of a serial number."""
 
     def tag(s: Desk) -> None:
-        s.text = f"v{s.version}"
+        s.text = "v%d" % s.version  # noqa: UP031  (no method of the number is called)
 
-    with pytest.raises(SpecError, match="uses the text of a serial number"):
+    with pytest.raises(SpecError, match="uses the digits of a serial number"):
         check_system(desk(tag))
 
 

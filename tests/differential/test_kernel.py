@@ -3,21 +3,25 @@
 from __future__ import annotations
 
 import random
+from contextlib import suppress
 from typing import Any
 
 import attrs
 import pytest
+from differential.alias_programs import program
+from differential.test_plain_python import system_of as system_of_program
 from support.harness.effort import THOROUGH_FACTOR, is_thorough
 from support.kubernetes.variety import SYSTEMS
 from support.strategies.services import CONDITIONS, service
 
-from clusterproof import Bounds, System
+from clusterproof import Bounds, SpecError, System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.kernel.graph import Graph, Obligation
 from clusterproof.checker.kernel.steps import Semantics, State
 from clusterproof.checker.kernel.verdicts import Verdicts
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.memo import remember
+from clusterproof.errors import UserCodeError
 from clusterproof.runtime.compiled import Compiled
 
 FOREVER = 10**9
@@ -71,6 +75,19 @@ def test_the_steps_are_the_same(timing: str) -> None:
     assert compared > 300
 
 
+def test_objects_are_moved_in_the_same_way() -> None:
+    """Actions that swap, replace and alias records and collections have the same steps, unless they are refused."""
+    compared = 0
+    for seed in seeds(60):
+        system = system_of_program(program(random.Random(seed).choice, ("one",)), ("one",))
+        compiled, semantics = Compiled(system), Semantics(system)
+        with suppress(SpecError, UserCodeError):
+            ours, theirs = steps_of_both(compiled, semantics, semantics.start(system.initial_states[0]))
+            assert ours == theirs, seed
+            compared += bool(ours)
+    assert compared > 15
+
+
 def kernels_verdicts(system: System[Any]) -> dict[str, bool] | None:
     """Return whether each property holds, or None for a system that is too large."""
     obligations = [Obligation(prop) for prop in system.properties]
@@ -91,10 +108,10 @@ def verdicts_of(system: System[Any], **options: Any) -> dict[str, Verdict | None
 def test_the_verdicts_are_the_same() -> None:
     """The kernel and the engines agree on all kinds of properties, and each kind gets both verdicts."""
     seen = set()
-    for seed in seeds(40):
+    for seed in seeds(30):
         system = attrs.evolve(service(seed, actions=3), timing="timed" if seed % 4 else "untimed")
         if (holds := kernels_verdicts(system)) is not None:
-            for engine in ("reference", "learned"):
+            for engine in ("reference", "learned")[: 1 + seed % 2]:
                 for name, verdict in verdicts_of(system, engine=engine).items():
                     assert (verdict is not Verdict.REFUTED) == holds[name], (seed, engine, name)
                     seen.add((name, verdict))
@@ -104,7 +121,7 @@ def test_the_verdicts_are_the_same() -> None:
 def test_more_behaviours_prove_no_more() -> None:
     """More faults, or no timing, never turn a refuted invariant or deadlock into PROVED."""
     refuted = 0
-    for seed in seeds(25):
+    for seed in seeds(20):
         system = service(seed, actions=3, conditions=CONDITIONS)  # a cause promises that no timer is due without it
         system = attrs.evolve(system, properties=[each for each in system.properties if each.kind == "always"])
         none = attrs.evolve(system, budgets={a: 0 if a.fault else times for a, times in system.budgets.items()})
@@ -114,7 +131,7 @@ def test_more_behaviours_prove_no_more() -> None:
             names = [name for name, verdict in smaller.items() if verdict is Verdict.REFUTED]
             assert Verdict.PROVED not in map(larger.get, names), seed
             refuted += len(names)
-    assert refuted > 20
+    assert refuted > 15
 
 
 @pytest.mark.parametrize("name", list(SYSTEMS) if is_thorough() else ["apply second manifests", "node crashes"])

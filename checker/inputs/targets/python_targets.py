@@ -17,6 +17,7 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.check.assumptions import impurities_of
 from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
 from clusterproof.checker.inputs.targets.request import FaultChoice, Request, is_number, times
 from clusterproof.checker.inputs.targets.subject import Subject
@@ -24,7 +25,6 @@ from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
 from clusterproof.components import Action, unbounded
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.runtime.declared_types import alternatives
-from clusterproof.runtime.external_inputs import purity_assumptions
 from clusterproof.runtime.instances import text_of
 from clusterproof.system import System
 
@@ -50,7 +50,7 @@ def python_subject(title: str, request: Request, make: Any) -> Subject:
         facts=facts,
         scope="; ".join(f"{heading}: {text}" for heading, text in facts if heading not in ("components", "start")),
         named=request.properties,
-        file_warnings=purity_assumptions(system.functions),
+        file_warnings=impurities_of(system),
     )
 
 
