@@ -65,7 +65,9 @@ class Wording:
             Problem.BROKEN: "never answers" if harm.row.takes_requests else "never runs",
             Problem.LACKS_PODS: "may never answer" if harm.row.is_address else "has too few pods",
             Problem.SINGLE_POD: "has one pod",
-            Problem.UNFIXED: f"blocks the {' '.join(harm.event.heading)}" if harm.outcome.stuck else "goes down",
+            Problem.UNFIXED: f"blocks the {' '.join(harm.event.heading)}"
+            if harm.outcome.stuck
+            else f"goes down ({' '.join(harm.event.heading)})",
         }
         return f"{who} {words[harm.problem]}"
 
@@ -80,7 +82,7 @@ class Wording:
             shown = self._names[harm.row.name]
             first = f"{title}. {self._outage(harm, 'it' if bare_name(shown) == bare_name(harm.workload) else shown)}"
         if harm.row.needed > 1 and harm.outcome.seconds:
-            first += f" It is taken to need a quorum: {harm.row.needed} of its {harm.row.pods} pods."
+            first += f" It is taken to need a quorum of {harm.row.needed} pods."
         return " ".join([first, *self._reach(harm)]) if harm.problem is not Problem.LACKS_PODS else first
 
     def _outage(self, harm: Harm, who: str) -> str:

@@ -165,7 +165,7 @@ class Screen:
             both = f"{drilled} {assumed}".strip()
             yield from self._list([both] if len(both) <= PLAIN_WIDTH else [drilled, assumed], extra=1)
             yield from self._list(read, extra=1)
-        yield from self._list(map(self._note, self._notes(Severity.ERROR, Severity.MISTAKE)))
+        yield from self._list(map(self._note, self._notes(Severity.ERROR, Severity.MISTAKE)), more=1)
 
     def _note(self, group: Sequence[Note]) -> str:
         return sentences(*group) + f" [{group[0].rule}]" * self._is_full
@@ -204,7 +204,7 @@ class Screen:
     def _finding(self, number: int, finding: Finding) -> Iterator[str]:
         harm, wording, detail = finding[0], self._wording, self._detail
         others = wording.others(finding)
-        same = f" The same holds for {some_names([*others])}." if others and not self._is_full else ""
+        same = f" The same cause affects {some_names([*others])}." if others and not self._is_full else ""
         yield from self._paragraph(wording.summary(harm) + same, f"{number}. ", INDENT, more=2)
         is_new = all(each[0].event != harm.event for each in self._shown[: number - 1]) or bool(self._about)
         if is_new and number <= (number if detail.stories is None else detail.stories):
@@ -221,7 +221,7 @@ class Screen:
                 yield from self._paragraph(f"If this is fine, pass {acceptance(harm)}.", indent=INDENT)
         yield from self._commands(number, harm)
         if others and self._is_full:
-            yield from self._paragraph(f"The same holds for {', '.join(others.values())}.", indent=INDENT)
+            yield from self._paragraph(f"The same cause affects {', '.join(others.values())}.", indent=INDENT)
 
     def _commands(self, number: int, harm: Harm) -> Iterator[str]:
         """How to repeat a rollout or a drain, once for each row. The default report says so only for a real cluster."""
@@ -272,7 +272,7 @@ class Screen:
         yield from (line for group in shown for line in self._paragraph(self._note(group)))
         if titles := [*dict.fromkeys(RULES[group[0].rule].title for group in groups[len(shown) :])]:
             more = counted(len(groups) - len(shown), "more warning" if shown else "warning")
-            yield from self._paragraph(f"{more} (-v): {'. '.join(titles)}.", more=-1)
+            yield from self._paragraph(f"{more} (-v): {titles[0]}{', and others' * (len(titles) > 1)}.")
 
     def _accepted(self) -> list[str]:
         """The acceptances, those that have expired first."""

@@ -14,7 +14,7 @@ from clusterproof.data_classes import frozen
 
 MAX_NAMES = 3
 MAX_NAMES_WIDTH = 34
-MIN_LABEL, MAX_LABEL = 26, 40
+MIN_LABEL, MAX_LABEL = 27, 40
 """The limits of the first column, where long names are cut."""
 GAP = 2
 PODS = "  pods"
@@ -152,7 +152,8 @@ def _label(
     """As many names as fit, or the number of the rows. of: all rows of the same sort."""
     many = "addresses" if group[0].is_address else "Services" if all(r.takes_requests for r in group) else "workloads"
     if len({_cells(row, events) for row in group}) > 1:
-        return f"{len(group)} {many if len(group) == len(of) else 'more'}, at worst"
+        text = f"{len(group)} {'more ' * (len(group) < len(of))}{many}, at worst"
+        return text if len(text) <= longest else f"{len(group)} more, at worst"
     shown = [names[row.name] for row in group]
     for count in range(min(len(shown), MAX_NAMES), 0, -1):
         text = ", ".join(shown[:count]) + f" and {len(shown) - count} more" * (count < len(shown))

@@ -71,7 +71,7 @@ def assumed_claims(facts: Facts) -> Iterator[Note]:
     Severity.ASSUMPTION,
     "The number of pods that a StatefulSet needs",
     {
-        "": "{needed} of {pods} pods must run for {0}, which is taken to need a quorum.",
+        "": "{0} {0:is|are} taken to need a quorum of {needed} pods.",
         "one": "One running pod is enough for {0}.",
     },
     {
@@ -82,7 +82,7 @@ def assumed_claims(facts: Facts) -> Iterator[Note]:
 def assumed_quorums(facts: Facts) -> Iterator[Note]:
     """The rows that need several pods, and the StatefulSets that have a budget but no other sign of a quorum."""
     for row in (row for row in facts.services if row.needed > 1):
-        yield Note(objects=(Ref.named(row.name),), data={"needed": row.needed, "pods": row.pods})
+        yield Note(objects=(Ref.named(row.name),), data={"needed": row.needed})
     for one in facts.applications:
         for each in one.as_written.stateful_sets:
             is_open = each.replicas > 2 and QUORUM not in each.metadata.annotations and one.quorum(each) == 1

@@ -68,7 +68,7 @@ def test_the_cause_behind_an_address_comes_first(drill) -> None:
     )
 
     assert "1. web has one pod." in said
-    assert "The same holds for a, b." in said
+    assert "The same cause affects a, b." in said
 
 
 def test_a_probe_is_not_blamed_for_the_room_of_second_pods(drill) -> None:

@@ -48,4 +48,4 @@ def test_the_full_report_has_every_place(capsys: pytest.CaptureFixture[str], tmp
     """With -v, each workload with the same cause has its line."""
     (tmp_path / "w.yaml").write_text(WORKLOAD.format("web") + WORKLOAD.format("cart"))
 
-    assert f"Thesameholdsforcart({tmp_path}/w.yaml:15)." in said(capsys, "worker-lost", tmp_path, "-v")
+    assert f"Thesamecauseaffectscart({tmp_path}/w.yaml:15)." in said(capsys, "worker-lost", tmp_path, "-v")
