@@ -17,6 +17,7 @@ from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.proposals import Effect
+from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
@@ -69,7 +70,8 @@ def with_fixes(
     for number, (application, own) in enumerate(zip(applications, rows, strict=True)):
         for part in _parts(number, application, tuple(row.own for row in own)):
             cells = [each for row in part.rows for each in row.outcomes.values()]
-            if any(map(is_harm, cells)):
+            is_down_now = all(row.broken and row.broken.kind is Why.FAILING_NOW for row in part.rows)
+            if any(map(is_harm, cells)) and not is_down_now:  # no manifest shows why, so no patch helps
                 grades = (
                     tuple((each.grade, bool(each.stuck), is_harm(each)) for each in cells),
                     tuple(not r.broken for r in part.rows),

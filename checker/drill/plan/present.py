@@ -105,9 +105,10 @@ def _blocked(
 
 
 def _only_nodes(choice: DrillChoice, nodes: Sequence[objects.NodeSpec], dead: Collection[str]) -> frozenset[str]:
-    workers = [node for node in nodes if node.name in set(workers_of(nodes))] if choice.node or choice.zone else []
-    if choice.node and choice.node not in (names := [node.name for node in workers]):
-        raise unknown("worker", choice.node, names, "--node")
+    names = dict.fromkeys(workers_of(nodes))
+    workers = [node for node in nodes if node.name in names and (choice.node or choice.zone)]
+    if choice.node and choice.node not in names:
+        raise unknown("worker", choice.node, [*names], "--node")
     if choice.node in dead:
         raise UsageError(f"--node {choice.node}: it is NotReady, so a drain cannot stop its pods; leave --node out")
     if choice.zone and choice.zone not in (zones := {node.labels[ZONE] for node in workers if ZONE in node.labels}):
@@ -171,10 +172,9 @@ def memory_use_of(present: Present, workload: Workload) -> int | None:
 
 
 def with_present_pods(manifests: objects.Manifests, present: Present) -> objects.Manifests:
-    """The workloads with the start-up time, the use of memory and the sidecars that their real pods show, and budgets
-    that block as the real ones do.
+    """Give workloads the start-up time, use of memory and sidecars of their real pods, unless a setting says otherwise.
 
-    A setting for one workload counts more.
+    Budgets block as the real ones do.
     """
     if not present.is_exact or not (present.status.pods or present.blocked_budgets):
         return manifests

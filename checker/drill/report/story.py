@@ -83,7 +83,7 @@ REASONS: Mapping[Why, str] = {
     Why.NO_NODE: "a new pod fits no node",
     Why.POD_REFUSED: "the API server refuses a new pod",
     Why.NOT_MOUNTED: "a new pod cannot mount its volume",
-    Why.FAILING_NOW: "pods of {0} fail now, and their replacements are assumed to fail too",
+    Why.FAILING_NOW: "pods of {0} are not ready, and nothing shows that new ones would be",
     Why.DIAGNOSED: "its pods do not answer",
     Why.NEEDS_BROKEN: "it needs {0}, which never answers ({evidence})",
     Why.PROXY_BROKEN: "its proxy {0} never answers",

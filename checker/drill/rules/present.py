@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
@@ -41,6 +40,29 @@ def down_now(facts: Facts) -> Iterator[Note]:
 
 
 @rule(
+    "node-problem",
+    Severity.WARNING,
+    "A node is down, under pressure or cordoned",
+    {
+        NOT_READY: "{0} {0:is|are} NotReady[[, for {age:age}]].",
+        "pressure": "{0} {0:has|have} {conditions}[[, for {age:age}]], so no new pod goes there.",
+        "cordoned": "{0} {0:is|are} cordoned.",
+    },
+    comes_first=True,
+)
+def node_problems(facts: Facts) -> Iterator[Note]:
+    """Pods on a node that is down count as not ready."""
+    present, workers = facts.present, set(workers_of(facts.nodes))
+    for node in facts.nodes if present.is_exact else ():
+        status, subject = present.status.nodes.get(node.name), (Ref("Node", node.name),)
+        if status is not None and status.problems:
+            data = {"conditions": tuple(status.problems), "age": _age(present, status.problems.values())}
+            yield Note(objects=subject, case=NOT_READY if NOT_READY in status.problems else "pressure", data=data)
+        elif node.unschedulable and node.name in workers and present.status.pods:
+            yield Note(objects=subject, case="cordoned")
+
+
+@rule(
     "pods-not-ready",
     Severity.WARNING,
     "A Service has fewer healthy pods than it wants",
@@ -75,9 +97,11 @@ def _lacking_pods(facts: Facts) -> Iterator[tuple[ServiceResult, dict[str, Any]]
         if missing := sum(each.missing for each in real):
             wanted = sum(each.wanted or len(each.pods) or row.pods or 0 for each in real)
             pods = [pod for each in real for pod in each.pods if pod.name not in each.healthy]
-            why = Counter(_why_not_ready(pod, facts.present) for pod in pods).most_common(1)
-            age = _age(facts.present, (pod.ready_time or pod.start_time for pod in pods if not pod.is_ready))
-            yield row, {"healthy": max(wanted - missing, 0), "wanted": wanted, "why": why and why[0][0], "age": age}
+            reasons = [_why_not_ready(pod, facts.present) for pod in pods]
+            why = max(reasons, key=reasons.count, default="")
+            alike = (pod for pod, reason in zip(pods, reasons, strict=True) if reason == why and not pod.is_ready)
+            age = _age(facts.present, (pod.ready_time or pod.start_time for pod in alike))
+            yield row, {"healthy": max(wanted - missing, 0), "wanted": wanted, "why": why, "age": age}
 
 
 def _why_not_ready(pod: PodStatus, present: Present) -> str:
@@ -232,29 +256,6 @@ def _blocking_budgets(facts: Facts) -> Iterator[tuple[Note, bool]]:
             Note(objects=(Ref.to(budget),), case="failure" if status.failure else "", data=data),
             Ref.to(budget) in drilled,
         )
-
-
-@rule(
-    "node-problem",
-    Severity.WARNING,
-    "A node is down, under pressure or cordoned",
-    {
-        NOT_READY: "{0} {0:is|are} NotReady[[, for {age:age}]].",
-        "pressure": "{0} {0:has|have} {conditions}[[, for {age:age}]], so no new pod goes there.",
-        "cordoned": "{0} {0:is|are} cordoned.",
-    },
-    comes_first=True,
-)
-def node_problems(facts: Facts) -> Iterator[Note]:
-    """Pods on a node that is down count as not ready."""
-    present, workers = facts.present, set(workers_of(facts.nodes))
-    for node in facts.nodes if present.is_exact else ():
-        status, subject = present.status.nodes.get(node.name), (Ref("Node", node.name),)
-        if status is not None and status.problems:
-            data = {"conditions": tuple(status.problems), "age": _age(present, status.problems.values())}
-            yield Note(objects=subject, case=NOT_READY if NOT_READY in status.problems else "pressure", data=data)
-        elif node.unschedulable and node.name in workers and present.status.pods:
-            yield Note(objects=subject, case="cordoned")
 
 
 @rule(

@@ -131,7 +131,11 @@ def why_pending(c: Cluster) -> Reason | None:
 
 def _failing_now(c: Cluster) -> Reason | None:
     """The reason for pods that fail because real ones do."""
-    names = (c.scope.failing_workload_of.get(p) for p, pod in c.pods.items() if not (pod.ready or pod.deleting))
+    # A ReplicaSet replaces a terminating pod at once. StatefulSets and DaemonSets wait for it.
+    waiting = (
+        p for p, pod in c.pods.items() if not (pod.ready or (pod.deleting and pod.owner in c.scope.replica_sets))
+    )
+    names = map(c.scope.failing_workload_of.get, waiting)
     return next((Reason(Why.FAILING_NOW, (Ref.named(name),)) for name in names if name is not None), None)
 
 

@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 
 from clusterproof.checker.drill.model.present import Eviction, Present, RealWorkload
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, pods_of, replicas_of
+from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, pods_of, replicas_of, template_of
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.checker.search.simulator.memory import Cell
 from clusterproof.checker.search.simulator.simulator import Taken
@@ -55,7 +55,7 @@ class RealState:
         if not self._nodes.get(name):
             return None
         real, nodes = self._present.workloads[name], self._nodes[name]
-        if _placement_rules(c.scope.template(p, c.pods[p].owner).spec) != _placement_rules(real.spec):
+        if _placement_rules(template_of(self._workloads[name]).spec) != _placement_rules(real.spec):
             return None
         if name.startswith("DaemonSet/"):
             pools = c.scope.daemon_sets[DaemonSetId(name.partition("/")[2])].pods

@@ -31,10 +31,12 @@ def read_secret_certificate(top: Fields) -> Certificate | None:
         return None
     if _BEGIN not in content:
         return None
-    from asn1crypto import pem, x509  # noqa: PLC0415 (it takes longer to import than most manifests take to read)
+    # It takes longer to import than most manifests take to read.
+    from asn1crypto import pem, x509  # noqa: PLC0415  # pyright: ignore[reportMissingTypeStubs]
 
     try:
-        read = x509.Certificate.load(pem.unarmor(content[content.index(_BEGIN) :])[2])
+        _, _, encoded = pem.unarmor(content[content.index(_BEGIN) :])
+        read = x509.Certificate.load(encoded)
         start, end = int(read.not_valid_before.timestamp()), int(read.not_valid_after.timestamp())
     except (ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError):
         top.fields_or_empty(part).fail(CERTIFICATE_KEY, "is not a valid certificate")

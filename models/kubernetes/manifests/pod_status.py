@@ -42,7 +42,7 @@ POD_PARTS: Mapping[str, Parts] = {
 def read_pod_status(top: Fields, namespace: str, reader: StatusFields) -> PodStatus:
     """A pod. Raises ManifestError if its name or node is damaged; any other damaged part is left out."""
     metadata, spec = top.fields_or_empty("metadata"), top.fields_or_empty("spec")
-    labels = reader.attempt(partial(metadata.text_map, "labels"), {})
+    labels: dict[str, str] = reader.attempt(partial(metadata.text_map, "labels"), {})
     kind, name = workload_of(top.node)
     pod = PodStatus(
         namespace=namespace,
@@ -103,7 +103,7 @@ def _with_status(pod: PodStatus, top: Fields, reader: StatusFields) -> PodStatus
         message=message,
         is_ready=is_ready and phase == "Running",
         start_time=reader.time(status, "startTime") or (scheduled and scheduled.since) or pod.start_time,
-        ready_time=ready and ready.since,
+        ready_time=None if ready is None else ready.since,
         containers=tuple(each for each, _ in (*init, *own)),
     )
 

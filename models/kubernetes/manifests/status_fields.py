@@ -59,7 +59,8 @@ class StatusFields:
 
     def each(self, fields: Fields, name: str, read: Callable[[Fields], T]) -> list[T]:
         """The results of a function for the items of a list that are not damaged."""
-        found = (self.attempt(partial(read, item), None) for item in self.attempt(partial(fields.items, name), ()))
+        items: tuple[Fields, ...] = self.attempt(partial(fields.items, name), ())
+        found = (self.attempt(partial(read, item), None) for item in items)
         return [each for each in found if each is not None]
 
     def date(self, fields: Fields, name: str) -> int | None:
