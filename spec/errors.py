@@ -52,6 +52,12 @@ def impure(who: str, does: str = "gave another result the second time") -> Impur
     return ImpureError(message + "  look for random numbers, the wall clock, globals, or the order of a set")
 
 
+def varying(who: str, does: str) -> SpecError:
+    """The refusal of a function that would do something else in another process, as for `choose` from a set."""
+    message = f"{who} {does}, which changes from run to run.\n"
+    return SpecError(message + "  write choose(sorted(...)) to try every option, or a Timer for time")
+
+
 class UnsupportedStep(str):
     """The reason why a model does not support a step. It counts as an exhausted pool, so nothing is proved."""
 

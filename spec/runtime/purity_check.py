@@ -12,7 +12,7 @@ from attrs import field
 
 from clusterproof.claims import claim
 from clusterproof.data_classes import define
-from clusterproof.errors import SpecError, UserCodeError, impure
+from clusterproof.errors import SpecError, UserCodeError, impure, varying
 from clusterproof.linearizability import answered, called, linearizable
 from clusterproof.runtime.external_inputs import external_inputs_of, is_built_in
 from clusterproof.runtime.source_lines import at
@@ -50,7 +50,7 @@ class PurityCheck:
 
         summary: extracts the part of a result that must be the same in every variation.
 
-        Raises ImpureError for a function whose results differ.
+        Raises ImpureError for a function whose results differ, and SpecError if they would in another process.
         """
         before = self._evaluated.get(function, 0)
         if before >= MAX_VARIED or not self.is_needed:
@@ -67,7 +67,7 @@ class PurityCheck:
         for variation in variations_of(function):
             other = self._varied(variation, who, evaluate)
             if other is not None and summary(other) != summary(found):
-                raise impure(who, f"depends on {variation.cause}") if variation.cause else impure(who)
+                raise varying(who, f"depends on {variation.cause}") if variation.cause else impure(who)
         return found
 
     def _varied(self, variation: Variation, who: str, evaluate: Callable[[], T]) -> T | None:
@@ -80,7 +80,7 @@ class PurityCheck:
         finally:
             self.is_varying = False
         if variation.random_call:
-            raise impure(who, f"calls {variation.random_call}")
+            raise varying(who, f"calls {variation.random_call}")
         if variation.dropped:
             message = f"{who}: a claim or a generator is not used, so the statement has no effect.\n"
             raise SpecError(f"{message}  {_YIELD_IT}{at(variation.dropped)}")

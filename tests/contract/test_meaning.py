@@ -6,6 +6,7 @@ import enum
 import importlib
 import textwrap
 from collections.abc import Callable
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any, NewType
 
@@ -253,7 +254,7 @@ HELPERS = {
 
 @pytest.mark.parametrize("cause", HELPERS)
 def test_impurity_is_found_in_any_file(cause: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A method in another file is an error if its result depends on the process or the clock, and only then."""
+    """A method in another file is refused if its result depends on the process or the clock, and only then."""
     name = f"helpers_{list(HELPERS).index(cause)}"
     source = f"""
         import datetime, itertools, random, time
@@ -268,10 +269,8 @@ def test_impurity_is_found_in_any_file(cause: str, tmp_path: Path, monkeypatch: 
     def pick(s: Desk) -> None:
         s.text = rules.pick()
 
-    (result,) = check_system(desk(pick)).properties
-
-    assert result.verdict is (Verdict.ERROR if cause else Verdict.PROVED)
-    assert cause in result.reason
+    with pytest.raises(SpecError, match=cause) if cause else nullcontext():
+        assert check_system(desk(pick)).verdict is Verdict.PROVED
 
 
 def test_a_forgotten_yield_from_is_refused() -> None:

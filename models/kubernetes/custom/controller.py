@@ -13,7 +13,7 @@ from attrs import Factory, field
 
 from clusterproof import Component, SpecError, Timer, require, weak
 from clusterproof.data_classes import define
-from clusterproof.errors import impure
+from clusterproof.errors import impure, varying
 from clusterproof.models.kubernetes.api import PodTemplate
 from clusterproof.models.kubernetes.components import apiserver, watch
 from clusterproof.models.kubernetes.custom.crd import CustomResourceDefinition
@@ -96,7 +96,7 @@ class CustomController:
         for variation in variations_of(function) if function is not None else ():
             with running(variation.codes):
                 if self._converged(self._call(c, o)) != found:
-                    raise impure(who, f"depends on {variation.cause or 'something else'}")
+                    raise varying(who, f"depends on {variation.cause}") if variation.cause else impure(who)
         return found
 
     @property

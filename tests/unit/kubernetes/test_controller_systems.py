@@ -75,8 +75,6 @@ def doubts_by_a_set(_r):
         (partial(skips_at_random), bool, "calls random.random"),
         (looks, doubts_at_random, "calls random.random"),
         (looks, partial(doubts_at_random), "calls random.random"),
-        (skips_by_a_set, bool, "depends on the order of a set"),
-        (looks, doubts_by_a_set, "depends on the order of a set"),
     ],
 )
 def test_a_controller_that_depends_on_chance_is_not_proved(reconcile, converged, why):
@@ -87,6 +85,16 @@ def test_a_controller_that_depends_on_chance_is_not_proved(reconcile, converged,
 
     assert stable.verdict is Verdict.ERROR
     assert why in stable.reason
+
+
+@pytest.mark.parametrize(("reconcile", "converged"), [(skips_by_a_set, bool), (looks, doubts_by_a_set)])
+def test_a_controller_that_depends_on_the_order_of_a_set_is_refused(reconcile, converged):
+    """The functions of a controller must do the same in every process."""
+    made = controller(reconcile)
+    made.converged(converged)
+
+    with pytest.raises(SpecError, match="depends on the order of a set"):
+        check_system(otofu_system(made))
 
 
 def test_a_controller_has_a_reconcile_function():

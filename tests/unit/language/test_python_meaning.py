@@ -16,7 +16,7 @@ from support.systems.language import HOUSE, A, B, C, House, Lamp, explore, footp
 
 from clusterproof import Claims, HeldSerial, Serial, SpecError, Timer, always, choose, claim, fresh, require, state
 from clusterproof.checker.testing import replay
-from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.errors import UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.external_inputs import external_inputs_of
 from clusterproof.runtime.ordered_sets import OrderedSet
@@ -286,7 +286,7 @@ def test_a_set_of_keys_has_no_order():
     def act(c: House) -> None:
         c.owner = next(iter(c.rooms.keys() - c.lamps.ids[:0]))
 
-    with pytest.raises(ImpureError, match="depends on the order of a set"):
+    with pytest.raises(SpecError, match="depends on the order of a set"):
         footprint(act)
 
 

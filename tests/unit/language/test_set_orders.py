@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from clusterproof import Component, Map, System, cover, state
+from clusterproof import Component, Map, SpecError, System, cover, state
 from clusterproof.checker.check import check_system
 
 WORDS = frozenset({"the", "quick", "brown", "fox"})
@@ -72,11 +72,12 @@ def _any_of(notes: Notes) -> str:
     [by_the_first, by_a_global, by_pop, by_unpacking, by_a_tie, by_another_function],
     ids=lambda f: f.__name__,
 )
-def test_what_goes_by_the_order_is_an_error(function: Callable[[Any], None]) -> None:
+def test_what_goes_by_the_order_is_refused(function: Callable[[Any], None]) -> None:
     """A function whose result depends on the order of a set is refused, whatever
     this order is in the current process.
     """
-    assert f"reader.{function.__name__}() depends on the order of a set" in answer(function)
+    with pytest.raises(SpecError, match=rf"reader.{function.__name__}\(\) depends on the order of a set"):
+        answer(function)
 
 
 def to_all(notes: Notes) -> None:
