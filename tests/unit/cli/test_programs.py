@@ -14,6 +14,7 @@ from clusterproof.checker.cli.arguments import parse, request_of
 from clusterproof.checker.inputs.clusters.inputs import read_inputs
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import expanded
 
 WEB = """\
 apiVersion: apps/v1
@@ -61,7 +62,7 @@ def programs(here: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., None]
 
 def asked(*words: str) -> Request:
     """Return the request of a command line."""
-    return request_of(parse(["check", *words]))
+    return expanded(request_of(parse(["check", *words])))
 
 
 def calls(here: Path) -> list[str]:
