@@ -60,12 +60,12 @@ def run(options: argparse.Namespace) -> int:
     try:
         with progress.stages():
             request = _request(for_new_version(options))
-            _name_the_example(request)
             check_destinations(options, request)
             planned = None if options.list_units else _planned(options, request)
         if planned is None:
             progress.close()
             return _list_units(request)
+        _name_the_example(request)
         plan = planned.new if isinstance(planned, ChangePlan) else planned
         explained = [row for name in options.explain for row in plan.rows_called(name, "--explain")]
         if options.out:

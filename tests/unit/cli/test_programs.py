@@ -80,7 +80,7 @@ def test_kustomize_renders_a_folder(here: Path, programs: Any, installed: list[s
     (manifests,) = read_inputs(asked("-k", "prod/")).applied
 
     assert [each.metadata.name for each in manifests.deployments] == ["web"]
-    [call] = calls(here)
+    call = calls(here)[-1]  # the first ones try the sandbox
     assert (call.startswith(called), call.endswith(f"{here}/prod")) == (True, True)
 
 
