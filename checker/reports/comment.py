@@ -13,6 +13,8 @@ from clusterproof.data_classes import frozen
 
 MAX_ITEMS = 13
 """With the headline, the context, the footer and the line that counts the other items, a comment has 20 lines."""
+MAX_LINES = 40
+"""The height of the text for a terminal."""
 MAX_LETTERS = 600
 COLUMN = 10
 
@@ -52,13 +54,17 @@ class Summary:
         def wrapped(text: str) -> list[str]:
             return terminal.row("", printable(text), 0) if text else []
 
-        rows = (
-            line
-            for each in (self.items if is_whole else self._first_items())
-            for label, text in ((each.label, each.text), ("", each.advice))
-            for line in (terminal.row(label, printable(text), COLUMN, indent=2) if text else ())
-        )
-        return "\n".join([*wrapped(self.headline), *wrapped(self.context), *rows, *wrapped(self.footer), ""])
+        def lines(count: int) -> list[str]:
+            rows = (
+                line
+                for each in self._first_items(count)
+                for label, text in ((each.label, each.text), ("", each.advice))
+                for line in (terminal.row(label, printable(text), COLUMN, indent=2) if text else ())
+            )
+            return [*wrapped(self.headline), *wrapped(self.context), *rows, *wrapped(self.footer)]
+
+        fitting = (count for count in range(MAX_ITEMS, 1, -1) if len(lines(count)) <= MAX_LINES)
+        return "\n".join([*lines(len(self.items) if is_whole else next(fitting, 1)), ""])
 
     def markdown(self) -> str:
         """The comment. It has no markup but its own, whatever the names of objects and files contain."""
@@ -67,13 +73,13 @@ class Summary:
             return " ".join(filter(None, (headline, context, footer))) + "\n"
         items = [
             f"- **{each.label}** {_inline(each.text)}" + (f"<br/>{_inline(each.advice)}" if each.advice else "")
-            for each in self._first_items()
+            for each in self._first_items(MAX_ITEMS)
         ]
         return "\n\n".join(filter(None, (f"{headline} {context}".rstrip(), "\n".join(items), footer))) + "\n"
 
-    def _first_items(self) -> list[Item]:
-        rest = len(self.items) - MAX_ITEMS
-        return [*self.items] if rest <= 1 else [*self.items[:MAX_ITEMS], Item("and", f"{rest} more; -v shows all")]
+    def _first_items(self, count: int) -> list[Item]:
+        rest = len(self.items) - count
+        return [*self.items] if rest <= 1 else [*self.items[:count], Item("and", f"{rest} more; -v shows all")]
 
 
 def _inline(text: str) -> str:

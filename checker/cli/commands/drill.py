@@ -7,6 +7,7 @@ import signal
 import sys
 import threading
 from collections.abc import Sequence
+from contextlib import chdir
 from functools import partial
 from pathlib import Path
 
@@ -17,7 +18,7 @@ from clusterproof.checker.cli.from_option import earlier_version, for_new_versio
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
 from clusterproof.checker.drill.change.judging import since_baseline
-from clusterproof.checker.drill.change.reading import new_side, old_side
+from clusterproof.checker.drill.change.reading import in_namespace_of, new_side, old_side
 from clusterproof.checker.drill.change.report import baseline_summary, change_json, change_summary
 from clusterproof.checker.drill.change.run import ChangePlan, ChangeResult, planned_change
 from clusterproof.checker.drill.plan.comparison import compare
@@ -94,12 +95,15 @@ def _planned(options: argparse.Namespace, request: Request) -> DrillPlan | Chang
     """The plan for one version, or with --from for two."""
     if options.earlier is None:
         return planned_drill(request)
-    new = new_side(request)
+    new, here = new_side(request), Path.cwd()
     with earlier_version(options, request) as earlier:
         requested = None if earlier.options is None else partial(_request, earlier.options)
         read = partial(old_side, new, requested, may_fail=earlier.is_revision)
-        old = read()
-        change = compare(old.version, new.version, new.inputs.topology.kubernetes_version, lambda: read().version)
+        old = in_namespace_of(read(), new)
+        with chdir(here):
+            new = in_namespace_of(new, old)
+        version = new.inputs.topology.kubernetes_version
+        change = compare(old.version, new.version, version, lambda: in_namespace_of(read(), new).version)
     return planned_change(old, new, change, earlier.name)
 
 

@@ -116,13 +116,18 @@ def _wave(change: Change, ref: Ref) -> float:
 
 
 def dead_services(change: Change, played: objects.Manifests, answered: Iterable[ServiceResult]) -> list[ServiceResult]:
-    """The Services that answered before a change, and select no pod after it, although their application stays."""
+    """The Services that answered before a change, and select no pod after it, although their application stays.
+
+    It stays if one of its workloads does, if its namespace gets a new one, or if a route still leads to the Service.
+    """
     services, workloads = {str(Ref.to(each)): each for each in played.services}, [*workloads_of(played)]
     staying, found = {*map(full_name, workloads)}, []
+    routed = {Ref("Service", each.service, each.namespace) for each in routes(played.written) if each.gets_requests}
     for row in (row for row in answered if row.name in services and not change.uncompared):
         service = services[row.name]
         new = [ref for ref in change.added if ref.namespace == service.metadata.namespace]
         is_wanted = not staying.isdisjoint(row.workloads) or any(ref.kind in _PLAYED for ref in new)
+        is_wanted |= Ref.to(service) in routed and any(Ref.named(each) in change.deleted for each in row.workloads)
         is_selecting = service.selector and service.type != "ExternalName" and not selects_a_leader(service.selector)
         may_be_made = any(map(change.new.may_make_objects, new)) or any(
             key[1] == service.metadata.namespace for key in played.made

@@ -7,9 +7,12 @@ from pathlib import Path
 
 import attrs
 
+from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.comparison import Version
 from clusterproof.checker.drill.planning import drilled_inputs
 from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.clusters.workloads import workloads_of
+from clusterproof.checker.inputs.repository.units import listed
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
@@ -24,11 +27,13 @@ class Side:
 
     request: Request
     inputs: Inputs
+    assumed_namespace: str = ""
 
     @property
     def version(self) -> Version:
         """The part that a comparison needs."""
-        return Version(manifests=self.inputs.applied[0], folders=self.request.rendered)
+        manifests, folders = self.inputs.applied[0], self.request.rendered
+        return Version(manifests=manifests, folders=folders, assumed_namespace=self.assumed_namespace)
 
 
 def new_side(request: Request) -> Side:
@@ -54,13 +59,30 @@ def old_side(new: Side, requested: Callable[[], Request] | None, *, may_fail: bo
         return _without_objects(new, Omission(kind="revision", name="", reason=Reason.FAILED, detail=str(error)))
 
 
+def in_namespace_of(side: Side, other: Side) -> Side:
+    """A version whose objects name no namespace is assumed to be where the other one has its workloads.
+
+    Otherwise a commit that spells the namespace out would seem to delete everything. Raises UsageError if a chart was
+    rendered for another namespace than the cluster has it in.
+    """
+    own, theirs = ({*map(Ref.to, workloads_of(each.inputs.applied[0]))} for each in (side, other))
+    found = sorted({each.namespace for each in theirs if Ref(each.kind, each.name) in own})
+    if side.request.namespace or not found or "default" in found or not own.isdisjoint(theirs):
+        return side
+    if len(found) == 1 and not any(each.value("metadata.namespace") for each in side.inputs.applied[0].written):
+        inputs = drilled_inputs(attrs.evolve(side.request, namespace=found[0]), may_be_empty=True)
+        return Side(side.request, inputs, found[0])
+    if other.version.is_cluster and not side.version.is_cluster:
+        raise UsageError(f"--from: the cluster has these workloads in {listed(found)}, not in default; add -n NAME")
+    return side
+
+
 def _without_objects(new: Side, *omitted: Omission) -> Side:
     request = attrs.evolve(new.request, rendered={}, needs=())
     return Side(request, attrs.evolve(new.inputs, applied=(Manifests(omitted=omitted),), folders=()))
 
 
 def _read(new: Request, old: Request) -> Side:
-    """The present state of a cluster is dropped, because the new version has none to compare it with."""
     own = {name: getattr(old, name) for name in ("manifests", "texts", "rendered", "omitted", "warnings", "needs")}
     request = attrs.evolve(new, nodes="", cluster="", **own)
     try:
@@ -68,5 +90,4 @@ def _read(new: Request, old: Request) -> Side:
     except UsageError:  # a setting may name an object that is new
         general = {key: value for key, value in request.settings.items() if "/" not in key}
         inputs = drilled_inputs(attrs.evolve(request, settings=general), may_be_empty=True)
-    manifests = attrs.evolve(inputs.applied[0], status=Manifests().status, nodes=())
-    return Side(request, attrs.evolve(inputs, applied=(manifests,)))
+    return Side(request, inputs)

@@ -86,13 +86,13 @@ def _headline(found: ChangeResult) -> str:
     failing, names = findings(result.answers), names_of(result.all_rows)
     applied = {each.about for each in failing if each.name == CHANGE.name}
     rows = [row for row in result.all_rows if not applied.isdisjoint((row.name, *row.services, *row.controllers))]
-    longest = max((row.outcomes[CHANGE.name].seconds for row in rows), default=0)
+    longest = max((FOREVER if row.broken else row.outcomes[CHANGE.name].seconds for row in rows), default=0)
     refused = "The API server would refuse a part of this change." if result.is_refused else ""
     existed = {row.name for row in found.earlier.all_rows}
     if longest and not refused and existed.isdisjoint(row.name for row in rows):
         return f"This change adds {some_names([names[row.name] for row in rows])}, which would never work."
     if longest:
-        worst = [row for row in rows if row.outcomes[CHANGE.name].seconds == longest]
+        worst = [row for row in rows if row.broken or row.outcomes[CHANGE.name].seconds == longest]
         takes = "may take" if all(row.outcomes[CHANGE.name].likelihood for row in worst) else "takes"
         who = some_names([names[row.name] for row in worst])
         how_long = "until you act" if longest == FOREVER else f"for {duration(longest)}"
@@ -136,11 +136,12 @@ def _deletions(change: Change) -> Iterator[str]:
 def _restarts(found: ChangeResult) -> Iterator[str]:
     """Name the workloads that restart without a finding, and those whose rollout was not played."""
     change, failing = found.change, {each.about for each in findings(found.result.answers) if each.name == CHANGE.name}
-    refused = {Ref.to(each.new) for each in change.refused}
+    in_doubt = {Ref.to(each.new) for each in change.refused}
+    in_doubt |= {each.objects[0] for each in found.notes if each.rule == "lost-name" and not each.accepted}
     groups: dict[str, list[str]] = {}
     for ref in map(Ref.to, workloads_of(change.after)):
         rows = [row.own for row in found.result.rows if str(ref) in row.workloads]
-        is_restarted = change.changes(ref, "spec", "template") and ref not in refused
+        is_restarted = change.changes(ref, "spec", "template") and ref not in in_doubt
         if is_restarted and rows and failing.isdisjoint(row.name for row in rows):
             worst = max(rows, key=lambda row: row.outcomes[CHANGE.name].badness)
             groups.setdefault(_restart(worst), []).append(ref.name)
@@ -168,7 +169,10 @@ def _limits(found: ChangeResult) -> Iterator[str]:
         yield result.coverage.headline
     elif unread:
         yield f"Not compared: {summary(unread)}."
-    yield from (f"{found.since} cannot be read: {e.detail}" for e in change.before.omitted if e.kind == "revision")
+    for each in (each for each in change.before.omitted if each.kind == "revision"):
+        yield f"{found.since} cannot be read: {each.detail.removesuffix('.')}."
+    if namespace := change.old.assumed_namespace or change.new.assumed_namespace:
+        yield f"Objects without a namespace are assumed to be in {namespace}."
     if change.uncompared:
         yield f"Not compared, because only one version could be read: {_listed(change.uncompared)}."
     yield from _unanswered(result)

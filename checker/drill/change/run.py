@@ -38,6 +38,7 @@ from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.remarks import Flaw
+from clusterproof.models.kubernetes.api.status import ClusterStatus
 
 
 @frozen(kw_only=True)
@@ -166,7 +167,10 @@ def planned_change(old: Side, new: Side, change: Change, since: str) -> ChangePl
         raise nothing_to_drill(plan.coverage)
     failing = _failures(plan, changes.lost_names, change, lost)
     missing = [each for each in lost if (each.user, each.lost) in failing]
-    before = attrs.evolve(change.before, nodes=change.after.nodes)
+    status = change.before.status
+    if not (change.after.status.pods or change.after.status.workloads):  # only a dump has a state to compare with
+        status = ClusterStatus(certificates=status.certificates)
+    before = attrs.evolve(change.before, nodes=change.after.nodes, status=status)
     return ChangePlan(
         change=change,
         since=since,

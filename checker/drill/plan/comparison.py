@@ -39,6 +39,8 @@ class Version:
     manifests: Manifests
     folders: Mapping[str, Deployed] = Factory(dict)
     """The rendered folders, by the names that the user typed."""
+    assumed_namespace: str = ""
+    """The namespace of its objects, if they name none and the other version shows it."""
 
     @cached_property
     def objects(self) -> Mapping[Ref, Delivery]:
@@ -47,8 +49,12 @@ class Version:
 
     @cached_property
     def is_cluster(self) -> bool:
-        """Whether it was read from a cluster, which also has objects from elsewhere."""
-        return any(each.is_stored for each in self.manifests.written)
+        """Whether it was read from a cluster, which also has objects from elsewhere.
+
+        Somebody may have pasted an object of a cluster into the files, so half of the objects have to be stored ones.
+        """
+        stored = [each.is_stored for each in self.manifests.written if not each.made_by]
+        return any(stored) and 2 * sum(stored) >= len(stored)
 
     @cached_property
     def gaps(self) -> Mapping[tuple[object, ...], Omission]:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+import re
+from collections.abc import Collection, Iterator, Mapping
 from enum import Enum
 from functools import cached_property
 
@@ -12,18 +13,23 @@ from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.plan.comparison import Change, with_objects
+from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin, Purpose
 from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
 from clusterproof.checker.inputs.clusters.workloads import replicas_of, template_of, workloads_of
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, PodSpec, Source
+from clusterproof.models.kubernetes.manifests.certificates import served_secrets
 from clusterproof.models.kubernetes.manifests.filled_keys import targets_of
 from clusterproof.models.kubernetes.manifests.routes import Route, routes
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
+from clusterproof.models.kubernetes.manifests.written import at, items_of
 
 _OWNERS_OF_SECRETS = ("ExternalSecret", "SealedSecret")
 """Their Secrets are deleted with them. That of a Certificate stays."""
+_ISSUERS = ("cert-manager.io/", "kubernetes.io/tls-acme")
+_PULL_SECRETS = "spec.template.spec.imagePullSecrets"
 _WITHOUT_A_NAME = (Origin.NAME, Origin.DNS, Origin.WEBHOOK, Origin.REGISTRY, Origin.TRACES)
 """The dependencies for which no setting of the workload names the Service."""
 
@@ -33,6 +39,9 @@ class Use(Enum):
 
     START = "start"
     HOST = "host"
+    PORT = "port"
+    PULL = "pull"
+    CERTIFICATE = "certificate"
     ROUTE = "route"
     WEBHOOK = "webhook"
 
@@ -46,8 +55,9 @@ class LostName:
     use: Use
     source: Source
     key: str = ""
+    """The key of a ConfigMap or Secret, or the port of a Service."""
     evidence: str = ""
-    """For a host, the setting that names it."""
+    """For a host or a port, the setting that names it."""
     purpose: Purpose | None = None
     """What certainly fails in the pods of the user; None if that is unknown."""
     existed: bool = True
@@ -83,9 +93,10 @@ def named_by(spec: PodSpec, namespace: str) -> list[Ref]:
 
 
 def lost_names(change: Change, request: Request) -> list[LostName]:
-    """The names that resolved before a change and do not after it, and the new routes that lead to no Service."""
+    """The names that resolved before a change and do not after it, and the new ones that lead nowhere."""
     names = _Names(change)
-    found = [*names.of_pods(), *names.of_routes(), *names.of_webhooks(), *names.of_hosts(request)]
+    found = [*names.of_pods(), *names.of_new_pods(), *names.of_routes(), *names.of_certificates(), *names.of_webhooks()]
+    found += (*names.of_hosts(request), *names.of_ports(request))
     return [*{(each.user, each.lost, each.key, each.purpose): each for each in found}.values()]
 
 
@@ -96,6 +107,13 @@ class _Names:
     change: Change
 
     @cached_property
+    def staying(self) -> Collection[Ref]:
+        """The objects that the new version has, may have, or lets a controller create."""
+        written = self.change.new.manifests.written
+        filled = {Ref(kind, name, namespace) for each in written for kind, namespace, name in targets_of(each)}
+        return {*self.change.new.objects, *self.change.uncompared, *filled}
+
+    @cached_property
     def gone(self) -> Mapping[Ref, bool]:
         """The objects that leave, each with whether that is certain."""
         change, found = self.change, dict[Ref, bool]()
@@ -103,14 +121,11 @@ class _Names:
             made = targets_of(change.old.objects[ref].written) if ref.kind in _OWNERS_OF_SECRETS else ()
             for each in (ref, *(Ref(kind, name, namespace) for kind, namespace, name in made)):
                 found[each] = ref in change.deleted
-        written = change.new.manifests.written if found else ()
-        filled = {Ref(kind, name, namespace) for each in written for kind, namespace, name in targets_of(each)}
-        staying = {*change.new.objects, *change.uncompared, *filled}
         custom = [ref for ref in (*change.added, *change.updated) if self.change.new.may_make_objects(ref)]
         return {
             ref: is_certain and not any(ref.name.startswith(each.name) for each in custom)
             for ref, is_certain in found.items()
-            if ref not in staying
+            if ref not in self.staying
         }
 
     def of_pods(self) -> Iterator[LostName]:
@@ -127,6 +142,30 @@ class _Names:
                 ref = Ref(each.kind, each.name, user.namespace)
                 if ref in after and each.key in before.get(ref, frozenset()) - after[ref]:
                     yield attrs.evolve(start, lost=ref, key=each.key)
+            for each in items_of(self.change.new.objects[user].written.value(_PULL_SECRETS)):
+                ref = Ref("Secret", str(at(each, "name")), user.namespace)
+                if self.gone.get(ref):  # the image may be public
+                    yield LostName(user=user, lost=ref, use=Use.PULL, source=source, is_certain=False)
+
+    def of_new_pods(self) -> Iterator[LostName]:
+        """The objects that a workload names for the first time, and that nothing is known to create."""
+        change = self.change
+        known = {ref for user, _, spec in pods_in(change.before) for ref in named_by(spec, user.namespace)}
+        known |= {*change.old.objects, *self.staying}
+        makers = tuple(ref.name for ref in change.new.objects if change.new.may_make_objects(ref))
+        for user, source, spec in (each for each in pods_in(change.new.manifests) if each[0] in change.updated):
+            for ref in named_by(spec, user.namespace):
+                if not (ref in known or ref.kind.endswith("Class") or ref.name.startswith(makers)):
+                    yield LostName(user=user, lost=ref, use=Use.START, source=source, existed=False, is_certain=False)
+
+    def of_certificates(self) -> Iterator[LostName]:
+        """An annotation may ask a controller to issue the certificate again."""
+        for each in self.change.new.manifests.written if self.gone else ():
+            for _, namespace, name in served_secrets([each]):
+                ref = Ref("Secret", name, namespace)
+                if ref in self.gone and not any(key.startswith(_ISSUERS) for key in each.metadata.annotations):
+                    user, use = Ref.to(each), Use.CERTIFICATE
+                    yield LostName(user=user, lost=ref, use=use, source=each.source, is_certain=self.gone[ref])
 
     def _runs_again(self, job: Ref) -> bool:
         return job in self.change.added or job in self.change.updated or self.change.new.objects[job].is_hook
@@ -183,6 +222,35 @@ class _Names:
                     purpose=each.purpose if each.is_certain else None,
                     is_certain=self.gone[ref],
                 )
+
+    def of_ports(self, request: Request) -> Iterator[LostName]:
+        """The ports that a Service loses, and that a setting of a caller names. A headless Service has all ports."""
+        change = self.change
+        before, after = (
+            {Ref.to(e): {p.port for p in e.ports} for e in side.services if e.cluster_ip != "None" and e.selector}
+            for side in (change.before, change.after)
+        )
+        lost = {ref: ports for ref in after.keys() & before.keys() if (ports := before[ref] - after[ref])}
+        if not lost:
+            return
+        settings = Configurations(change.after.written)
+        running = {user for user, _, _ in pods_in(change.new.manifests)}
+        for each in find_dependencies(with_objects(change.after, change.before, lost), request).edges:
+            user, ref = Ref.named(each.workload), Ref.named(each.service)
+            for container in settings.of(change.new.objects[user].written) if ref in lost and user in running else ():
+                for one in (*container.variables, *container.files, container.command):
+                    found = LostName(user=user, lost=ref, use=Use.PORT, source=one.source, evidence=one.name)
+                    ports = lost[ref] & _ports_named(one.text, ref, user.namespace)
+                    yield from (attrs.evolve(found, key=str(port)) for port in sorted(ports))
+
+
+def _ports_named(text: str, service: Ref, namespace: str) -> set[int]:
+    """The ports with which a setting in a namespace names a Service, also by the scheme of a URL."""
+    domain = rf"(?:\.{re.escape(service.namespace)}(?:\.svc[\w.-]*)?){'?' if namespace == service.namespace else ''}"
+    host = rf"(?<![\w.-]){re.escape(service.name)}{domain}"
+    text = re.sub(r"(?m)^[ \t]*(?:#|//|;).*", "", text)
+    ports = {int(each) for each in re.findall(rf"{host}:(\d{{1,5}})(?![\w.@-])", text)}
+    return ports | {443 if secure else 80 for secure in re.findall(rf"\bhttp(s?)://{host}(?![\w.:@$-])", text)}
 
 
 def _backend(route: Route) -> Ref:

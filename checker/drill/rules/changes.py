@@ -9,11 +9,12 @@ from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_o
 from clusterproof.checker.drill.model.references import ADDRESS, PART, Ref
 from clusterproof.checker.drill.plan.appliers import Delivery
 from clusterproof.checker.drill.plan.comparison import Change
-from clusterproof.checker.drill.plan.lost_names import Use, named_by, pods_in
+from clusterproof.checker.drill.plan.lost_names import LostName, Use, named_by, pods_in
 from clusterproof.checker.drill.plan.selecting import selects, services_by_workload
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.workloads import workloads_of
+from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests.routes import routes
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate
 from clusterproof.models.kubernetes.manifests.written import WrittenObject, plain
@@ -66,6 +67,7 @@ def refused_updates(facts: Facts) -> Iterator[Note]:
 
 
 _NO_START = "Running pods go on, but no new pod can start."
+_KEEP = "Keep it until nothing names it, or change the name."
 
 
 @rule(
@@ -76,27 +78,39 @@ _NO_START = "Running pods go on, but no new pod can start."
         "start": "{1:kind} is deleted, but {0} still {0:names|name} it. " + _NO_START,
         "key": "{1:kind} loses the key {2}, but {0} still {0:reads|read} it. " + _NO_START,
         "host": "{1:kind} is deleted, but {0} still {0:calls|call} it ({evidence}).",
+        "port": "{1:kind} loses the port {2}, but {0} still {0:calls|call} it ({evidence}).",
+        "certificate": "{1:kind} is deleted, but {0:kind} still {0:takes|take} a certificate from it.",
         "route": "{1:kind} is deleted, but {0:kind} still {0:sends|send} requests to it.",
         "webhook": "{1:kind} is deleted, but {0:kind} still {0:needs|need} it, and refuses requests without it.",
         "new": "{0:kind} now {0:sends|send} requests to {1:kind}, which does not exist.",
         "stays": "Does {1:kind} stay, or does something else create it? It leaves the files, but {0:kind} still "
         "{0:needs|need} it.",
         "elsewhere": "Does something else create {1:kind}? {0:kind} now {0:sends|send} requests to it.",
+        "unknown": "Does something else create {1:kind}? It is not in the files, and the new pods of {0} do not start "
+        "without it.",
+        "pull": "Can {0} pull {0:its|their} images without {1:kind}? It is deleted.",
     },
-    dict.fromkeys(("start", "key", "host", "route", "webhook"), "Keep it until nothing names it, or change the name.")
-    | {"new": "Write the name of an existing Service."},
+    dict.fromkeys(("start", "key", "host", "certificate", "route", "webhook"), _KEEP)
+    | {"new": "Write the name of an existing Service.", "port": "Keep both ports until nothing calls the old one."},
 )
 def lost_names(facts: Facts) -> Iterator[Note]:
     """One note for each object and name."""
     for each in {(each.user, each.lost, each.key): each for each in reversed(facts.lost)}.values():
-        certain = "key" if each.key else each.use.value if each.existed else "new"
         yield Note(
             objects=(each.user, each.lost, *([Ref(PART, each.key)] if each.key else [])),
             source=each.source,
-            data={"evidence": each.evidence} if each.use is Use.HOST else {},
-            case=certain if each.is_certain else "stays" if each.existed else "elsewhere",
+            data={"evidence": each.evidence} if each.evidence else {},
+            case=_case(each),
             origin=Basis.READ if each.is_certain else Basis.ASSUMED,
         )
+
+
+def _case(name: LostName) -> str:
+    if not name.existed:
+        return "unknown" if name.use is Use.START else "new" if name.is_certain else "elsewhere"
+    if name.key and name.use is Use.START:
+        return "key"
+    return name.use.value if name.is_certain or name.use is Use.PULL else "stays"
 
 
 def _interrupted(facts: Facts) -> Iterator[tuple[Change, Ref]]:
@@ -141,12 +155,18 @@ def services_that_move(facts: Facts) -> Iterator[Note]:
     "{0:kind} no longer {0:selects|select} a pod of the manifests. Does anybody still call {0:it|them}?",
 )
 def lost_pods(facts: Facts) -> Iterator[Note]:
-    """Their workloads are deleted, or something that was not read may make their pods. Otherwise they have a row."""
+    """Their workloads are deleted or scaled to zero, or something that was not read may make their pods."""
     if facts.change is not None:
-        before, after = (services_by_workload(each).values() for each in (facts.change.before, facts.change.after))
-        lost = {Ref.to(each) for own in before for each in own} - {Ref.to(each) for own in after for each in own}
+        before, after = map(_with_pods, (facts.change.before, facts.change.after))
+        lost = before - after
         services = (each for each in facts.change.new.manifests.services if each.selector and Ref.to(each) in lost)
         yield from (note_on(each) for each in services if str(Ref.to(each)) not in facts.rows)
+
+
+def _with_pods(manifests: Manifests) -> set[Ref]:
+    """The Services that select a workload that runs."""
+    services = services_by_workload(manifests)
+    return {Ref.to(each) for user, _, _ in pods_in(manifests) for each in services[str(user)]}
 
 
 @rule(

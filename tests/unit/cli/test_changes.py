@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 from support.kubernetes.changes import as_text, claim, ingress, mounting, service, thing, workload
+from support.kubernetes.dumps import tls
 
 from clusterproof.checker.drill.change.reading import new_side
 from clusterproof.checker.drill.change.run import planned_change
@@ -28,6 +29,7 @@ SECRET = thing("Secret", "key", stringData={"a": "hidden"})
 WITH_KEY = workload(container={"env": [{"name": "A", "valueFrom": {"secretKeyRef": {"name": "key", "key": "a"}}}]})
 CALLER = workload("cart", container={"env": [{"name": "WEB_URL", "value": "http://user:hidden@web/"}]})
 WAVE, OPTIONS = "argocd.argoproj.io/sync-wave", "argocd.argoproj.io/sync-options"
+EXPIRED = tls("web", "shop.example.com", 1)
 FLUX = {"kustomize.toolkit.fluxcd.io/name": "apps"}
 
 
@@ -40,6 +42,17 @@ def job(image: str, marks: dict[str, str], **spec: object) -> Any:
 def marked(manifest: Any, marks: dict[str, str]) -> Any:
     """Return an object with other annotations."""
     return manifest | {"metadata": manifest["metadata"] | {"annotations": marks}}
+
+
+def with_metadata(*objects: Any, **fields: str) -> list[Any]:
+    """Return objects with further fields in their metadata."""
+    return [each | {"metadata": each["metadata"] | fields} for each in objects]
+
+
+def database(name: str) -> Any:
+    """Return a StatefulSet with a volume for each pod."""
+    template = {key: claim("data")[key] for key in ("metadata", "spec")}
+    return workload(name, kind="StatefulSet", volumeClaimTemplates=[template])
 
 
 @pytest.fixture
@@ -122,6 +135,39 @@ COMPARISONS = {
     "a Job of kubectl": ([WEB, job("a", {})], [WEB, job("b", {})], 0, "deleted before each release?"),
     "an old invalid object": ([WEB, bad := workload("bad", replicas=-1)], [RELABELLED, bad], 0, "No new finding."),
     "a new one": ([READER, SETTINGS], [READER, SETTINGS | {"data": {"A": 1}}], 2, "refused"),
+    "an object is pasted from a cluster": (
+        [READER, SETTINGS, *(pasted := with_metadata(SERVICE, uid="1"))],
+        [READER, *pasted],
+        1,
+        "ConfigMap/env is deleted",
+    ),
+    "a database moves": (
+        with_metadata(database("db"), namespace="a"),
+        with_metadata(database("db"), namespace="b"),
+        1,
+        "left behind",
+    ),
+    "it may be renamed": ([database("db")], [database("shop-db")], 0, "Does shop-db replace StatefulSet/db"),
+    "its namespace is spelt out": ([database("db")], with_metadata(database("db"), namespace="a"), 0, "to be in a."),
+    "only the cluster names it": (with_metadata(WEB, namespace="a", uid="1"), [MOVED], 2, "spec.selector cannot"),
+    "a called port goes": (
+        [WEB, SERVICE, CALLER, caller := workload("till", container={"env": [{"name": "A", "value": "web:80"}]})],
+        [WEB, SERVICE | {"spec": SERVICE["spec"] | {"ports": [{"port": 81, "targetPort": 80}]}}, CALLER, caller],
+        1,
+        "loses the port 80, but till still calls it (A)",
+    ),
+    "a route is left without pods": ([WEB, SERVICE, ingress()], [SERVICE, ingress()], 1, "shop.example.com, web down"),
+    "a workload is scaled to zero": ([WEB, SERVICE], [workload(replicas=0), SERVICE], 0, "no longer selects"),
+    "a new name is in no file": ([WEB], [READER], 0, "Does something else create ConfigMap/env?"),
+    "a pull secret goes": (
+        [puller := workload(pod={"imagePullSecrets": [{"name": "key"}]}), SECRET],
+        [puller],
+        0,
+        "Can web pull",
+    ),
+    "a certificate goes": ([WEB, SERVICE, *EXPIRED], [WEB, SERVICE, EXPIRED[0]], 1, "takes a certificate"),
+    "it had expired before": ([WEB, SERVICE, *EXPIRED], [RELABELLED, SERVICE, *EXPIRED], 0, "No new finding."),
+    "a new Service selects nothing": ([CALLER], [CALLER, WEB, NARROW], 1, "adds web, which would never work"),
     "a new misspelt field": ([WEB], [workload(pod={"nodeSelektor": {"a": "b"}})], 1, "nodeSelektor"),
 }
 
@@ -240,6 +286,27 @@ def test_a_new_policy_takes_effect_at_once(change: Callable[..., Any]) -> None:
     ran, data = change([WEB, SERVICE, ingress()], [WEB, SERVICE, ingress(), policy])
 
     assert (ran.code, cell(data, "shop.example.com"), cell(data)) == (1, "never", "ok")
+
+
+def test_a_chart_for_another_namespace_is_refused(here: Path, command: Callable[..., Any]) -> None:
+    """Otherwise everything would count as added, and pass."""
+    (here / "dump.yaml").write_text(as_text(*with_metadata(WEB, namespace="shop", uid="1")))
+    (here / "new.yaml").write_text(as_text(*with_metadata(MOVED, namespace="default")))
+
+    ran = command("drill", "-f", "new.yaml", "--from", "dump.yaml", *QUICK)
+
+    assert (ran.code, "in shop, not in default; add -n NAME" in ran.err) == (2, True)
+
+
+def test_many_findings_fit_the_screen(change: Callable[..., Any]) -> None:
+    """The last line counts the others."""
+    names = [f"key-{number}" for number in range(15)]
+    reader = workload(container={"envFrom": [{"secretRef": {"name": each}} for each in names]})
+
+    ran, _ = change([reader, *(thing("Secret", each) for each in names)], [reader])
+
+    assert len(ran.out.splitlines()) <= 40
+    assert "more; -v shows all" in ran.out
 
 
 def test_a_dump_has_more_than_the_files(change: Callable[..., Any]) -> None:
