@@ -10,9 +10,11 @@ from clusterproof.checker.cli.arguments import COMMANDS, command_parser
 HEAD = """\
 # Commands
 
-Every command with its options, as `--help` shows them. For exit codes, see [verdicts](verdicts.md).
-This page is made from the parser; to change it, change the option's help and see `tests/repo/test_cli_reference.py`.
+`clusterproof COMMAND --help` prints the same, and [verdicts](verdicts.md) has the exit codes.
+`tests/repo/test_cli_reference.py` makes this page from the parser.
 """
+SHARED = {"input options": "-f, --filename", "system options": "--fault", "result options": "--accept"}
+"""The tables that several commands share. Each has what all commands with the given option have in common."""
 
 
 def cell(text: str) -> str:
@@ -25,20 +27,39 @@ def spelling(action: argparse.Action) -> str:
     return "`{}`".format(" ".join(filter(None, words)).replace("|", r"\|"))
 
 
-def section(name: str, summary: str, parser: argparse.ArgumentParser) -> list[str]:
+def rows_of(parser: argparse.ArgumentParser) -> list[str]:
     shown = [each for each in parser._actions if each.help != argparse.SUPPRESS and each.dest != "help"]
-    rows = [f"| {spelling(each)} | {cell((each.help or '') % vars(each))} |" for each in shown]
+    return [f"| {spelling(each)} | {cell((each.help or '') % vars(each))} |" for each in shown]
+
+
+def section(title: str, text: str, rows: list[str]) -> list[str]:
     table = ["| argument | meaning |", "|---|---|", *rows, ""] if rows else []
-    return [f"## {name}", "", f"{cell(summary[0].upper() + summary[1:])}.", "", *table]
+    return [f"## {title}", "", text, "", *table]
+
+
+def link(title: str) -> str:
+    return f"[{title}](#{title.replace(' ', '-')})"
 
 
 def test_the_reference_has_every_option(checkout, request) -> None:
     """The reference of the commands says what the parser says."""
     [commands] = command_parser()._subparsers._group_actions
-    summaries = {each.dest: each.help for each in commands._choices_actions}
-    contents = ", ".join(f"[{name}](#{name})" for name in COMMANDS)
-    lines = [line for name in COMMANDS for line in section(name, summaries[name], commands.choices[name])]
-    text, path = "\n".join([HEAD, contents, "", *lines]), checkout.root / "docs" / "cli.md"
+    summaries = {each.dest: cell(each.help[0].upper() + each.help[1:]) for each in commands._choices_actions}
+    own = {name: rows_of(commands.choices[name]) for name in COMMANDS}
+    takes: dict[str, list[str]] = {name: [] for name in COMMANDS}
+    shared = []
+    for title, option in SHARED.items():
+        users = [name for name in COMMANDS if any(row.startswith(f"| `{option} ") for row in own[name])]
+        common = [row for row in own[users[0]] if all(row in own[name] for name in users)]
+        shared += section(title.capitalize(), f"For {', '.join(users)}.", common)
+        for name in users:
+            own[name] = [row for row in own[name] if row not in common]
+            takes[name].append(link(title))
+    lines = [HEAD, ", ".join(map(link, COMMANDS)), ""]
+    for name in COMMANDS:
+        also = f" Takes the {', '.join(takes[name])}." if takes[name] else ""
+        lines += section(name, f"{summaries[name]}.{also}", own[name])
+    text, path = "\n".join([*lines, *shared]), checkout.root / "docs" / "cli.md"
 
     if request.config.getoption("--rewrite-snapshots"):
         path.write_text(text)
