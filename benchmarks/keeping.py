@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 import attrs
 
 RESULTS = Path(__file__).parent / "results"
-"""The measurements that docs/benchmarks.md shows."""
+"""The measurements that README.md shows."""
 
 RowClass = TypeVar("RowClass")
 
@@ -19,7 +19,7 @@ RowClass = TypeVar("RowClass")
 def add_options(parser: argparse.ArgumentParser) -> None:
     """Add the options that say where results are saved."""
     parser.add_argument("--out", metavar="DIR", type=Path, help="write the numbers there, as a file of values")
-    parser.add_argument("--docs", action="store_true", help="keep the numbers in results/ and renew docs/benchmarks.md")
+    parser.add_argument("--docs", action="store_true", help="keep the numbers in results/ and renew the tables")
 
 
 def keep(options: argparse.Namespace, name: str, rows: Sequence[Any]) -> None:

@@ -1,4 +1,4 @@
-"""Update docs/benchmarks.md and its pictures from the measurements in results/: `python benchmarks/page.py`."""
+"""Update the tables in README.md and the pictures from results/: `python benchmarks/page.py`."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ TITLES = {name: peer.title for name, peer in PEERS.items()}
 
 def renew() -> None:
     """Write the tables into the page, and draw the pictures."""
-    page = DOCS / "benchmarks.md"
+    page = Path(__file__).parent / "README.md"
     page.write_text(with_tables(page.read_text(encoding="utf-8")), encoding="utf-8")
     pictures.draw_side_by_side(_rows(), TITLES, DOCS / "pictures" / "side-by-side.svg")
     pictures.draw_growth(_growth_rows(), DOCS / "pictures" / "growth.svg")

@@ -115,9 +115,7 @@ def main() -> None:
     parser.add_argument("--repeat", metavar="N", type=int, default=1, help="the best of N runs counts (1)")
     parser.add_argument("--seconds", metavar="N", type=float, default=600.0, help="give up a run after N s (600)")
     parser.add_argument("--out", metavar="DIR", type=Path, help="write side_by_side.csv there")
-    parser.add_argument(
-        "--docs", action="store_true", help="keep the numbers in results/, and renew docs/benchmarks.md"
-    )
+    parser.add_argument("--docs", action="store_true", help="keep the numbers in results/, and renew the tables")
     options = parser.parse_args()
     stay_on_one_core()
     rows: list[Row] = []

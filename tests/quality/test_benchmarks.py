@@ -142,9 +142,10 @@ def test_growth_is_measured(load: Any) -> None:
 
 
 def test_page_shows_the_kept_numbers(checkout: Checkout, load: Any) -> None:
-    """The tables in docs/benchmarks.md show the numbers in benchmarks/results."""
-    page, text = load("page"), (checkout.root / "docs" / "benchmarks.md").read_text()
+    """The tables in benchmarks/README.md show the numbers in benchmarks/results."""
+    page, text = load("page"), (checkout.root / "benchmarks" / "README.md").read_text()
 
+    assert text.count("<!-- end of ") == len(list((checkout.root / "benchmarks" / "results").glob("*.csv")))
     assert page.with_tables(text) == text
 
 
