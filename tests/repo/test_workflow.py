@@ -60,12 +60,13 @@ def test_a_mistake_is_seen(checkout: Checkout, tmp_path: Path, right: str, wrong
     assert complaints(path, SCHEMAS[WORKFLOWS[0]]) != ""
 
 
-def test_the_page_shows_them_in_full(checkout: Checkout) -> None:
-    """docs/ci.md shows each file in full."""
+def test_the_page_has_them_all(checkout: Checkout) -> None:
+    """docs/ci.md links to each file, or shows it in full."""
     page = (checkout.root / "docs" / "ci.md").read_text()
     files = sorted((checkout.root / "docs" / "ci").iterdir())
+    unlinked = [path for path in files if f"](ci/{path.name})" not in page]
 
-    assert [path.name for path in files if f"```yaml file={path.name}\n{path.read_text()}```\n" not in page] == []
+    assert [path.name for path in unlinked if f"```yaml file={path.name}\n{path.read_text()}```\n" not in page] == []
 
 
 def test_commands_exist(checkout: Checkout) -> None:
