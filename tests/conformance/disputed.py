@@ -1,4 +1,4 @@
-"""Cases of the shared tables that are expected to fail, each with the reason; see docs/kubernetes-model.md.
+"""Cases of the shared tables that are expected to fail, each with the reason; see tests/README.md.
 
 These rows lost a necessary detail between the upstream test and the table. The
 decisions are not adapted to them: if such a row passes, its test fails, so that this list stays true.
