@@ -29,7 +29,7 @@ from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.runtime.recorder import FUNCTIONS_AND_ITERATORS
 from clusterproof.runtime.records import everything_in, types_in
-from clusterproof.runtime.rewriting import definition, names_in
+from clusterproof.runtime.rewriting import definition, names_in, outer_names
 from clusterproof.runtime.serial_numbers import SerialNumber
 from clusterproof.runtime.user_code import instrumented, probe_call, reached_from, running, user_functions
 from clusterproof.state_class import is_state_class
@@ -60,6 +60,8 @@ class Condition:
     node: ast.expr
     is_demanded: bool
     """Whether a claim demands it, so that it is meant to be constant."""
+    is_setting: bool
+    """Whether it uses only names from outside its function, such as the option that selects a variant."""
     values: set[bool] = Factory(set)
     kinds: set[tuple[str, str]] = Factory(set)
     """The kinds of the two values that it has compared."""
@@ -116,13 +118,18 @@ def _never_changes(condition: Condition, mixed: Iterable[Collection[str]]) -> st
 
 def _unknown_text(condition: Condition, words: Collection[str], *, is_complete: bool) -> str:
     """The reason if a condition compares texts with one that the specification never produces."""
-    for text in _compared_texts(condition.node) if condition.texts else ():
+    for text in _compared_texts(condition.node) if condition.texts and not condition.is_setting else ():
         if text and text not in words and text not in condition.texts:
             near = difflib.get_close_matches(text, sorted({*words, *condition.texts}), 1, 0.7)
             is_built = any(each.isdigit() for each in text)  # as by f"n{number}", perhaps in a state that was left out
-            if is_complete or (near and not is_built):
+            is_argument = len(condition.texts) == 1 and not any(map(_is_lookup, ast.walk(condition.node)))
+            if (is_complete and not is_argument) or (near and not is_built):
                 return f"looks for {text!r}, which never occurs" + (f"; did you mean {near[0]!r}?" if near else "")
     return ""
+
+
+def _is_lookup(node: ast.AST) -> bool:
+    return isinstance(node, (ast.Attribute, ast.Subscript))
 
 
 def _compared_texts(node: ast.AST) -> Iterator[str]:
@@ -182,7 +189,10 @@ class _Probe:
 
     def truth(self, number: int, value: Any) -> Any:
         """Note a value that is tested for truth."""
-        self.conditions[number].tested.add(type(value))
+        node = self.conditions[number].node
+        written = getattr(node, "id", None) or getattr(node, "attr", None)
+        if not (callable(value) and written and written != getattr(value, "__name__", "")):  # an optional callback
+            self.conditions[number].tested.add(type(value))
         self.conditions[number].values.add(isinstance(value, SerialNumber) or bool(value))
         return value
 
@@ -223,6 +233,9 @@ class _Watch(ast.NodeTransformer):
     def __init__(self, conditions: list[Condition], function: FunctionType) -> None:
         self.conditions, self.file = conditions, Path(function.__code__.co_filename).name
         self.tested, self.demanded = set[ast.AST](), set[ast.AST]()
+        nodes = list(ast.walk(definition(function) or ast.Pass()))
+        local = {each.id for each in nodes if isinstance(each, ast.Name) and isinstance(each.ctx, ast.Store)}
+        self.outer = outer_names(function).keys() - local - {each.arg for each in nodes if isinstance(each, ast.arg)}
 
     def visit(self, node: ast.AST) -> ast.AST:
         """Transform a node. Its parent has said whether it is tested."""
@@ -244,7 +257,8 @@ class _Watch(ast.NodeTransformer):
         return probe_call("value" if isinstance(node, ast.Compare) else "truth", number, node)
 
     def _number(self, node: Any, shown: ast.expr) -> ast.Constant:
-        self.conditions.append(Condition(f"{self.file}:{node.lineno}", shown, node in self.demanded))
+        is_setting = all(each.id in self.outer for each in ast.walk(shown) if isinstance(each, ast.Name))
+        self.conditions.append(Condition(f"{self.file}:{node.lineno}", shown, node in self.demanded, is_setting))
         return ast.Constant(len(self.conditions) - 1)
 
     def _match(self, node: ast.Match) -> ast.AST:

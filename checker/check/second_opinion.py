@@ -40,6 +40,11 @@ REPORT_IT = "please report this as a bug of clusterproof"
 
 _TIMELOCK, _ERROR = "a timelock", "an error"
 
+_RENEWAL = (
+    "restarts a running timer each second, which a check skips; "
+    "write require(not timer.armed) to start it once, or within_seconds=... to renew it"
+)
+
 
 def with_second_opinion(
     result: CheckResult, compiled: Compiled, answers: Mapping[PropertyInstance, PropertyResult], bounds: Bounds
@@ -91,6 +96,8 @@ def _ask(opinion: _Opinion, result: CheckResult, options: Options) -> SecondOpin
     is_complete = is_complete and Verdicts(whole, early=False).error() is None
     opinion.read(whole, is_complete=is_complete)
     opinion.read(sample, is_complete=False)
+    for call in semantics.urgent_renewals:
+        opinion.warnings.setdefault(_RENEWAL, f"{text_of(call)} {_RENEWAL}")
     states = len(whole.visited) + len(sample.visited)
     return SecondOpinion(states=states, is_complete=is_complete, failed=bool(opinion.contradicted), cut=cut)
 

@@ -45,6 +45,8 @@ class Copy:
         self._changed_early: list[set[str]] = []  # the fields that differed at each call of `require_change`
         self.labels: list[str] = []
         """The choices of the last run, as text."""
+        self.has_started_timer = False
+        """Whether the last run has assigned a running timer."""
         self._shares_values = shares_values
         self.root = self.stored(original, type(original), original)
         self._shares_values = False
@@ -56,7 +58,7 @@ class Copy:
     def run(self, function: Callable[[Any], Any], picks: Iterable[int] = ()) -> Any:
         """Call a function with the state. picks: the option to take at each choice; after them, the first one."""
         self._picks, self._option_counts, self.labels, self._changed_early = list(picks), [], [], []
-        token = INTERPRETER.set(self)
+        self.has_started_timer, token = False, INTERPRETER.set(self)
         try:
             result = function(self.root)
         finally:
@@ -122,8 +124,9 @@ class Copy:
         """
         kind = kind_of(hint)
         if kind not in ("record", "map", "table", "set"):
-            if isinstance(value, Timer) and value.seconds and not self.keeps_lengths:
-                return Timer(1)
+            if isinstance(value, Timer) and value.seconds:
+                self.has_started_timer = True
+                return value if self.keeps_lengths else Timer(1)
             return value if self._shares_values else snapshot(value)
         if id(value) in self._own:
             return value
@@ -132,7 +135,7 @@ class Copy:
             parts = fields_of(hint).items()
             made = record(hint, {n: self.stored(getattr(value, n), of, _previous(old, hint, n)) for n, of in parts})
         elif kind == "set":
-            made = Members(self, ids_of(value if old is None else old), value)
+            made = Members(self, ids_of(value if old is None else old), map(snapshot, value))
         else:
             made = Entries(self, hint, ids_of(value if old is None else old))
             for key in value:

@@ -82,7 +82,7 @@ class Graph:
             node, early = self._start(chance.choice(semantics.system.initial_states)), chance.random() < 0.5
             for _ in range(WALK_LENGTH):
                 poll()
-                self._visit(node, 1 if semantics.reads_seconds else chance.choice((1, 2, 5, 60, 10**9, 10**9)))
+                self._visit(node, leaps=True)
                 edges, taken = [edge for edge in node.edges if early or not edge.is_early], taken + 1
                 if not edges or semantics.runs + taken >= until:
                     break
@@ -96,8 +96,8 @@ class Graph:
     def _node(self, state: State) -> Node:
         return self._nodes.setdefault((self.semantics.key(state), state.is_quiet), Node(state))
 
-    def _visit(self, node: Node, seconds: int = 1) -> None:
-        """Evaluate the properties in a state, and take its steps. seconds: how much time may pass at once."""
+    def _visit(self, node: Node, *, leaps: bool = False) -> None:
+        """Evaluate the properties in a state, and take its steps. leaps: as for `Semantics.steps`."""
         if node.is_visited:
             return
         node.is_visited = True
@@ -105,7 +105,7 @@ class Graph:
         try:
             node.values = {each: value_of(each, node.state) for each in self.obligations if each.prop.kind != "step"}
             if all(made.holds for each in self._constraint for made in value_of(each, node.state)):
-                steps, without_id = self.semantics.steps(node.state, seconds)
+                steps, without_id = self.semantics.steps(node.state, leaps=leaps)
                 node.edges, node.is_open = [self._edge(node, step) for step in steps], bool(without_id)
                 node.error = next((f"{text_of(call)} finds no free id" for call in without_id), "")
         except Exception as error:  # noqa: BLE001  (the user's code may raise anything)

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import copy
+import dataclasses
 import dis
 import enum
 import sys
 import typing
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from functools import cache, cached_property
 from typing import Any, Literal, NamedTuple, Protocol
@@ -23,7 +24,9 @@ Kind = Literal["record", "map", "table", "set", "serial", "held serial", "value"
 
 # ---------------------------------------------------------------- types
 def resolved(hint: Any) -> Any:
-    """The type behind an alias that `type X = ...` has made."""
+    """The type behind an alias that `type X = ...` has made, or behind notes that cannot be cached."""
+    if not all(isinstance(note, Hashable) for note in getattr(hint, "__metadata__", ())):
+        return resolved(hint.__origin__)
     return resolved(hint.__value__) if type(hint).__name__ == "TypeAliasType" else hint
 
 
@@ -67,10 +70,25 @@ def parts_of(value: Any) -> list[Any]:
     return [getattr(value, each.name) for each in attrs.fields(cls)] if is_state_class(cls) else []
 
 
+def exact(value: Any) -> Hashable:
+    """What tells a value from others. `==` is not enough: it may ignore fields, and True equals 1."""
+    cls: Any = type(value)
+    if cls in (int, str, bool):
+        return cls, value
+    if isinstance(value, frozenset):
+        return value.exact if isinstance(value, SortedSet) else frozenset(map(exact, value))
+    if isinstance(value, tuple):
+        return cls, *map(exact, value)
+    fields = attrs.fields(cls) if attrs.has(cls) else dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else None
+    if fields is None or isinstance(value, enum.Enum):
+        return cls, value
+    return cls, *(exact(getattr(value, each.name)) for each in fields)
+
+
 def _rank(value: Any) -> tuple[Any, ...]:
     """The position of a member in a set: by its type, then by its value."""
     if isinstance(value, enum.Enum):
-        return "enum", type(value).__qualname__, value.name
+        return "enum", type(value).__qualname__, value.name or ""
     if isinstance(value, (int, float, str)):
         return "str" if isinstance(value, str) else "", value
     if isinstance(value, frozenset):
@@ -86,6 +104,11 @@ class SortedSet(frozenset[Any]):
     @cached_property
     def _sorted(self) -> list[Any]:
         return sorted(frozenset.__iter__(self), key=_rank)
+
+    @cached_property
+    def exact(self) -> Hashable:
+        """Its members, as `exact` tells them apart."""
+        return frozenset(map(exact, frozenset.__iter__(self)))
 
     def __iter__(self) -> Iterator[Any]:
         return iter(self._sorted)
@@ -155,6 +178,8 @@ class Entries(_Counting, Mapping[Any, Any]):
         self.id_type, self.value_type = map(resolved, typing.get_args(hint))
         self.entries: dict[Any, Any] = {}
 
+    __class__ = property(lambda self: Table if self.is_table else Map)  # type: ignore[assignment]  # for isinstance
+
     def __getitem__(self, key: Any) -> Any:
         if key not in self.entries and key not in self.ids:
             raise UnknownIdError(key)
@@ -170,7 +195,7 @@ class Entries(_Counting, Mapping[Any, Any]):
         if key not in self.ids:
             raise UnknownIdError(key)
         self.owner.is_changed = True
-        self.entries[key] = self.owner.stored(value, self.value_type, self.entries.get(key))
+        self.entries[snapshot(key)] = self.owner.stored(value, self.value_type, self.entries.get(key))
 
     def __delitem__(self, key: Any) -> None:
         self.owner.is_changed = True
@@ -207,6 +232,8 @@ class Members(_Counting, AbstractSet[Any]):
     def __init__(self, owner: Owner, universe: tuple[Any, ...], members: Iterable[Any]) -> None:
         self.owner, self.universe, self.members = owner, universe, frozenset(members)
 
+    __class__ = property(lambda _self: SetOf)  # type: ignore[assignment]  # for isinstance
+
     def __contains__(self, key: object) -> bool:
         return key in self.members
 
@@ -240,7 +267,7 @@ class Members(_Counting, AbstractSet[Any]):
         """Change in place."""
         for unknown in members.difference(self.universe):
             raise UnknownIdError(unknown)
-        self.owner.is_changed, self.members = True, members
+        self.owner.is_changed, self.members = True, frozenset(map(snapshot, members))
         return self
 
 

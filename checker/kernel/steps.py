@@ -9,7 +9,7 @@ from collections.abc import Hashable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from clusterproof.checker.kernel.calls import Copy, Disabled, NoFreeId, default_of, ids_of
-from clusterproof.checker.kernel.objects import Field, UnknownIdError, all_fields, fields_of, kind_of, resolved
+from clusterproof.checker.kernel.objects import Field, UnknownIdError, all_fields, exact, fields_of, kind_of, resolved
 from clusterproof.claims import Property, StepInfo
 from clusterproof.components import Action, unbounded
 from clusterproof.system import System
@@ -44,7 +44,7 @@ class State(NamedTuple):
     serial: int
     """A number above all serial numbers so far."""
     is_quiet: bool = False
-    """Whether the clock has just ticked, and nothing has become due."""
+    """Whether the clock has just ticked, and no function can notice that."""
 
 
 class Step(NamedTuple):
@@ -65,6 +65,8 @@ class Semantics:
         self.system, self.timed, self.reads_seconds = system, system.timing == "timed", reads_seconds
         self.runs = 0
         """The number of times that an action was run: a measure of the work so far."""
+        self.urgent_renewals: dict[Call, None] = {}
+        """The urgent calls that were seen to restart a running timer each second."""
         self._ids: dict[Any, tuple[Any, ...]] = {}
         self._holds_serials = False
         self._survey(system.initial_states[0], type(system.initial_states[0]))
@@ -120,17 +122,35 @@ class Semantics:
         return state._replace(fields=all_fields(state.copy.root), serial=state.serial + 1) if new else state
 
     def _with_deadlines(self, state: State, taken: Call | None = None) -> State:
-        """A deadline runs while its call is possible, whichever step has made it so. Taking the call restarts it."""
+        """A deadline runs while its call is possible, whichever step has made it so. Taking the call restarts it.
+
+        A call that renews a timer counts as taken while the timer has its full length.
+        """
         limits = {c: c.action.within_seconds for c in self.calls if c.action and c.action.within_seconds is not None}
         if not (self.timed and limits):
             return state
-        possible = [call for call, _, after in self._outcomes(state, list(limits)) if after is not None]
-        left = {call: seconds for call, seconds in state.deadlines.items() if call != taken}
+        outcomes = list(self._outcomes(state, list(limits)))
+        possible = [call for call, _, after in outcomes if after is not None and after is not state]
+        left = {call: seconds for call, seconds in state.deadlines.items() if call != taken and call in possible}
+        possible += self._renewals(state, [call for call, _, after in outcomes if after is state])
         return state._replace(deadlines={call: left.get(call, limits[call]) for call in possible})
+
+    def _renewals(self, state: State, calls: list[Call]) -> list[Call]:
+        """Those of the calls that become possible in the next second, although no timer runs out."""
+        if not calls:
+            return []
+        copy = state.copy.again()
+        for each in _running(all_fields(copy.root)):
+            each.assign(Timer(max(each.value.seconds - 1, 1)))
+        later = state._replace(copy=copy, fields=all_fields(copy.root))
+        return [call for call, _, after in self._outcomes(later, calls) if after is not None and after is not later]
 
     # ---------------------------------------------------------------- actions
     def _outcomes(self, state: State, calls: list[Call]) -> Iterator[tuple[Call, str, State | None]]:
-        """Run calls with every combination of choices. Yield those that change a field, or lack an id (None)."""
+        """Run calls with every combination of choices. Yield those that change a field, or lack an id (None).
+
+        One that only gives a running timer the time that it has left is yielded with `state` itself.
+        """
         copy, values = state.copy.again(), _values(state.fields)
         for call in calls:
             limit = self.system.budgets.get(call.action, unbounded)  # type: ignore[arg-type]
@@ -139,10 +159,13 @@ class Semantics:
             while picks is not None:
                 copy = state.copy.again() if copy.is_changed else copy
                 try:
-                    if self._run(copy, call, picks) and _values(fields := all_fields(copy.root)) != values:
+                    has_assigned = self._run(copy, call, picks)
+                    if has_assigned and _values(fields := all_fields(copy.root)) != values:
                         spent: Any = state.used if limit is unbounded else {**state.used, call.action: used + 1}
                         after = State(copy, fields, spent, state.deadlines, state.serial)
                         yield call, ", ".join(copy.labels), self._numbered(after)
+                    elif has_assigned and copy.has_started_timer:
+                        yield call, "", state
                 except NoFreeId:
                     yield call, "", None
                 picks = copy.next_picks()
@@ -167,12 +190,14 @@ class Semantics:
             return False
         return copy.is_changed
 
-    def steps(self, state: State, seconds: int = 1) -> tuple[list[Step], list[Call]]:
-        """All steps from a state, and the calls that lack an id. seconds: how much time may pass at once."""
-        steps, without_id, key = list[Step](), list[Call](), self.key(state)
+    def steps(self, state: State, *, leaps: bool = False) -> tuple[list[Step], list[Call]]:
+        """All steps from a state, and the calls that lack an id. leaps: whether several seconds may pass at once."""
+        steps, without_id, idle, key = list[Step](), list[Call](), list[Call](), self.key(state)
         for call, choices, outcome in self._outcomes(state, self.calls):
             if outcome is None:
                 without_id.append(call)
+            elif outcome is state:
+                idle.append(call)
             else:
                 after = self._with_deadlines(outcome, call)
                 steps.append(Step(call, choices, after, is_idle=self.key(after) == key))
@@ -183,20 +208,31 @@ class Semantics:
         if any(not action.last for action in awaited):
             steps = [step for step in steps if not (step.call.action and step.call.action.last)]
             without_id = [call for call in without_id if not (call.action and call.action.last)]
-        return steps + ([] if awaited else self._tick(state, seconds)), without_id
+        if not awaited:
+            urgent = [call for call in idle if call.action and call.action.urgent]
+            self.urgent_renewals |= dict.fromkeys(self._renewals(state, urgent))
+            steps += self._ticks(state, leaps=leaps)
+        return steps, without_id
 
     # ---------------------------------------------------------------- time
-    def _tick(self, state: State, seconds: int) -> list[Step]:
-        """Let time pass for all timers and deadlines, if any is running."""
-        waits = [*(each.value.seconds for each in _running(state.fields)), *state.deadlines.values()]
-        if not any(waits):
-            return []
-        seconds, copy = min(seconds, *filter(None, waits)), state.copy.again()
+    def _ticks(self, state: State, *, leaps: bool) -> list[Step]:
+        """Let a second pass, if a timer or a deadline is running.
+
+        A leap follows a second in which nothing has happened. It ends when something is due, or just before that.
+        """
+        timers = [each.value.seconds for each in _running(state.fields)]
+        wait = min(filter(None, [*timers, *state.deadlines.values()]), default=0)
+        lengths = {wait - 1, wait} if leaps and state.is_quiet else {min(wait, 1)}
+        is_watched = self.reads_seconds and bool(timers)
+        return [self._tick(state, each, is_quiet=each < wait and not is_watched) for each in sorted(lengths - {0})]
+
+    def _tick(self, state: State, seconds: int, *, is_quiet: bool) -> Step:
+        copy = state.copy.again()
         for each in _running(all_fields(copy.root)):
             each.assign(Timer(each.value.seconds - seconds))
         deadlines = {call: max(left - seconds, 0) for call, left in state.deadlines.items()}
-        after = State(copy, all_fields(copy.root), state.used, deadlines, state.serial, is_quiet=seconds not in waits)
-        return [Step(Call(None), "", self._with_deadlines(after), seconds=seconds)]
+        after = State(copy, all_fields(copy.root), state.used, deadlines, state.serial, is_quiet)
+        return Step(Call(None), "", self._with_deadlines(after), seconds=seconds)
 
     def _run_out(self, state: State, path: str) -> Step:
         """Without a clock, each timer counts down by itself."""
@@ -224,5 +260,5 @@ def _is_serial(field: Field) -> bool:
     return field.kind in ("serial", "held serial")
 
 
-def _values(fields: list[Field]) -> list[tuple[str, type, Any]]:
-    return [(each.path, type(each.value), each.value) for each in fields]
+def _values(fields: list[Field]) -> list[tuple[str, Hashable]]:
+    return [(each.path, exact(each.value)) for each in fields]

@@ -389,15 +389,30 @@ class Compiled:
             return row
         writes = []
         for instance in self._with_deadline:
-            outcomes = self.evaluate_with(row, instance).outcomes
-            enabled = any(self.apply(row, instance, outcome) is not None for outcome in outcomes)
+            evaluation = self.evaluate_with(row, instance)
+            enabled = self._changes(row, instance, evaluation)
             left = self.schema.value_at(row, instance.deadline_slot)
-            if not enabled:
+            if not (enabled or self._renews_timer(row, instance, evaluation)):
                 left = None
-            elif left is None or taken is instance:
+            elif left is None or taken is instance or not enabled:
                 left = instance.action.within_seconds if instance.action else None
             writes.append((instance.deadline_slot, self.schema.encode(instance.deadline_slot, left)))
         return patch(row, tuple(writes))
+
+    def _changes(self, row: str, instance: Instance, evaluation: Evaluation) -> bool:
+        return any(self.apply(row, instance, outcome) is not None for outcome in evaluation.outcomes)
+
+    def _renews_timer(self, row: str, instance: Instance, evaluation: Evaluation) -> bool:
+        """Whether an instance changes nothing only because the timer that it starts has just been started."""
+        if not (evaluation.outcomes and self.schema.is_own):
+            return False
+        timers = ((slot, self.schema.value_at(row, slot)) for slot in self.timer_slots)
+        running = {slot: timer.seconds for slot, timer in timers if timer is not None and (timer.seconds or 0) > 1}
+        if not any(slot in running for outcome in evaluation.outcomes for slot, _ in outcome.writes):
+            return False
+        later = patch(row, tuple((slot, self.schema.encode(slot, Timer(left - 1))) for slot, left in running.items()))
+        again = self.evaluate_with(later, instance)
+        return again.reads == evaluation.reads and self._changes(later, instance, again)  # engines know these reads
 
     def advance_clock(self, row: str, at_most: int | None = None) -> tuple[str, str] | None:
         """Jump to the next instant at which a timer or deadline is due.

@@ -126,7 +126,7 @@ def _cached_sort_key(value: Any) -> Any:
 def sort_key(value: Any) -> Any:
     """The sort key of a member: its type, then its value."""
     if isinstance(value, enum.Enum):
-        return ("enum", type(value).__qualname__, value.name)
+        return ("enum", type(value).__qualname__, value.name or "")  # an empty Flag has no name
     if isinstance(value, (int, float)):
         return ("", value, type(value).__name__)
     if isinstance(value, str):

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import ast
 import inspect
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from types import FunctionType, NoneType
 from typing import Any
 
 from clusterproof.components import Action, Component
@@ -21,23 +22,45 @@ Path = tuple[tuple[Shape, Any], ...]
 
 def reads_time_left(functions: Iterable[Callable[..., Any]]) -> bool:
     """Whether a function may tell running timers apart, by `seconds` or by a comparison such as `t == Timer(3)`."""
-    for function in user_functions(functions):
-        if "seconds" in names_in(function.__code__):
-            return True
-        known = outer_names(function)
-        for node in ast.walk(definition(function) or ast.Pass()):
-            compared = ast.walk(node) if isinstance(node, (ast.Compare, ast.match_case)) else ()
-            if any(_is_running_timer(each, known) for each in compared):
+    return any(map(_reads_time_left, user_functions(functions)))
+
+
+def _reads_time_left(function: FunctionType) -> bool:
+    tree, known = definition(function), dict(outer_names(function))
+    if tree is None:  # the methods that `dataclass` generates have no source, and touch only their own fields
+        return "seconds" in names_in(function.__code__) and not function.__name__.startswith("__")
+    nodes = list(ast.walk(tree))
+    for node in nodes:  # a parameter or a local variable hides an outer name
+        if isinstance(node, ast.arg) or (isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)):
+            known.pop(node.arg if isinstance(node, ast.arg) else node.id, None)
+    for node in nodes:
+        match node:
+            case ast.Assign([ast.Name(name)], value) if _has_running_timer(value, known):
+                known[name] = Timer(1)
+            case ast.Attribute(owner, "seconds") if isinstance(_value_of(owner, known), (Timer, NoneType)):
                 return True
-    return False
+    return any(_has_running_timer(node, known) for node in nodes if isinstance(node, (ast.Compare, ast.pattern)))
 
 
-def _is_running_timer(node: ast.AST, known: Any) -> bool:
-    match node:
-        case ast.Call(ast.Name(name), [_]) | ast.MatchClass(ast.Name(name)):
-            return known.get(name) is Timer
-        case ast.Name(name):
-            return isinstance(known.get(name), Timer) and bool(known[name].seconds)
+def _value_of(node: ast.AST, known: Mapping[str, Any]) -> Any:
+    """The constant that a name such as `LEASE` or `config.lease` stands for; None if it is unknown."""
+    if isinstance(node, ast.Attribute):
+        owner = _value_of(node.value, known)
+        return None if owner is None else getattr(owner, node.attr, None)
+    return known.get(node.id) if isinstance(node, ast.Name) else None
+
+
+def _has_running_timer(tree: ast.AST, known: Mapping[str, Any]) -> bool:
+    for node in ast.walk(tree):
+        match node:
+            case ast.Call(cls, [_]) | ast.Call(cls, keywords=[_]) | ast.MatchClass(cls):
+                if _value_of(cls, known) is Timer:
+                    return True
+            case _:
+                value = _value_of(node, known)
+                listed = value if isinstance(value, (tuple, list, set, frozenset)) else [value]
+                if any(isinstance(each, Timer) and each.seconds for each in listed):
+                    return True
     return False
 
 

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import dataclasses
 import enum
 from collections.abc import Callable
-from typing import Any, Literal
+from typing import Annotated, Any, Literal
 
 import attrs
 import pytest
@@ -12,6 +13,8 @@ import pytest
 from clusterproof import (
     Claims,
     Component,
+    Map,
+    SetOf,
     StepInfo,
     System,
     Timer,
@@ -135,6 +138,151 @@ def test_a_violation_between_two_timers_is_a_warning() -> None:
     assert [line.endswith("after +3s, cook.look(), +4s") for line in result.warnings] == [True]
 
 
+def test_a_sample_tries_the_last_second_of_a_long_timer() -> None:
+    """A run between two timers is found although the kernel cannot visit each second."""
+    cook = Component("cook", urgent=False)
+
+    @cook.action
+    def look(s: Oven) -> None:
+        require(not s.bell.due() and not s.light.armed)
+        s.light = Timer(5)
+
+    @always
+    def is_dark_in_time(s: Oven) -> Claims:
+        yield claim(not (s.bell.due() and s.light.armed and not s.light.due()), "the light is out when it rings")
+
+    result = check_system(System(Oven(bell=Timer(3600)), components=[cook], properties=[is_dark_in_time]))
+
+    assert ["+3599s, cook.look()" in line for line in result.warnings] == [True]
+
+
+@always
+def is_silent(s: Oven) -> Claims:
+    yield claim(not s.bell.due(), "the bell does not ring")
+
+
+def renewing(prop: Any, **options: Any) -> System[Oven]:
+    """Return an oven whose cook winds up the bell again and again."""
+    cook = Component("cook", **options)
+
+    @cook.action
+    def wind(s: Oven) -> None:
+        s.bell = Timer(5)
+
+    return System(Oven(bell=Timer(5)), components=[cook], properties=[prop])
+
+
+@pytest.mark.parametrize(("seconds", "verdict"), [(4, Verdict.PROVED), (5, Verdict.REFUTED)])
+def test_the_deadline_of_a_heartbeat_runs_from_the_start_of_its_timer(seconds: int, verdict: Verdict) -> None:
+    """A step that restarts a timer has a deadline, although it changes nothing at first."""
+    result = check_system(renewing(is_silent, within_seconds=seconds))
+
+    assert (result.verdict, result.warnings) == (verdict, ())
+
+
+def test_an_urgent_heartbeat_is_a_warning() -> None:
+    """A check skips the seconds in which it would happen."""
+    (warning,) = check_system(renewing(is_not_cold)).warnings
+
+    assert warning.startswith("cook.wind() restarts a running timer")
+
+
+@dataclasses.dataclass(frozen=True)
+class Recipe:
+    """Its name does not count in comparisons."""
+
+    seconds: int = 7
+    name: str = dataclasses.field(default="bread", compare=False)
+
+
+BREAD, REMINDERS = Recipe(), (Timer(3),)
+
+
+def by_keyword(s: Oven) -> bool:
+    return s.bell == Timer(seconds=3)
+
+
+def by_variable(s: Oven) -> bool:
+    soon = Timer(3)
+    return s.bell == soon
+
+
+def by_constant(s: Oven) -> bool:
+    return s.bell in REMINDERS
+
+
+def by_other_seconds(s: Oven) -> bool:
+    return s.heat < BREAD.seconds
+
+
+@pytest.mark.parametrize("is_soon", [by_keyword, by_variable, by_constant, by_other_seconds])
+def test_the_clock_ticks_only_if_a_function_can_notice(is_soon: Callable[[Oven], bool]) -> None:
+    """A slow step may then come in any second, also for the kernel."""
+    cook = Component("cook", urgent=False)
+
+    @cook.action
+    def look(s: Oven) -> None:
+        require(is_soon(s))
+        s.door = "open"
+
+    @reachable
+    def opens(s: Oven) -> Claims:
+        yield claim(s.door == "open", "the door is open")
+
+    system = System(Oven(bell=Timer(5)), components=[cook], properties=[opens])
+
+    assert Compiled(system).ticks is (is_soon is not by_other_seconds)
+    assert check_system(system).verdict is Verdict.PROVED
+
+
+class Heat(enum.Flag):
+    """The value without a member has no name."""
+
+    TOP, BOTTOM = 1, 2
+
+
+@state
+class Rack:
+    """A record that serves as an id."""
+
+    level: int
+
+
+@state
+class Bakery:
+    """Legal values that few specifications have."""
+
+    recipe: Annotated[Recipe, {"note": "any object"}] = BREAD
+    heats: frozenset[Heat] = frozenset({Heat(0), Heat.TOP})
+    rack: Rack = Rack(level=1)
+    used: SetOf[Rack] = SetOf([Rack(level=1), Rack(level=2)])
+    prices: Map[str, int] = Map({"bread": 1})
+
+
+def test_unusual_values_keep_their_proofs() -> None:
+    """The kernel tells the same values apart as the engines."""
+    baker = Component("baker")
+
+    @baker.action
+    def rename(s: Bakery) -> None:
+        s.recipe = Recipe(name="cake")
+
+    @baker.action
+    def move(s: Bakery) -> None:
+        s.used.add(s.rack)
+        s.rack.level = 2
+
+    @reachable
+    def works(s: Bakery) -> Claims:
+        yield claim(s.recipe.name == "cake", "there is cake")
+        yield claim(s.rack.level == 2 and s.used == {Rack(level=1)}, "the first rack is used")
+        yield claim(isinstance(s.prices, Map) and isinstance(s.used, SetOf) and len([*s.heats]) == 2, "types fit")
+
+    result = check_system(System(Bakery(), components=[baker], properties=[works]))
+
+    assert (result.verdict, result.warnings) == (Verdict.PROVED, ())
+
+
 def an_enum_and_a_text(s: Oven, _by: StepInfo) -> bool:
     return s.phase == "busy"
 
@@ -174,6 +322,19 @@ def nothing_wrong(s: Oven, by: StepInfo) -> bool:
     return s.door == "open" or s.heat > 9 or by.component == "clock" or s.bell.armed
 
 
+def with_options(variant: str, hook: Callable[[Oven], bool] | None) -> Callable[[Oven, StepInfo], bool]:
+    """Return a condition that depends on options, which are constant on purpose."""
+
+    def is_bad(s: Oven, _by: StepInfo) -> bool:
+        return variant == "unsafe" or is_broken(variant) or (hook(s) if hook else False)
+
+    return is_bad
+
+
+def is_broken(variant: str) -> bool:
+    return variant == "broken"
+
+
 def never(is_bad: Callable[[Oven, StepInfo], bool]) -> System[Oven]:
     """Return an oven with the property that a condition never holds."""
 
@@ -208,3 +369,8 @@ def test_other_constant_conditions_are_details() -> None:
     result = testing.check(never(nothing_wrong))
 
     assert any(line.endswith("`s.heat > 9` was always false") for line in result.diagnostics)
+
+
+def test_options_of_a_specification_cause_no_warning() -> None:
+    """The variants that a check does not select, and an optional callback, are no mistakes."""
+    assert check_system(never(with_options("safe", lambda s: s.heat > 9))).warnings == ()

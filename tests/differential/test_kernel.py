@@ -24,8 +24,6 @@ from clusterproof.checker.search.shared.memo import remember
 from clusterproof.errors import UserCodeError
 from clusterproof.runtime.compiled import Compiled
 
-FOREVER = 10**9
-
 
 @pytest.fixture(autouse=True)
 def _without_purity_check(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -54,7 +52,8 @@ def steps_of_both(compiled: Compiled, semantics: Semantics, state: State) -> tup
     """Return who acts and the next row, for each step of the engines and for each of the kernel."""
     row = row_of(compiled, state)
     ours = {(step.instance.info, step.row) for step in compiled.steps(row).steps}
-    theirs = {(step.call.info, row_of(compiled, step.after)) for step in semantics.steps(state, FOREVER)[0]}
+    steps = semantics.steps(state._replace(is_quiet=semantics.timed), leaps=True)[0]
+    theirs = {(step.call.info, row_of(compiled, step.after)) for step in steps if not step.after.is_quiet}
     return {each for each in ours if each[1] != row}, {each for each in theirs if each[1] != row}
 
 
