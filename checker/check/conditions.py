@@ -111,6 +111,8 @@ def _never_changes(condition: Condition, mixed: Iterable[Collection[str]]) -> st
     if condition.tested and all(issubclass(each, FUNCTIONS_AND_ITERATORS) for each in condition.tested):
         return "is always true; call the function, or write any(...)"
     node = condition.node
+    if isinstance(node, ast.ListComp) and isinstance(node.elt, ast.Compare) and not node.generators[0].ifs:
+        return "tests only whether the list is empty; write all(...) or any(...)" if condition.tested else ""
     is_member = any(getattr(node, "attr", None) in getattr(cls, "__members__", ()) for cls in condition.tested)
     is_literal = bool(getattr(node, "elts", ())) or isinstance(getattr(node, "value", None), str)
     return "is always true; write a comparison" if condition.tested and (is_member or is_literal) else ""

@@ -36,8 +36,11 @@ class NoFreeId(BaseException):
 class Copy:
     """A copy of a state, which one run of an action may change. Other runs can use it until one does."""
 
-    def __init__(self, original: Any, *, timed: bool, keeps_lengths: bool, shares_values: bool = False) -> None:
-        """keeps_lengths: False gives every running timer one second. shares_values: they are snapshots already."""
+    def __init__(self, original: Any, *, timed: bool, keeps_lengths: bool, first: Any = None) -> None:
+        """keeps_lengths: False gives every running timer one second.
+
+        first: the first initial state, which has the ids of all collections; None to copy another copy.
+        """
         self.original, self.timed, self.keeps_lengths, self.is_changed = original, timed, keeps_lengths, False
         self._own: dict[int, Any] = {}  # the records and collections of the copy, by their `id`
         self._picks: list[int] = []
@@ -47,13 +50,13 @@ class Copy:
         """The choices of the last run, as text."""
         self.has_started_timer = False
         """Whether the last run has assigned a running timer."""
-        self._shares_values = shares_values
-        self.root = self.stored(original, type(original), original)
+        self._shares_values = first is None  # they are snapshots already
+        self.root = self.stored(original, type(original), original if first is None else first)
         self._shares_values = False
 
     def again(self) -> Copy:
         """A copy of this copy."""
-        return Copy(self.root, timed=self.timed, keeps_lengths=self.keeps_lengths, shares_values=True)
+        return Copy(self.root, timed=self.timed, keeps_lengths=self.keeps_lengths)
 
     def run(self, function: Callable[[Any], Any], picks: Iterable[int] = ()) -> Any:
         """Call a function with the state. picks: the option to take at each choice; after them, the first one."""

@@ -69,7 +69,8 @@ class Semantics:
         """The urgent calls that were seen to restart a running timer each second."""
         self._ids: dict[Any, tuple[Any, ...]] = {}
         self._holds_serials = False
-        self._survey(system.initial_states[0], type(system.initial_states[0]))
+        self._first = system.initial_states[0]
+        self._survey(self._first, type(self._first))
         actions = [a for component in system.components for a in component.actions if system.budgets.get(a) != 0]
         self.calls = [Call(action, arguments) for action in actions for arguments in self.arguments(action)]
 
@@ -101,7 +102,7 @@ class Semantics:
     # ---------------------------------------------------------------- states
     def start(self, value: Any) -> State:
         """The state in which a run begins."""
-        copy = Copy(value, timed=self.timed, keeps_lengths=self.timed or self.reads_seconds)
+        copy = Copy(value, timed=self.timed, keeps_lengths=self.timed or self.reads_seconds, first=self._first)
         fields = all_fields(copy.root)
         serial = 1 + max((abs(each.value or 0) for each in fields if _is_serial(each)), default=0)
         return self._with_deadlines(self._numbered(State(copy, fields, {}, {}, serial)))

@@ -11,6 +11,9 @@ from clusterproof.checker.kernel.steps import Call, Semantics, Step, is_waiting
 from clusterproof.claims import RESPONSES
 from clusterproof.fairness import Fairness
 
+MANY_STATES = 100
+"""If a sample has this many states from which it has seen no time pass, a warning is worth the risk."""
+
 
 class Violation(NamedTuple):
     """A run that shows something wrong."""
@@ -52,20 +55,34 @@ class Verdicts:
         return next((self._at(node, "no step is possible") for node in stuck), None)
 
     def timelock(self) -> Violation | None:
-        """The nearest state from which urgent steps go on forever, so that a running timer can never run out."""
+        """The nearest state from which urgent steps go on forever, so that a running timer can never run out.
+
+        A sample is certain of that only if it knows all later states. Otherwise it needs a cycle among many states.
+        """
+        if not self.graph.semantics.timed:
+            return None
+        for node in self._locked(unknown_is_free=True):
+            cycle = next(_components(paths_from([node], _makes_progress), _makes_progress))
+            return self._at(node, "time stands still")._replace(loop=_calls_within(cycle, _makes_progress))
+        locked = self._locked(unknown_is_free=False)
+        for cycle in _components(locked if len(locked) >= MANY_STATES else (), _makes_progress):
+            if len(cycle) > 1:
+                found = self._at(locked[0], "time seems to stand still")
+                return found._replace(loop=_calls_within(cycle, _makes_progress))
+        return None
+
+    def _locked(self, *, unknown_is_free: bool) -> list[Node]:
+        """The states with a running timer from which no known steps lead to a tick, the nearest first."""
         sources: dict[Node, list[Node]] = {}
         free = [n for n in self.paths if n.is_open or not is_waiting(n.state) or any(e.step.seconds for e in n.edges)]
         for node in self.paths:
             for edge in filter(_makes_progress, node.edges):
                 sources.setdefault(edge.target, []).append(node)
-        free += [node for node in sources if node not in self.paths]
+        free += [node for node in sources if node not in self.paths and (unknown_is_free or node.is_visited)]
         for node in free:
             free += sources.pop(node, ())
-        locked = self.paths.keys() - free if self.graph.semantics.timed else ()
-        for node in (node for node in self.paths if node in locked):
-            cycle = next(_components(paths_from([node], _makes_progress), _makes_progress))
-            return self._at(node, "time stands still")._replace(loop=_calls_within(cycle, _makes_progress))
-        return None
+        locked = self.paths.keys() - free
+        return [node for node in self.paths if node in locked]
 
     def missed_goal(self, goal: Obligation) -> Violation | None:
         """A claim of a `@reachable` property that no state meets. It counts only if the graph is complete."""

@@ -21,6 +21,7 @@ from clusterproof import (
     always,
     claim,
     eventually_always,
+    evolve,
     reachable,
     require,
     state,
@@ -283,6 +284,39 @@ def test_unusual_values_keep_their_proofs() -> None:
     assert (result.verdict, result.warnings) == (Verdict.PROVED, ())
 
 
+def test_all_initial_states_have_the_ids_of_the_first() -> None:
+    """A later one may give a plain set for a SetOf."""
+    baker = Component("baker")
+
+    @baker.action
+    def use(s: Bakery, rack: Rack) -> None:
+        s.used.add(rack)
+
+    @always
+    def has_two_racks(s: Bakery) -> Claims:
+        yield claim(len(s.used.universe) == 2, "there are two racks")
+
+    initial = [Bakery(), evolve(Bakery(), used=frozenset({Rack(level=1)}))]
+
+    assert check_system(System(initial, components=[baker], properties=[has_two_racks])).verdict is Verdict.PROVED
+
+
+def test_a_sample_notices_that_time_stands_still(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Urgent steps begin after a second, and have more states than the kernel visits."""
+    monkeypatch.setattr("clusterproof.checker.check.second_opinion.MAX_STATES", 10)
+    monkeypatch.setattr("clusterproof.checker.check.second_opinion.MIN_SAMPLE", 600)
+    fan = Component("fan")
+
+    @fan.action
+    def turn(s: Oven, by: Literal[-1, 1, 40]) -> None:
+        require(s.light.due())
+        s.heat = (s.heat + by) % 300
+
+    result = check_system(System(Oven(bell=Timer(5), light=Timer(1)), components=[fan], properties=[is_silent]))
+
+    assert [line.startswith("time seems to stand still after +1s") for line in result.warnings] == [True]
+
+
 def an_enum_and_a_text(s: Oven, _by: StepInfo) -> bool:
     return s.phase == "busy"
 
@@ -305,6 +339,10 @@ def a_tuple(s: Oven, _by: StepInfo) -> bool:
 
 def a_method(s: Oven, _by: StepInfo) -> bool:
     return not s.bell.due
+
+
+def a_list(s: Oven, _by: StepInfo) -> bool:
+    return not [s.heat < limit for limit in (1, 2)]
 
 
 def half_a_comparison(s: Oven, _by: StepInfo) -> bool:
@@ -354,6 +392,7 @@ def never(is_bad: Callable[[Oven, StepInfo], bool]) -> System[Oven]:
         (a_timer, r"`s.bell` is always true"),
         (a_tuple, "is always true"),
         (a_method, "call the function"),
+        (a_list, r"write all\(...\)"),
         (half_a_comparison, "`Phase.BUSY` is always true"),
         (a_case, "compares a Phase with a text"),
     ],
