@@ -1,5 +1,5 @@
 """Checks the code of real operators against a model of the API server.
 
-The operator's code runs unchanged, so whatever stands in for the outside must not raise an error that the code could
-catch. What is not modelled is refused or printed as an assumption.
+Begin with `system.py`. A change must keep this true: what the model cannot follow gives no proof, and its message says
+what to write. Stored traces name steps, so states may be merged, but a step that was possible stays possible.
 """

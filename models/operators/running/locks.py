@@ -56,7 +56,7 @@ class ThreadLock:
 
 
 LOCKS = (ThreadLock, asyncio.Lock, asyncio.Semaphore, threading.Semaphore)
-_IN_C = {type(threading.Lock()): False, type(threading.RLock()): True}
+_IN_C: dict[type, bool] = {type(threading.Lock()): False, type(threading.RLock()): True}
 
 
 def watchable(value: object) -> ThreadLock | None:

@@ -201,8 +201,9 @@ class Memory:
     def pickled(self, value: object, is_left_out: Callable[[object], bool] | None = None) -> bytes:
         """A value as bytes that are equal for equal values. Objects that existed after the import stay references."""
         written = io.BytesIO()
-        reference = self._reference if is_left_out is None else lambda each: is_left_out(each) or self._reference(each)
-        pickler = _Pickler(written, reference)
+        pickler = _Pickler(
+            written, (lambda each: is_left_out(each) or self._reference(each)) if is_left_out else self._reference
+        )
         try:
             pickler.dump(value)
         except (pickle.PicklingError, TypeError, AttributeError) as error:

@@ -179,10 +179,14 @@ class Runner:
 
     def explain(self, what: str, advice: str = "") -> str:
         """The message about something that the running code does, with its line and what to write in the scenario."""
+        place, general = self._caller()
+        return f"{place or 'the operator'} {what}" + f"\n  write {advice or general}" * bool(advice or general)
+
+    def _caller(self) -> tuple[str, str]:
+        """The line of the running code, and the ways to keep that code from running."""
         place, replacement = self.program.caller()
-        task = self._attempt.start.task if self._attempt else None
-        advice = advice or replacement or (f'without=["{task.timer}"]' if task and task.timer else "")
-        return f"{place or 'the operator'} {what}" + f"\n  write {advice}" * bool(advice)
+        name = self._attempt.start.task.timer if self._attempt else ""
+        return place, ", or ".join(filter(None, [replacement, name and f'without=["{name}"]']))
 
     def _end(self, attempt: _Attempt, result: RunResult) -> None:
         sandbox, locks = attempt.sandbox, attempt.locks.since_last_call()
@@ -274,7 +278,7 @@ class Runner:
         return next((each.name for each in stateless if is_empty and each.serves(getattr(request, "path", ""))), "")
 
     def _call(self, attempt: _Attempt, request: Request | ServiceCall | Sleep) -> Call:
-        sandbox, (place, advice) = attempt.sandbox, self.program.caller()
+        sandbox, (place, advice) = attempt.sandbox, self._caller()
         if len(attempt.calls) >= MAX_CALLS:
             sandbox.refuse(f"makes more than {MAX_CALLS} calls without returning")
         return Call(

@@ -175,8 +175,8 @@ class VirtualLoop(asyncio.BaseEventLoop):
         self._selector = self
         self._clock_resolution = 1e-6
         self.set_exception_handler(lambda _loop, _context: None)
-        self.held_back: dict[asyncio.Future[None], Callable[[], object]] = {}
-        """The operator's tasks that begin only when something waits, each with a function that does its work."""
+        self.held_back: dict[asyncio.Task[Any], tuple[asyncio.Event, Callable[[], object]]] = {}
+        """The operator's tasks that begin only when they are awaited, each with its gate and its work."""
 
     def create_task(self, coro: Any, **options: Any) -> asyncio.Task[Any]:  # type: ignore[override]
         """Start a task. At the operator's start it is held back, because it may be meant to run in the background."""
@@ -184,17 +184,18 @@ class VirtualLoop(asyncio.BaseEventLoop):
         is_own = frame is not None and self._sandbox.is_own(frame.f_globals.get("__name__", ""))
         if not (is_own and self._sandbox.on_background and self.is_running()):
             return super().create_task(coro, **options)
-        gate: asyncio.Future[None] = self.create_future()
-        self.held_back[gate] = _repeatable(coro)
+        gate = asyncio.Event()
 
         async def later() -> object:
             try:
-                await gate
+                await gate.wait()
                 return await coro
             finally:
                 coro.close()
 
-        return super().create_task(later(), **options)
+        task = super().create_task(later(), **options)
+        self.held_back[task] = gate, _repeatable(coro)
+        return task
 
     def add_signal_handler(self, *_arguments: Any, **_named: Any) -> None:
         """No signal ever comes."""
@@ -205,10 +206,10 @@ class VirtualLoop(asyncio.BaseEventLoop):
 
     def select(self, timeout: float | None) -> list[object]:
         """Advance the clock. The base class calls this when no task is ready."""
-        if timeout != 0 and self.held_back:
-            for gate in (each for each in self.held_back if not each.done()):
-                gate.set_result(None)
-            self.held_back.clear()
+        due = [task for task in self.held_back if timeout is None or (timeout > 0 and _is_awaited(task))]
+        if due:
+            for task in due:
+                self.held_back.pop(task)[0].set()
         elif timeout is None:
             self._sandbox.refuse("waits for something that no request brings")
         elif timeout > 0:
@@ -258,6 +259,13 @@ for _name, _method in inspect.getmembers(VirtualLoop, inspect.isfunction):
         setattr(VirtualLoop, _name, _lacking(_name))
 
 
+def _is_awaited(task: Any) -> bool:
+    """Whether another task, or a function such as `gather`, waits for a task."""
+    callbacks = (getattr(each, "func", each) for each, _ in task._callbacks or ())  # noqa: SLF001
+    owners = (getattr(each, "__self__", None) or getattr(each, "__module__", None) for each in callbacks)
+    return any(isinstance(each, asyncio.Task) or str(each).startswith("asyncio") for each in owners)
+
+
 def _repeatable(coroutine: Any) -> Callable[[], object]:
     """The call that has made a coroutine, which has not begun."""
     referents = gc.get_referents(coroutine)
@@ -285,7 +293,7 @@ def run_to_completion(coroutine: Coroutine[Any, Any, T]) -> T:
     for _ in range(_ROUNDS_TO_FINISH):  # an abandoned async generator is closed by a task
         if asyncio.all_tasks(loop):
             loop.run_until_complete(asyncio.sleep(0))
-    background = [work for gate, work in loop.held_back.items() if not gate.cancelled()]
+    background = [work for task, (_, work) in loop.held_back.items() if not task.done()]
     if len(left := asyncio.all_tasks(loop)) > len(background):
         frames = [frame for each in left if (frame := getattr(each.get_coro(), "cr_frame", None))]
         names = [f"{each.f_globals.get('__name__')}.{each.f_code.co_qualname}" for each in frames]

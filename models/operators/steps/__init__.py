@@ -1,1 +1,4 @@
-"""The transitions of an operator and its cluster. Each function takes a world and returns the possible moves."""
+"""What can happen next in a world: the operator's calls, the user's steps, workloads and faults.
+
+Each step is a pure function of the model and the world. A change must keep the number of worlds finite.
+"""

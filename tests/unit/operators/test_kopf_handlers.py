@@ -411,9 +411,13 @@ def test_background_task_does_periodic_work(kopf_system, starts):
                 await asyncio.sleep(seconds)
                 once()
 
+        async def pause():
+            await asyncio.sleep(1)
+
         @kopf.on.startup()
         async def start(**_):
             {starts}
+            await asyncio.wait_for(asyncio.gather(pause(), pause()), 5)
 
         @kopf.on.create("things")
         def make(name, **_):
