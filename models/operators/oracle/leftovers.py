@@ -38,12 +38,12 @@ class Leftovers:
 
     @cached_property
     def made_for(self) -> dict[str, str]:
-        """For each object that the operator creates in the reference run, the object whose task did that. By title."""
+        """For each object that the operator creates in the reference run, the object whose task did so first."""
         m, run = self.ends.model, self.ends.reference_run
         run.rest_after(len(m.script))
         return {
             m.title(key): m.title(move.task.key)
-            for before, move in run.steps()
+            for before, move in reversed([*run.steps()])
             if move.task and move.task.key[0]
             for key, old, _ in changes(before.objects, move.world.objects)
             if old is None

@@ -178,7 +178,7 @@ class VirtualLoop(asyncio.BaseEventLoop):
         self.held_back: dict[asyncio.Task[Any], tuple[asyncio.Event, Callable[[], object]]] = {}
         """The operator's tasks that begin only when they are awaited, each with its gate and its work."""
 
-    def create_task(self, coro: Any, **options: Any) -> asyncio.Task[Any]:  # type: ignore[override]
+    def create_task(self, coro: Any, **options: Any) -> asyncio.Task[Any]:
         """Start a task. At the operator's start it is held back, because it may be meant to run in the background."""
         frame = getattr(coro, "cr_frame", None)
         is_own = frame is not None and self._sandbox.is_own(frame.f_globals.get("__name__", ""))
@@ -197,7 +197,7 @@ class VirtualLoop(asyncio.BaseEventLoop):
         self.held_back[task] = gate, _repeatable(coro)
         return task
 
-    def add_signal_handler(self, *_arguments: Any, **_named: Any) -> None:
+    def add_signal_handler(self, sig: int, callback: Callable[..., object], *args: Any) -> None:
         """No signal ever comes."""
 
     def time(self) -> float:

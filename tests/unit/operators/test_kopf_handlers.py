@@ -275,6 +275,32 @@ def test_deleted_input_is_no_fault_of_the_operator(kopf_system):
     assert answers(kopf_system(source, [new(), delete("ConfigMap/input")], existing=existing)) == {}
 
 
+def test_handler_of_an_input_may_rebuild_a_secret(kopf_system):
+    """The Secret still belongs to the object for which it was made first."""
+    source = """
+        import secrets
+
+        def secret():
+            return pykube.Secret(api, {"metadata": {"name": "store"}, "stringData": {"key": secrets.token_hex()}})
+
+        @kopf.on.create("things")
+        def make(**_):
+            secret().exists() or secret().create()
+
+        @kopf.on.update("configmaps")
+        def rebuild(**_):
+            if secret().exists():
+                secret().delete()
+                secret().create()
+    """
+    existing = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "input"}}
+    system = kopf_system(
+        source, [new(), edit("ConfigMap/input", data={"a": "b"})], existing=existing, faults={}, workers=1
+    )
+
+    assert "no-data-is-lost" not in answers(system)
+
+
 def test_expiry_is_no_history(kopf_system):
     """What an operator deletes at a deadline stays deleted, although a short-lived object would not have done that."""
     source = """
