@@ -162,6 +162,15 @@ def test_a_selector_for_the_pods_of_an_operator_is_a_question(drill) -> None:
     assert "not known to have the labels tier=own" in " ".join(text.split())
 
 
+def test_a_drain_that_a_fix_unblocks_is_one_finding(drill) -> None:
+    """The short outage that is left is no reason to accept the blocked drain."""
+    database = "{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: {name: db}, spec: {instances: 1}}"
+
+    _, text = drill([database], "--event=upgrade")
+
+    assert ("instances: 2" in text, "No fix" in text) == (True, False)
+
+
 def test_every_rule_is_in_the_manual() -> None:
     """Each rule is named in the first column of a table in the documentation."""
     pages = "".join(path.read_text() for path in (Path(__file__).parents[2] / "docs").glob("*.md"))

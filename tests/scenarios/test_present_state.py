@@ -127,6 +127,13 @@ def test_a_budget_of_pods_that_are_not_drilled_blocks_the_drain(tmp_path: Path) 
     assert [each.data["exit_code"] for each in found] == [0, 1]
 
 
+def test_one_namespace_does_not_answer_for_a_whole_node(tmp_path: Path) -> None:
+    """A budget elsewhere may block the drain."""
+    found = drill(tmp_path, [*NODES, *WEB, pod("web-b", "n2")], "--node=n1", "--event=upgrade", "-n", "default")
+
+    assert found.said("other-namespaces")
+
+
 def test_a_rollout_that_repairs_pods_is_not_stuck(tmp_path: Path) -> None:
     """The failing pod is of the older template."""
     new = [pod(f"web-{each}", f"n{each}", revision="r2", age=HOUR) for each in (1, 3)]

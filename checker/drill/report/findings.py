@@ -162,6 +162,7 @@ class _Finder:
                 for event, outcome in left.own.outcomes.items()
                 if outcome.is_outage and (is_single or not outcome.fails_with) and (row.name, event) not in asked
                 if not (row.is_address and same_outage(left, event, fixed))
+                if outcome.stuck or row.own.outcomes[event].seconds  # else a fix ends what is stuck, and says the rest
             ]
             if is_single:  # a release replaces any number of pods, so it shows the harm of one pod least well
                 cells = [each for each in cells if self._events[each[1]].release == "none"] or cells

@@ -58,7 +58,8 @@ def lost_data(facts: Facts) -> Iterator[Note]:
 def _successors(change: Change) -> Iterator[tuple[Workload, Workload, bool]]:
     """Each changed workload before and after, and whether it certainly is the same one.
 
-    It is if it only moves to another namespace, or if one Service selects both. The same images only suggest it.
+    It is if it only moves to another namespace, or if one Service selects both. The same images only suggest it,
+    and so does a move from or to `default`, which stands for any namespace that is not written down.
     """
     after = {Ref.to(each): each for each in workloads_of(change.new.manifests)}
     added = [after[ref] for ref in change.added if ref in after]
@@ -71,7 +72,8 @@ def _successors(change: Change) -> Iterator[tuple[Workload, Workload, bool]]:
             services = [each for each in change.after.services if Ref.to(each) in names or selects(each, old)]
             alike = [new for new in added if _images(new) == _images(old)]
             same = [new for new in added if any(selects(each, new) for each in services)]
-            same += (new for new in alike if new.metadata.name == ref.name)
+            moved = (new for new in alike if "default" not in (ref.namespace, Ref.to(new).namespace))
+            same += (new for new in moved if new.metadata.name == ref.name)
             yield from [(old, new, bool(same)) for new in same or alike][:1]
 
 

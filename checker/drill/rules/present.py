@@ -360,3 +360,15 @@ def unknown_placement(facts: Facts) -> Iterator[Note]:
     known = {node.name for node in facts.nodes}
     if any(not known.issuperset(each.nodes) for each in facts.present.workloads.values()):
         yield Note(origin=Basis.ASSUMED)
+
+
+@rule(
+    "other-namespaces",
+    Severity.UNCHECKED,
+    "other namespaces (drop -n)",
+    "The Services and budgets outside of {namespace}, which may go down or block the drain. Leave -n out.",
+)
+def other_namespaces(facts: Facts) -> Iterator[Note]:
+    """A drain evicts the pods of all namespaces."""
+    if facts.present.only_nodes and facts.request.namespace:
+        yield Note(data={"namespace": facts.request.namespace})
