@@ -24,6 +24,7 @@ from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
+from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES
@@ -145,6 +146,7 @@ def _cluster_and_setting(
 def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
     """Read the manifests and nodes. Assumed nodes are numerous enough for pods that must not share one."""
     complete = _with_default_cluster(request)
+    refuse_unknown_settings(complete)
     inputs = read_inputs(
         complete,
         ROLLOUTS,

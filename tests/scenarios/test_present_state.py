@@ -134,6 +134,15 @@ def test_one_namespace_does_not_answer_for_a_whole_node(tmp_path: Path) -> None:
     assert found.said("other-namespaces")
 
 
+def test_a_note_says_which_namesake_it_means(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """Staging and production often have the same names."""
+    staging = [each | {"metadata": each["metadata"] | {"namespace": "staging"}} for each in (*WEB, CRASHING)]
+
+    drill(tmp_path, [*NODES, *WEB, pod("web-b", "n2"), *staging], "--node=n3", "--event=upgrade")
+
+    assert capsys.readouterr().out.startswith("staging/web has 1 healthy pod of 2")
+
+
 def test_a_rollout_that_repairs_pods_is_not_stuck(tmp_path: Path) -> None:
     """The failing pod is of the older template."""
     new = [pod(f"web-{each}", f"n{each}", revision="r2", age=HOUR) for each in (1, 3)]
@@ -308,6 +317,7 @@ def test_a_zone_is_drained_and_lost(tmp_path: Path) -> None:
         (["--zone=moon"], "moon"),
         (["--node=worker-1", "--event=rollout"], "does not happen to one node"),
         (["--now=tomorrow"], "write a date such as"),
+        (["--set=node_memroy=4Gi"], "node_memory"),
     ],
 )
 def test_wrong_options_get_one_line(capsys: pytest.CaptureFixture[str], words: list[str], message: str) -> None:

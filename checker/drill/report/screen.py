@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cached_property
 from textwrap import wrap
+
+from attrs import evolve
 
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
@@ -27,6 +30,7 @@ from clusterproof.checker.reports.terminal import PLAIN_WIDTH, Terminal
 from clusterproof.checker.reports.words import counted
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
+from clusterproof.models.kubernetes.state.names import qualified
 
 MAX_LINES = 40
 SMALL = 4
@@ -168,7 +172,18 @@ class Screen:
         yield from self._list(map(self._note, self._notes(Severity.ERROR, Severity.MISTAKE)), more=1)
 
     def _note(self, group: Sequence[Note]) -> str:
-        return sentences(*group) + f" [{group[0].rule}]" * self._is_full
+        return sentences(*map(self._with_namespace, group)) + f" [{group[0].rule}]" * self._is_full
+
+    def _with_namespace(self, note: Note) -> Note:
+        """As in the table, the subject has its namespace where the name alone means several."""
+        if not note.objects or self._namesakes[note.objects[0].kind, note.objects[0].name] < 2:
+            return note
+        subject, *others = note.objects
+        return evolve(note, objects=(evolve(subject, name=qualified(subject.namespace, subject.name)), *others))
+
+    @cached_property
+    def _namesakes(self) -> Counter[tuple[str, str]]:
+        return Counter((each.kind, each.metadata.name) for each in self._result.written)
 
     def _table(self) -> Table:
         limit = self._detail.rows
