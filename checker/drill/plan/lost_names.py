@@ -142,8 +142,8 @@ class _Names:
                 ref = Ref(each.kind, each.name, user.namespace)
                 if ref in after and each.key in before.get(ref, frozenset()) - after[ref]:
                     yield attrs.evolve(start, lost=ref, key=each.key)
-            for each in items_of(self.change.new.objects[user].written.value(_PULL_SECRETS)):
-                ref = Ref("Secret", str(at(each, "name")), user.namespace)
+            for secret in items_of(self.change.new.objects[user].written.value(_PULL_SECRETS)):
+                ref = Ref("Secret", str(at(secret, "name")), user.namespace)
                 if self.gone.get(ref):  # the image may be public
                     yield LostName(user=user, lost=ref, use=Use.PULL, source=source, is_certain=False)
 
