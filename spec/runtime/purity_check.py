@@ -64,18 +64,18 @@ class PurityCheck:
         self._evaluated[function] = before + 1
         if before < MAX_REPEATED and any(evaluate() != found for _ in range(1 if before else FIRST_REPEATS)):
             raise impure(who)
-        for variation in variations_of(function):
-            other = self._varied(variation, who, evaluate)
+        for variation, codes in variations_of(function):
+            with running(codes):
+                other = self._varied(variation, who, evaluate)
             if other is not None and summary(other) != summary(found):
                 raise varying(who, f"depends on {variation.cause}") if variation.cause else impure(who)
         return found
 
     def _varied(self, variation: Variation, who: str, evaluate: Callable[[], T]) -> T | None:
         """The result in a variation; None after an error, which the instrumentation may have caused."""
-        variation.cause = variation.random_call = variation.dropped = ""
         found, self.is_varying = None, True
         try:
-            with running(variation.codes), suppress(SpecError, UserCodeError):
+            with suppress(SpecError, UserCodeError):
                 found = evaluate()
         finally:
             self.is_varying = False

@@ -8,7 +8,6 @@ import copy
 import dis
 import inspect
 from collections.abc import Callable, Iterator, Mapping
-from functools import cache
 from types import CellType, CodeType, FunctionType
 from typing import Any
 
@@ -99,11 +98,20 @@ def _is_of(value: Any, module: str) -> bool:
     return isinstance(value, FunctionType) and value.__module__ == module
 
 
-@cache
+_definitions: dict[tuple[str, CodeType], ast.FunctionDef | None] = {}
+
+
 def definition(function: FunctionType) -> ast.FunctionDef | None:
     """The syntax tree of a function; None for lambdas, and if its source is unknown or that of another function."""
+    key = function.__code__.co_filename, function.__code__  # closures of one definition share their code
+    if key not in _definitions:
+        _definitions[key] = _definition(function)
+    return _definitions[key]
+
+
+def _definition(function: FunctionType) -> ast.FunctionDef | None:
     try:
-        lines, number = inspect.getsourcelines(function)
+        lines, number = inspect.getsourcelines(function.__code__)
         indented = lines[0][0].isspace()  # lines and columns stay as in the file
         tree: Any = ast.parse("\n" * (number - 1 - indented) + "if True:\n" * indented + "".join(lines))
     except (OSError, TypeError, SyntaxError, ValueError):

@@ -8,9 +8,10 @@ import copy
 import sys
 import sysconfig
 import typing
+from collections import ChainMap
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
-from functools import cache, partial
+from functools import cache, lru_cache, partial
 from types import CodeType, FunctionType, MethodType, ModuleType
 from typing import Any
 
@@ -95,10 +96,11 @@ def _named_by(value: Any, package: str) -> Iterable[Any]:
     return [wrapped, *typing.get_args(value)]
 
 
+@lru_cache(maxsize=4096)
 def _used_by(function: FunctionType) -> list[Any]:
     """The globals, closure variables, defaults and types of a function, and the attributes that it may ask them for."""
     names = set(names_in(function.__code__))
-    known = {**sys.modules, **vars(builtins), **function.__globals__}  # a function may import a module itself
+    known = ChainMap(function.__globals__, vars(builtins), sys.modules)  # a function may import a module itself
     found = [known.get(name) for name in sorted(names)]
     found += _closure(function)
     owners: list[Any] = []
@@ -113,6 +115,7 @@ def _closure(function: FunctionType) -> list[Any]:
     return [cell.cell_contents for cell in function.__closure__ or () if cell != type(cell)()]
 
 
+@lru_cache(maxsize=4096)
 def _hints(annotated: Any) -> dict[str, Any]:
     with suppress(Exception):  # an annotation is an arbitrary expression
         return typing.get_type_hints(annotated)

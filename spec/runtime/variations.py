@@ -11,10 +11,10 @@ import ast
 import inspect
 import random
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from datetime import date, timedelta
 from functools import cache, partial
-from types import CodeType, FunctionType, GeneratorType
+from types import CodeType, FunctionType, GeneratorType, MethodType
 from typing import Any
 
 from clusterproof.claims import Claim, claim
@@ -43,8 +43,7 @@ class Variation:
 
     def __init__(self, order: Order, shift: int) -> None:
         self.order, self.shift = order, shift
-        self.codes: dict[FunctionType, CodeType] = {}
-        """The instrumented code of each function."""
+        self._codes: dict[tuple[str, CodeType], CodeType | None] = {}
         self.cause = ""
         """The last thing that was varied, as the end of a sentence."""
         self.random_call = ""
@@ -53,6 +52,16 @@ class Variation:
         """The line of a statement that has dropped a claim or a generator."""
         members = {"__iter__": lambda own: iter(self._sorted(own)), "__repr__": lambda own: self._text(own)}  # noqa: PLW0108
         self._classes = {cls: type(cls.__name__, (cls,), members | {"__class__": cls}) for cls in (set, frozenset)}
+
+    def codes(self, functions: Iterable[FunctionType]) -> dict[FunctionType, CodeType]:
+        """The instrumented code of each function whose source is known."""
+        found = {}
+        for function in functions:
+            key = function.__code__.co_filename, function.__code__
+            if key not in self._codes:
+                self._codes[key] = instrumented(function, _Vary(), self)
+            found[function] = self._codes[key]
+        return {function: code for function, code in found.items() if code is not None}
 
     def _sorted(self, members: Any) -> list[Any]:
         plain = set.__iter__(members) if isinstance(members, set) else frozenset.__iter__(members)
@@ -71,6 +80,8 @@ class Variation:
 
     def callee(self, function: Any) -> Any:
         """The function to call instead of another one."""
+        if type(function) in (FunctionType, MethodType) and not is_of_library(function):
+            return function
         owner, name = getattr(function, "__self__", None), getattr(function, "__name__", "")
         if isinstance(owner, set) and name == "pop":
             return partial(self._pop, owner)
@@ -78,7 +89,7 @@ class Variation:
             self.random_call = f"random.{name}"
         elif function is hash:
             return self._hash
-        elif is_nondeterministic(function) and (owner is time or (isinstance(owner, type) and issubclass(owner, date))):
+        elif (owner is time or (isinstance(owner, type) and issubclass(owner, date))) and is_nondeterministic(function):
             return partial(self._clock, function)
         elif is_of_library(function) and (not isinstance(owner, CONTAINERS) or name == "extend"):  # others keep sets
             return lambda *arguments, **keywords: function(*map(self.in_order, arguments), **keywords)
@@ -113,38 +124,57 @@ class Variation:
         return value
 
 
+_VARIATIONS = tuple(map(Variation, ORDERS, SHIFTS))
+
+
+def variations_of(function: Callable[..., Any]) -> Iterator[tuple[Variation, dict[FunctionType, CodeType]]]:
+    """The variations that may make a difference to a function, with its code. Run each before asking for the next."""
+    for variation, codes in _instrumented(function):
+        variation.cause = variation.random_call = variation.dropped = ""
+        yield variation, codes
+        if not variation.cause:  # the others would take the same path
+            return
+
+
 @cache
-def variations_of(function: Callable[..., Any]) -> tuple[Variation, ...]:
-    """The variations that may make a difference to a function, or to one that it calls."""
+def _instrumented(function: Callable[..., Any]) -> list[tuple[Variation, dict[FunctionType, CodeType]]]:
     reached, functions = reached_from(function), user_functions([function])
     trees = [tree for each in functions if (tree := definition(each)) is not None]
-    may_vary = any(map(_may_vary, reached)) or any(_makes_set(node) for tree in trees for node in ast.walk(tree))
+    may_vary = any(map(_may_vary, reached)) or any(map(_makes_set, trees))
     makes_claims = inspect.isgeneratorfunction(function) or any(each is claim for each in reached)
-    may_drop = makes_claims and any(True for tree in trees for _ in _unused(tree))
-    made = [Variation(*each) for each in zip(ORDERS, SHIFTS, strict=True)][: len(ORDERS) if may_vary else may_drop]
-    for variation in made:
-        variation.codes = {each: code for each in functions if (code := instrumented(each, _Vary(), variation))}
-    return tuple(made)
+    may_drop = makes_claims and any(map(_unused, trees))
+    return [(each, each.codes(functions)) for each in _VARIATIONS[: len(_VARIATIONS) if may_vary else may_drop]]
 
 
 def _may_vary(value: Any) -> bool:
     is_set = value is set or value is frozenset or isinstance(value, (set, frozenset))
-    return is_set or value is random or is_nondeterministic(value)
+    return (
+        is_set
+        or value is random
+        or (callable(value) and type(value) is not FunctionType and is_nondeterministic(value))
+    )
 
 
-def _makes_set(node: ast.AST) -> bool:
-    return isinstance(node, (ast.Set, ast.SetComp)) or getattr(node, "attr", "") == "keys"  # s.jobs.keys() - s.done
+@cache
+def _makes_set(tree: ast.AST) -> bool:
+    """Whether a function has a set display, or an expression such as `s.jobs.keys() - s.done`."""
+    return any(
+        isinstance(node, (ast.Set, ast.SetComp)) or getattr(node, "attr", "") == "keys" for node in ast.walk(tree)
+    )
 
 
-def _unused(tree: ast.AST) -> Iterator[ast.Expr | ast.Assign]:
+@cache
+def _unused(tree: ast.AST) -> list[ast.Expr | ast.Assign]:
     """The statements whose value is lost: expressions, and assignments to a variable that nothing reads."""
     read = {node.id for node in ast.walk(tree) if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load)}
+    found: list[ast.Expr | ast.Assign] = []
     for node in ast.walk(tree):
         match node:
             case ast.Expr(value) if not isinstance(value, (ast.Yield, ast.YieldFrom, ast.Constant)):
-                yield node
+                found.append(node)
             case ast.Assign([ast.Name(name)], ast.Call()) if name not in read:
-                yield node
+                found.append(node)
+    return found
 
 
 class _Vary(ast.NodeTransformer):
@@ -152,7 +182,7 @@ class _Vary(ast.NodeTransformer):
 
     def visit(self, node: ast.AST) -> ast.AST:
         """Transform a node after its parts."""
-        unused = list(_unused(node)) if isinstance(node, ast.FunctionDef) else []
+        unused = _unused(node) if isinstance(node, ast.FunctionDef) else []
         self.generic_visit(node)
         match node:
             case ast.For() | ast.comprehension():

@@ -10,3 +10,9 @@ def without_audit(monkeypatch: pytest.MonkeyPatch) -> None:
     """Leave proofs as they are: the audit or the kernel would correct a wrong one before a test sees it."""
     monkeypatch.setattr("clusterproof.checker.results.result.PropertyResult.needs_audit", False)
     monkeypatch.setattr("clusterproof.checker.check.complete.needs_kernel", lambda *_: False)
+
+
+@pytest.fixture(autouse=True)
+def _without_variations(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Do not repeat calls with other sets and clocks: the random functions are pure, and there are thousands."""
+    monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())

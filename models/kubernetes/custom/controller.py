@@ -93,8 +93,8 @@ class CustomController:
         if function is not None and (calls := external_inputs_of(function).nondeterministic):
             raise impure(who, f"calls {calls}")
         found = self._converged(self._call(c, o))
-        for variation in variations_of(function) if function is not None else ():
-            with running(variation.codes):
+        for variation, codes in variations_of(function) if function is not None else ():
+            with running(codes):
                 if self._converged(self._call(c, o)) != found:
                     raise varying(who, f"depends on {variation.cause}") if variation.cause else impure(who)
         return found
