@@ -149,7 +149,7 @@ def _false_since(trace: Trace) -> list[str]:
     if trace.kind in SAFETY_KINDS:
         return [f"this is false after step {len(trace.steps)}" if trace.steps else "this is false at the start"]
     endings = {"leads_to": "this never happens", "again_and_again": "this stops happening"}
-    return [endings.get(trace.kind, "this does not become true for good")]
+    return [endings.get(trace.kind, "this does not become true permanently")]
 
 
 def witness_text(witness: Witness) -> str:

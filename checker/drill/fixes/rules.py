@@ -104,7 +104,7 @@ FIX_RULES: Sequence[FixRule] = (
     FixRule(
         name="readiness-probe",
         cause="No readiness probe",
-        what_to_do="add a readiness probe, with the port that the application listens on",
+        what_to_do="add a readiness probe on the application's port",
         helps=frozenset({Kind.BAD_RELEASE, Kind.ROLLOUT, Kind.DRAIN}),
         make=add_readiness_probe,
     ),
@@ -251,7 +251,7 @@ FIX_RULES: Sequence[FixRule] = (
     ),
     FixRule(
         name="earlier-probe",
-        cause="The readiness probe asks late, so pods that could answer are kept out",
+        cause="The initial delay of the readiness probe keeps working pods out",
         what_to_do="let the probe ask from the beginning",
         helps=frozenset({Kind.CRASH, Kind.ROLLOUT, *_NODES}),
         make=ask_earlier,

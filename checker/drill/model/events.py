@@ -149,7 +149,7 @@ EVENTS: tuple[Event, ...] = (
     Event(
         name="worker-lost-after-upgrade",
         kind=Kind.WORKER_LOSS,
-        heading=("lost after", "upgrade"),
+        heading=("worker lost", "after upgrade"),
         says="a worker is lost right after an upgrade",
         scripts=lambda _: [(_LOSE,)],
         strikes="worker",

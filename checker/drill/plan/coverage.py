@@ -105,7 +105,7 @@ class Coverage:
         )
         others = [counted(self.jobs, "Job")] * bool(self.jobs)
         others += [f"{counted(self.idle, 'workload')} without replicas or for load tests"] * bool(self.idle)
-        return " ".join([*parts, *([f"A drill leaves out {' and '.join(others)}."] if others else [])])
+        return " ".join([*parts, *([f"Not counted or drilled: {' and '.join(others)}."] if others else [])])
 
     def first_lines(self, *, verbose: bool) -> Iterator[str]:
         """The numbers, the refused objects, and the choices that were made in folders."""

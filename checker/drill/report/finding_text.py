@@ -82,7 +82,7 @@ class Wording:
             shown = self._names[harm.row.name]
             first = f"{title}. {self._outage(harm, 'it' if bare_name(shown) == bare_name(harm.workload) else shown)}"
         if harm.row.needed > 1 and harm.outcome.seconds:
-            first += f" It is taken to need a quorum of {harm.row.needed} pods."
+            first += f" It is assumed to need a quorum of {harm.row.needed} pods."
         return " ".join([first, *self._reach(harm)]) if harm.problem is not Problem.LACKS_PODS else first
 
     def _outage(self, harm: Harm, who: str) -> str:
@@ -126,7 +126,7 @@ class Wording:
         """Headings with their texts: what to do."""
         fix, single, twice = harm.fix, harm.single, f"--twice {self.who(harm)}"
         if fix is not None and _asks_for_a_second_pod(fix):
-            return [("Question", f"may two pods run at once? If so, add one ({twice} tries it).")]
+            return [("Question", f"may two pods run at once? If so, add a pod ({twice} tries it).")]
         if fix is not None and fix.question:
             return [("Question", f"{fix.question} If so, {fix.what_to_do}.")]
         if fix is not None:
@@ -136,10 +136,10 @@ class Wording:
         if single is not None:
             reason = single.reason + f" ({single.detail})" * bool(single.detail)
             text = _NO_SECOND_POD[single.answer].format(reason=reason)
-            return [("No simple fix", text + f" If it keeps none, pass {twice}." * bool(single.detail))]
+            return [("No simple fix", text + f" If it keeps no data, pass {twice}." * bool(single.detail))]
         if self._result.only_nodes:  # fixes are searched only on request, because the answer has to be quick
             return []
-        return [("No fix", "none was tried." if self._result.is_interrupted else "none that was tried ends this.")]
+        return [("No fix", "none was tried." if self._result.is_interrupted else "no known patch ends this.")]
 
     def place(self, harm: Harm, *, with_template: bool = True) -> str:
         """The place to edit; empty for input from a program, and for a defect, whose advice names its own places."""

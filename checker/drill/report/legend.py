@@ -23,12 +23,13 @@ def legend(rows: Sequence[ServiceResult], shown: Sequence[Outcome], drawn: int, 
     words = {
         Grade.DOWN: f"DOWN: {means}.",
         Grade.NEVER: "STAYS DOWN: until you act.",
-        Grade.SOME: "some: a part of the requests fails.",
+        Grade.SOME: "some: only some requests fail.",
         "blip": f"blip: a few fail, for at most {duration(_longest_blip(shown))}.",
         Grade.UNFINISHED: "STUCK: the rollout or upgrade never ends.",
+        Grade.NOT_POSSIBLE: "-: cannot happen.",
         Grade.NO_ANSWER: f"?: no answer ({'; '.join(unknown if verbose else unknown[:1])}).",
     }
-    guessed = ["*: may fail with a Service that it seems to need."] * any(
+    guessed = ["*: may fail, as a guessed dependency is down."] * any(
         o.may_fail_with and not o.is_outage for o in shown
     )
     feared = ["An outage with ? depends on a guess: see the questions."] * any(each.feared for each in shown)

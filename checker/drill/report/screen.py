@@ -193,7 +193,7 @@ class Screen:
 
     def _below(self, table: Table) -> Iterator[str]:
         result, hidden = self._result, [" ".join(each.heading) for each in table.hidden]
-        more = f" -v adds: {hidden[0] if len(hidden) == 1 else f'{len(hidden)} columns'}." if hidden else ""
+        more = f" -v adds {hidden[0]!r}." if len(hidden) == 1 else f" -v adds {len(hidden)} columns." * bool(hidden)
         yield from self._paragraph(legend(self._rows, table.cells, result.drawn, verbose=self._is_full), last=more)
         if self._detail.has_harmless_events:
             yield from self._paragraph(" ".join(harmless_events(self._rows, result.events, self._names)))
@@ -287,7 +287,7 @@ class Screen:
         yield from (line for group in shown for line in self._paragraph(self._note(group)))
         if titles := [*dict.fromkeys(RULES[group[0].rule].title for group in groups[len(shown) :])]:
             more = counted(len(groups) - len(shown), "more warning" if shown else "warning")
-            yield from self._paragraph(f"{more} (-v): {titles[0]}{', and others' * (len(titles) > 1)}.")
+            yield from self._paragraph(f"{more} (-v){', such as' * (len(titles) > 1)}: {titles[0]}.")
 
     def _accepted(self) -> list[str]:
         """The acceptances, those that have expired first."""

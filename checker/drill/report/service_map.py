@@ -147,7 +147,7 @@ def _marks(outcomes: Sequence[Outcome]) -> tuple[str, ...]:
     counts = [f"{each.count}/{each.drawn}: {how_often(each)} of the pods." for each in found if each.count]
     some = {each.is_blip for each in outcomes if each.grade is Grade.SOME}
     return (
-        *["some: a part of the requests fails."] * (False in some),
+        *["some: only some requests fail."] * (False in some),
         *["blip: a few requests fail, for seconds."] * (True in some),
         *counts[:1],
         *["~: only in an unlucky placement of the pods."] * any(not each.count for each in found),

@@ -112,7 +112,7 @@ REASONS: Mapping[Why, str] = {
     Why.RETURN_DATA: "bring the worker back or restore a backup, because its data is there",
     Why.RETURN_CAPACITY: "bring the worker back, because its pods fit on no other",
     Why.DELETE_WEBHOOK: "delete its webhook configuration, which refuses every new pod",
-    Why.DELETE_NODE: "delete the Node, as many clouds do by themselves",
+    Why.DELETE_NODE: "delete the Node (many clouds do that for you)",
     Why.DELETE_PODS: "delete its pods on the lost worker, which tolerate that permanently",
     Why.ALLOW_SLOW_START: "give its containers more time",
     Why.CHANGE_LIMITS: "change the LimitRange, or what its containers request",

@@ -24,8 +24,8 @@ from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM
     Severity.ASSUMPTION,
     "The size of the cluster, and the time of a start",
     {
-        "": "{workers:#worker}[[ in {zones:#zone}]] (--nodes), a start in {startup:duration} (--startup).",
-        "nodes": "A start in {startup:duration} (--startup), on your {workers:#worker}[[ in {zones:#zone}]].",
+        "": "{workers:#worker}[[ in {zones:#zone}]] (--nodes), pods start in {startup:duration} (--startup).",
+        "nodes": "Pods start in {startup:duration} (--startup), on your {workers:#worker}[[ in {zones:#zone}]].",
         "seen": "Starts as long as those of your pods, or else {startup:duration}, "
         "on {workers:#worker}[[ in {zones:#zone}]].",
     },

@@ -29,7 +29,7 @@ def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:
     "moving-tag",
     Severity.WARNING,
     "A bad release also breaks the pods that replace evicted ones",
-    "With the tag latest, a bad image during an upgrade takes down {0}.",
+    "With the tag latest, a bad image during a cluster upgrade takes down {0}.",
     "Pin the tag.",
 )
 def moving_tags(facts: Facts) -> Iterator[Note]:

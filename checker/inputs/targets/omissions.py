@@ -95,7 +95,7 @@ def choices(deployed: Deployed) -> Iterator[str]:
 
     if deployed.guessed_in is not None:
         units = listed([*dict.fromkeys(each.unit.name for each in deployed.units)], MAX_UNITS)
-        yield f"Guessed what is deployed (`{_init(deployed.guessed_in)}` lets you say it): {units} (--list-units)."
+        yield f"Guessed what is deployed (`{_init(deployed.guessed_in)}` lets you declare it): {units} (--list-units)."
     charts = [each for each in deployed.units if each.unit.kind == CHART and each.resources]
     values = [file for each in charts for file in each.values]
     others = [each for each in deployed.environments if each != deployed.environment]

@@ -437,7 +437,7 @@ def test_pods_that_tolerate_everything() -> None:
 @pytest.mark.parametrize(
     ("more", "action"),
     [
-        ("", "delete the Node, as many clouds do by themselves"),
+        ("", "delete the Node (many clouds do that for you)"),
         (DATA, "bring a worker of that zone back, because its data is there"),
     ],
 )

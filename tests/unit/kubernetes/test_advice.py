@@ -254,7 +254,7 @@ ADVICE = {
     ),
     "the rollout of a DaemonSet with a lost worker": Advice(
         (daemon_set(),),
-        "set spec.updateStrategy.rollingUpdate.maxUnavailable to 2 or more, or once kind-worker is off for good: "
+        "set spec.updateStrategy.rollingUpdate.maxUnavailable to 2 or more, or once kind-worker is off permanently: "
         "kubectl delete node kind-worker",
         (daemon_set(spec="updateStrategy: {rollingUpdate: {maxUnavailable: 2}}"),),
         {**LOST, "rollouts": 1, "actions": {"rollout-daemon-set": 1}},

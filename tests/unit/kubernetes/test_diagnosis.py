@@ -98,7 +98,7 @@ def test_a_lost_worker_says_where_the_pods_ran() -> None:
 
 @pytest.mark.parametrize(
     ("tolerations", "stays"),
-    [("[]", "stays Terminating"), ("[{operator: Exists}]", "tolerates lost nodes for good and stays")],
+    [("[]", "stays Terminating"), ("[{operator: Exists}]", "tolerates lost nodes permanently and stays")],
 )
 def test_a_job_waits_for_its_pod_on_a_lost_worker(tolerations: str, stays: str) -> None:
     """A Job with a pod on a lost worker is complete only when somebody deletes the Node of this worker."""
@@ -106,7 +106,7 @@ def test_a_job_waits_for_its_pod_on_a_lost_worker(tolerations: str, stays: str) 
     found = why(small_system(job(pod=f"restartPolicy: Never, tolerations: {tolerations}"), **lost))
 
     assert found.happened == (f"Job/pi waits for pi-a, which {stays} while kind-worker is down",)
-    assert found.change == ("once kind-worker is off for good: kubectl delete node kind-worker",)
+    assert found.change == ("once kind-worker is off permanently: kubectl delete node kind-worker",)
 
 
 @pytest.mark.parametrize(
@@ -167,7 +167,7 @@ def test_a_pod_that_stays_terminating_waits_for_its_node() -> None:
     found = why(small_system(stateful_set(1), faults={"crash-node": 1}, **CONVERGE))
 
     assert found.happened == ("db-0 stays Terminating while kind-worker is down, and is not replaced",)
-    assert found.change == ("once kind-worker is off for good: kubectl delete node kind-worker",)
+    assert found.change == ("once kind-worker is off permanently: kubectl delete node kind-worker",)
 
 
 def test_a_pod_with_a_name_of_its_own_that_tolerates_lost_nodes_waits_for_its_node() -> None:
@@ -176,8 +176,8 @@ def test_a_pod_with_a_name_of_its_own_that_tolerates_lost_nodes_waits_for_its_no
         small_system(stateful_set(1, pod="tolerations: [{operator: Exists}]"), faults={"crash-node": 1}, **CONVERGE)
     )
 
-    assert found.happened == ("db-0 stays on kind-worker, which is down, because it tolerates lost nodes for good",)
-    assert found.change == ("once kind-worker is off for good: kubectl delete node kind-worker",)
+    assert found.happened == ("db-0 stays on kind-worker, which is down, because it tolerates lost nodes permanently",)
+    assert found.change == ("once kind-worker is off permanently: kubectl delete node kind-worker",)
 
 
 def test_a_paused_deployment_gets_no_pods() -> None:

@@ -185,7 +185,7 @@ def test_a_file_with_only_answers(drill):
     write({OWN: "accept: any<=for good", "k8s/web.yaml": workload("web")})
     code, text = drill(event="container-crash")
 
-    assert (code, "lets you say it): k8s" in text) == (0, True)
+    assert (code, "lets you declare it): k8s" in text) == (0, True)
 
 
 def test_the_example_is_named_if_the_file_is_missing(drill):

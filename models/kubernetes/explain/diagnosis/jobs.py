@@ -38,6 +38,6 @@ def jobs_with_lost_pods(c: Cluster) -> Iterator[Diagnosis]:
             if pod is None or pod.node is None or c.machines[pod.node].up:
                 continue
             if pod.deleting or tolerates_lost_node(c.scope.template(p, pod.owner).spec):
-                stays = "stays Terminating" if pod.deleting else "tolerates lost nodes for good and stays"
+                stays = "stays Terminating" if pod.deleting else "tolerates lost nodes permanently and stays"
                 happened = f"{j} waits for {p}, which {stays} while {pod.node} is down"
                 yield Diagnosis(happened=(happened,), change=(delete_node_advice(pod.node),))

@@ -39,7 +39,7 @@ def pods_that_never_leave(c: Cluster) -> Iterator[Diagnosis]:
             continue
         if tolerates_lost_node(c.scope.template(p, pod.owner).spec):
             yield Diagnosis(
-                happened=(f"{p} stays on {pod.node}, which is down, because it tolerates lost nodes for good",),
+                happened=(f"{p} stays on {pod.node}, which is down, because it tolerates lost nodes permanently",),
                 change=(delete_node_advice(pod.node) if keeps_its_name(c, pod) else _name_taints(workload),),
             )
 
@@ -97,7 +97,7 @@ def tolerates_lost_node(spec: PodSpec) -> bool:
 
 def delete_node_advice(n: NodeId) -> str:
     """The advice for a node that is permanently down."""
-    return f"once {n} is off for good: kubectl delete node {n}"
+    return f"once {n} is off permanently: kubectl delete node {n}"
 
 
 def keeps_its_name(c: Cluster, pod: Pod) -> bool:

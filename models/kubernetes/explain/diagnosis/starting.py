@@ -29,7 +29,7 @@ def pods_never_started(c: Cluster) -> Iterator[Diagnosis]:
             lost = [n for n in holders if n is not None and not c.machines[n].up]
             otherwise = ON_ONE_NODE if _shares_with_another_workload(c, p, pod) else ONE_AFTER_THE_OTHER
             if lost:
-                otherwise = f"once {lost[0]} is off for good: kubectl delete node {lost[0]}"
+                otherwise = f"once {lost[0]} is off permanently: kubectl delete node {lost[0]}"
             yield _diagnosis(c, p, pod, f"Pod/{p} cannot start on {pod.node}: {why}", f"{SHARE}, or {otherwise}")
 
 
