@@ -17,6 +17,7 @@ from clusterproof.checker.drill.report.notes import fix, joined, says
 from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import duration
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.clusters.workloads import workloads_of
 from clusterproof.checker.inputs.repository.units import listed
 from clusterproof.checker.inputs.targets.omissions import sentence, summary
@@ -40,7 +41,8 @@ def baseline_summary(result: DrillResult, baseline: Baseline, paths: Sequence[st
         drilled = {row.name for row in result.all_rows}
         earlier = {key: each for key, each in earlier.items() if each.about in drilled}
     mistakes = {each.rule for each in result.notes if each.severity is Severity.MISTAKE}
-    earlier = {key: each for key, each in earlier.items() if each.event or each.name not in mistakes}
+    checked = {*(each.name for each in result.played), *(RULES.keys() - mistakes)}  # an old mistake is no finding now
+    earlier = {key: each for key, each in earlier.items() if each.name in checked}
     footer = [result.coverage.text] if result.coverage.omitted or result.is_interrupted else []
     footer += _unanswered(result)
     if baseline.warnings is None and mistakes:
