@@ -58,7 +58,17 @@ def manifests_to_play(change: Change, held: Collection[Ref]) -> objects.Manifest
         for service in manifests.services
         if selects(service, old) and any(selects(service, each) for each in staying)
     }
-    return with_objects(manifests, change.before, {*replaced, *_switched_later(change, staying)})
+    manifests = with_objects(manifests, change.before, {*replaced, *_switched_later(change, staying)})
+    old = {Ref.to(each): each for each in change.before.services}
+    services = tuple(_without_new_ports(each, old.get(Ref.to(each), each)) for each in manifests.services)
+    return manifests if services == manifests.services else attrs.evolve(manifests, services=services)
+
+
+def _without_new_ports(new: objects.Service, old: objects.Service) -> objects.Service:
+    """A Service with the ports that clients use already. That a new port needs the new pods is no outage."""
+    numbers, names = {(each.port, each.protocol) for each in old.ports}, {each.name for each in old.ports}
+    used = tuple(each for each in new.ports if (each.port, each.protocol) in numbers or each.name in names)
+    return attrs.evolve(new, ports=used or new.ports)
 
 
 def _switched_later(change: Change, workloads: Sequence[Workload]) -> Iterator[Ref]:

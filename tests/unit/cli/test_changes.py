@@ -184,11 +184,14 @@ def test_a_comparison(change: Callable[..., Any], before: list[Any], after: list
 FORCED = {OPTIONS: "Force=true,Replace=true"}
 RENAMED = workload("next", selector={"app": "web"})
 BROKEN_PROBE = {"ports": [{"containerPort": 80}], "readinessProbe": {"tcpSocket": {"port": "none"}}}
+METRICS = {"ports": [{"name": "metrics", "containerPort": 9090}]}
+TWO_PORTS = {"ports": [{"name": "main", "port": 80}, {"name": "metrics", "port": 9090, "targetPort": "metrics"}]}
 PLAYS = {
     "a new image": ([workload(container=NEW_IMAGE), SERVICE], 0, "ok"),
     "a probe that never passes": ([workload(container=BROKEN_PROBE), SERVICE], 1, "unfinished"),
     "the Service moves with its pods": ([RELABELLED, NARROW], 1, "down"),
     "it moves in a later wave": ([marked(RELABELLED, {WAVE: "0"}), marked(NARROW, {WAVE: "1"})], 0, "ok"),
+    "a new port": ([workload(container=METRICS), SERVICE | {"spec": SERVICE["spec"] | TWO_PORTS}], 0, "ok"),
     "it moves alone": ([WEB, NARROW], 1, "never"),
     "kubectl goes on after a refusal": ([MOVED, MOVED_SERVICE], 2, "never"),
     "Flux applies nothing": ([marked(MOVED, FLUX), marked(MOVED_SERVICE, FLUX)], 2, "ok"),
