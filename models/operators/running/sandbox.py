@@ -197,7 +197,7 @@ class VirtualLoop(asyncio.BaseEventLoop):
         self.held_back[task] = gate, _repeatable(coro)
         return task
 
-    def add_signal_handler(self, sig: int, callback: Callable[..., object], *args: Any) -> None:
+    def add_signal_handler(self, sig: int, callback: Callable[..., object], *args: Any) -> None:  # type: ignore[override]
         """No signal ever comes."""
 
     def time(self) -> float:
