@@ -178,7 +178,7 @@ class Entries(_Counting, Mapping[Any, Any]):
         self.id_type, self.value_type = map(resolved, typing.get_args(hint))
         self.entries: dict[Any, Any] = {}
 
-    __class__ = property(lambda self: Table if self.is_table else Map)  # type: ignore[assignment]  # for isinstance
+    __class__ = property(lambda self: Table if self.is_table else Map)  # for isinstance
 
     def __getitem__(self, key: Any) -> Any:
         if key not in self.entries and key not in self.ids:
@@ -232,7 +232,7 @@ class Members(_Counting, AbstractSet[Any]):
     def __init__(self, owner: Owner, universe: tuple[Any, ...], members: Iterable[Any]) -> None:
         self.owner, self.universe, self.members = owner, universe, frozenset(members)
 
-    __class__ = property(lambda _self: SetOf)  # type: ignore[assignment]  # for isinstance
+    __class__ = property(lambda _self: SetOf)  # for isinstance
 
     def __contains__(self, key: object) -> bool:
         return key in self.members
