@@ -150,7 +150,8 @@ def _label(
     of: Sequence[ServiceResult],
 ) -> str:
     """As many names as fit, or the number of the rows. of: all rows of the same sort."""
-    many = "addresses" if group[0].is_address else "Services" if all(r.takes_requests for r in group) else "workloads"
+    kinds = {"addresses" if row.is_address else "Services" if row.takes_requests else "workloads" for row in group}
+    many = kinds.pop() if len(kinds) == 1 else "rows"
     if len({_cells(row, events) for row in group}) > 1:
         text = f"{len(group)} {'more ' * (len(group) < len(of))}{many}, at worst"
         return text if len(text) <= longest else f"{len(group)} more, at worst"
