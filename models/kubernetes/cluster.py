@@ -162,7 +162,6 @@ def cluster_system(
         "domains": domains_of(start),
         "alike": {} if components else {NodeId: equal_nodes(constants)},
         "timing": scope.timing,
-        "assumptions": assumptions(constants, applied, scope.start, scope.deployed),
         "last_in_proofs": LATE_TERMINATION,
         "narration": NARRATION,
         "name": name,
@@ -191,7 +190,9 @@ def cluster_system(
             initial = Representatives(initial, draw)
     under_way = any(c.kubectl.applied < c.kubectl.to_apply for c in initial)
     budgets = {**scope.action_budgets(apply_is_under_way=under_way, has_needs=bool(constants.needed)), **further}
-    exchanged = _exchanged(constants, initial) if scope.start == "deployed" else {}
+    also_small = found is not None and found.has_small_pools
+    common["assumptions"] = assumptions(constants, applied, scope.start, scope.deployed, also_small=also_small)
+    exchanged = _exchanged(constants, initial, also_small=also_small) if scope.start == "deployed" else {}
     return System(initial, budgets=budgets, properties=properties, exchanged=exchanged, **common), found
 
 
@@ -211,9 +212,12 @@ def _adjusted_for_check(
     return attrs.evolve(constants, documents=documents, webhooks_come_last=True)
 
 
-def _exchanged(scope: ClusterScope, initial: Sequence[Cluster]) -> dict[Any, Sequence[Sequence[Any]]]:
+def _exchanged(
+    scope: ClusterScope, initial: Sequence[Cluster], *, also_small: bool
+) -> dict[Any, Sequence[Sequence[Any]]]:
     """The groups of interchangeable workers and pods. Placements that only permute them are checked once."""
-    existing = (tuple(p for p in pool if any(p in c.pods for c in initial)) for pool in equal_pods(scope))
+    pools = equal_pods(scope, also_small=also_small)
+    existing = (tuple(p for p in pool if any(p in c.pods for c in initial)) for pool in pools)
     pods = [pool for pool in existing if len(pool) > 1]
     found: dict[Any, Sequence[Sequence[Any]]] = {NodeId: reducible_node_classes(scope), PodId: pods}
     return {hint: groups for hint, groups in found.items() if groups}

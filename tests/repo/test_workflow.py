@@ -129,7 +129,7 @@ def test_little_else_is_used(checkout: Checkout) -> None:
 @pytest.mark.parametrize(
     ("args", "says"),
     [
-        ('drill --accept "no such event<=1s" --set a=b;ls', "there is no event or property 'no such event'"),
+        ('drill --accept "no such event<=1s" --accept a;ls', "there is no event or property 'no such event'"),
         ('drill --accept "', "::error::args: No closing quotation"),
         ("auto", "it failed: consent was given"),
     ],

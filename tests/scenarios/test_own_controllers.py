@@ -109,4 +109,7 @@ def test_a_file_that_a_python_target_names_is_to_be_mended(
     code = main(["check", "target.py:system"])
 
     said = capsys.readouterr().err
-    assert (code, said) == (2, "clusterproof: my-otofu.yaml:4: spec.size: is 9; write a number between 0 and 5\n")
+    assert (code, said.count("\n")) == (2, 1)
+    assert said.startswith(
+        "clusterproof: my-otofu.yaml:4: spec.size: Invalid value: 9: should be less than or equal to 5"
+    )

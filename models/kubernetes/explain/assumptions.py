@@ -73,10 +73,13 @@ HIGHEST_SCORE = Assumption(
 """Replaces the first of ALWAYS if the scheduler uses scores. {room} stands for the size of the nodes."""
 
 
-def assumptions(scope: ClusterScope, applied: Sequence[Manifests], start: str, deployed: int = 1) -> tuple[str, ...]:
+def assumptions(
+    scope: ClusterScope, applied: Sequence[Manifests], start: str, deployed: int = 1, *, also_small: bool = False
+) -> tuple[str, ...]:
     """The assumptions of a check: first the general ones, then those about these manifests.
 
     deployed: how many of the manifests are applied before the check begins.
+    also_small: see `equal_pods`.
     """
     any_node, *first, last = (each.says for each in ALWAYS)
     scores_decide = scope.scheduler == "highest-score"
@@ -90,7 +93,7 @@ def assumptions(scope: ClusterScope, applied: Sequence[Manifests], start: str, d
         ]
         lines += [
             f"the pods {pods[0]}, {pods[1]}, ... are equal, so placements that only exchange them are checked once"
-            for pods in equal_pods(scope)
+            for pods in equal_pods(scope, also_small=also_small)
         ]
     if start == "sampled":
         lines.append("the check begins when all pods run, in a random sample of their placements")

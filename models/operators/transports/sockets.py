@@ -34,7 +34,8 @@ def patch_socket(socket: Any) -> None:
         address = arguments[-1]
         look_up(original, ":".join(map(str, address[:2])) if isinstance(address, tuple) else address)
 
-    def listen(*_: Any) -> None:
+    def listen(_: Any, bound: Any, *__: Any) -> None:
+        bound.close()  # the refusal passes the handlers that would close it
         connections[-1].refuse("listens on a port, which is not modelled")
 
     for name in ("getaddrinfo", "gethostbyaddr", "gethostbyname", "gethostbyname_ex", "getnameinfo"):

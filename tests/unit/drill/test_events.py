@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 from clusterproof.checker.cli.drill_options import drill_help
-from clusterproof.checker.drill.model.events import BY_NAME
+from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
 from clusterproof.checker.drill.model.story import Happening, Why
 from clusterproof.checker.drill.report.story import CLAUSES, REASONS
 
@@ -18,7 +18,7 @@ def test_the_manual_and_the_help_list_every_event() -> None:
     section = MANUAL.read_text().partition("\n## Events\n")[2].partition("\n#")[0]
 
     assert set(re.findall(r"^\| `([\w-]+)` \|", section, re.MULTILINE)) == BY_NAME.keys()
-    assert all(f"\n  {name} " in drill_help() for name in BY_NAME)
+    assert all(f"\n  {event.name} " in drill_help() for event in EVENTS)
 
 
 def test_every_record_has_words() -> None:

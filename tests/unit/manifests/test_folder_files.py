@@ -107,14 +107,12 @@ def test_a_kustomization_is_known_by_its_name(tmp_path):
 
 
 def test_a_kustomization_that_only_lists_files_changes_nothing(tmp_path):
-    """A folder whose kustomization only lists its own files is read as it is; with files from elsewhere, it needs
-    kustomize.
-    """
+    """A folder whose kustomization only lists its own files is read as it is; one with a base outside is refused."""
     folder = write(tmp_path, web_yaml=WEB, kustomization_yaml="kind: Kustomization\nresources: [web.yaml]\n")
     assert len(load_manifests([folder]).services) == 1
 
     write(folder, kustomization_yaml="resources: [web.yaml, ../base]\n")
-    assert "needs kustomize" in refused(folder)
+    assert "../base is outside of the given folder" in refused(folder)
 
 
 def test_of_two_environments_one_is_read(tmp_path):

@@ -45,7 +45,9 @@ def states_after_apply(
     for manifests in applied:
         earlier, late = late, 0 if first_only else len(late_documents(manifests))
         ready = [about_to_apply(c, earlier + document_count(manifests) - late) for c in states]
-        found = _after_every_document(ready, find)
+        before, found = found, _after_every_document(ready, find)
+        if before is not None and before.has_small_pools:
+            found = attrs.evolve(found, has_small_pools=True)
         states = found.states or ready
         if not found.states:
             break
@@ -76,7 +78,8 @@ def _after_every_document(initial: Sequence[Cluster], find: FindStable) -> Stabl
     while any(kubectl.next_document(c) for c in found.states):
         more = find([_after_waiting_document(c) for c in found.states])
         complete, endless = found.complete and more.complete, found.endless or more.endless
-        found = StableStates(more.states, found.visited + more.visited, complete, endless)
+        has_small_pools = found.has_small_pools or more.has_small_pools
+        found = StableStates(more.states, found.visited + more.visited, complete, endless, has_small_pools)
     return found
 
 

@@ -47,6 +47,8 @@ class StableStates:
     """Whether the search was not stopped early."""
     endless: bool = False
     """Whether some runs reach no stable state."""
+    has_small_pools: bool = False
+    """Whether placements also count once if they only exchange the pods of a small workload."""
 
 
 def deployed_states(
@@ -66,7 +68,7 @@ def deployed_states(
     compiled, scope = Compiled(fault_free), fault_free.initial_states[0].scope
     remember(compiled)
     races, empty = Races(compiled), EmptyNodes(compiled, reducible_node_classes(scope))
-    symmetry = PodSymmetry(compiled, equal_pods(scope))
+    symmetry, also_small = PodSymmetry(compiled, equal_pods(scope)), False
     search = _Search(compiled, keep_going, MAX_STATES if scope.reductions else MAX_UNREDUCED_STATES)
 
     def reduced(symmetry: PodSymmetry, row: str) -> Sequence[Step]:
@@ -79,9 +81,10 @@ def deployed_states(
         search.run(lambda row: compiled.steps(row).steps, symmetry.key)
     while scope.reductions and search.complete and not search.endless and races.widen(search.ends):
         if not races.only_grows:  # all orders are tried, which is too many unless equal pods count once
-            symmetry = PodSymmetry(compiled, equal_pods(scope, least=4))
+            symmetry, also_small = PodSymmetry(compiled, equal_pods(scope, also_small=True)), True
         search.run(partial(reduced, symmetry), symmetry.key)
-    return StableStates(list(map(compiled.schema.state, search.ends)), search.visited, search.complete, search.endless)
+    states = list(map(compiled.schema.state, search.ends))
+    return StableStates(states, search.visited, search.complete, search.endless, also_small)
 
 
 @define(eq=False)

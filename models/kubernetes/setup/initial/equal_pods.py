@@ -18,18 +18,20 @@ from clusterproof.runtime.records import parts_of
 
 MIN_POOL_SIZE = 10
 """The smallest pool that is reduced. With up to four replicas, or eight names, every placement is checked."""
+MIN_SMALL_POOL_SIZE = 4
+"""The same if the deployment has to be searched in all orders, which are too many otherwise."""
 
 
-def equal_pods(scope: ClusterScope, least: int = MIN_POOL_SIZE) -> list[tuple[PodId, ...]]:
+def equal_pods(scope: ClusterScope, *, also_small: bool = False) -> list[tuple[PodId, ...]]:
     """The classes of equal pods: the pool of each Deployment or ReplicaSet, unless a user action names one of its pods.
 
     A reconcile function may refer to the names of pods, and so may properties, see `cluster_system`.
-    least: the size of the smallest pool that counts.
     """
     if scope.custom_objects or not scope.once_for_equal_pods:
         return []
     pools = [*scope.pods_of_deployment.values(), *(r.pods for r in scope.replica_sets.values() if r.deployment is None)]
     named = {name for names in scope.user.targets.values() for name in names}
+    least = MIN_SMALL_POOL_SIZE if also_small else MIN_POOL_SIZE
     return [pool for pool in pools if len(pool) >= least and named.isdisjoint(pool)]
 
 
