@@ -13,7 +13,7 @@ from typing import Any
 import attrs
 
 from clusterproof import Action, Component, System, unbounded
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, USER_ACTIONS, Budget, FaultBudget, Scope
 from clusterproof.models.kubernetes.components import (
     application,
@@ -119,8 +119,8 @@ COMPONENTS: tuple[Component, ...] = (
 
 
 def constants_of(
-    applied: Sequence[objects.Manifests],
-    topology: objects.Topology,
+    applied: Sequence[api.Manifests],
+    topology: api.Topology,
     scope: Scope,
     custom: CustomParts | None = None,
     *,
@@ -133,8 +133,8 @@ def constants_of(
 
 
 def cluster_system(
-    applied: Sequence[objects.Manifests],
-    topology: objects.Topology,
+    applied: Sequence[api.Manifests],
+    topology: api.Topology,
     scope: Scope,
     *,
     properties: Sequence[Any] = (),
@@ -197,7 +197,7 @@ def cluster_system(
 
 
 def _adjusted_for_check(
-    constants: ClusterScope, applied: Sequence[objects.Manifests], scope: Scope, properties: Sequence[Any]
+    constants: ClusterScope, applied: Sequence[api.Manifests], scope: Scope, properties: Sequence[Any]
 ) -> ClusterScope:
     """The constants with the symmetry reduction of pods, and the order of documents for the initial states."""
     why = why_not_scored(len(constants.nodes), constants.kubernetes_version)

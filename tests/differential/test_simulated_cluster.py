@@ -18,7 +18,7 @@ from support.kubernetes.clusters import CLAIMED, daemon_set, job, manifests, quo
 from clusterproof.checker.search.cluster_simulator import proxy_representatives, scheduler_index
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.checker.search.replay.replay import replay_steps
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.cluster import Scope
 from clusterproof.models.kubernetes.components import kube_proxy
@@ -83,14 +83,14 @@ def application(chance: random.Random, app: str) -> Iterator[str]:
         yield json.dumps({"apiVersion": version, "kind": kind, "metadata": {"name": app}, "spec": spec})
 
 
-def nodes(count: int) -> objects.Topology:
+def nodes(count: int) -> api.Topology:
     """Return small workers in two zones; the second one has a taint that only scores see."""
     bare, size = managed_topology(count), {"cpu": 1500, "memory": 4 * 2**30, "pods": 110}
     made = [
         attrs.evolve(node, labels={**node.labels, ZONE: f"zone-{number % 2}"}, allocatable=size)
         for number, node in enumerate(bare.nodes)
     ]
-    made[1] = attrs.evolve(made[1], taints=(objects.Taint(key="spot", effect="PreferNoSchedule"),))
+    made[1] = attrs.evolve(made[1], taints=(api.Taint(key="spot", effect="PreferNoSchedule"),))
     return attrs.evolve(bare, nodes=tuple(made), kubernetes_version="1.34")
 
 

@@ -11,7 +11,7 @@ from observed.recording import Counts, Recording
 from clusterproof.checker.drill.model.script import EventStep
 from clusterproof.checker.inputs.clusters.workloads import FIELDS, template_of, with_template
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import COMPONENTS
@@ -107,7 +107,7 @@ def _nodes(workers: Sequence[int]) -> tuple[NodeSpec, ...]:
     )
 
 
-def _applied(recording: Recording) -> Iterator[objects.Manifests]:
+def _applied(recording: Recording) -> Iterator[api.Manifests]:
     """The manifests at first, and after each deed that changes them."""
     now, release = _read(recording.manifests), ""
     yield now
@@ -121,11 +121,11 @@ def _applied(recording: Recording) -> Iterator[objects.Manifests]:
         yield _released(now, release) if release else now
 
 
-def _read(text: str) -> objects.Manifests:
+def _read(text: str) -> api.Manifests:
     return load_manifests(["web.yaml"], texts={"web.yaml": text})
 
 
-def _released(manifests: objects.Manifests, release: str) -> objects.Manifests:
+def _released(manifests: api.Manifests, release: str) -> api.Manifests:
     def released(workload: Any) -> Any:
         template = template_of(workload)
         spec = attrs.evolve(template.spec, listens=release != "bad")

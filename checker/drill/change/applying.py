@@ -19,7 +19,7 @@ from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader
 from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
 from clusterproof.models.kubernetes.manifests.backends import address_of
@@ -47,7 +47,7 @@ def held_back(change: Change, refused: Collection[Ref]) -> set[Ref]:
     return found
 
 
-def manifests_to_play(change: Change, held: Collection[Ref]) -> objects.Manifests:
+def manifests_to_play(change: Change, held: Collection[Ref]) -> api.Manifests:
     """The objects after the change, and the deleted workloads that others replace behind a Service."""
     manifests = with_objects(change.after, change.before, held)
     staying, gone = [*workloads_of(manifests)], {*change.deleted} - {*held}
@@ -64,7 +64,7 @@ def manifests_to_play(change: Change, held: Collection[Ref]) -> objects.Manifest
     return manifests if services == manifests.services else attrs.evolve(manifests, services=services)
 
 
-def _without_new_ports(new: objects.Service, old: objects.Service) -> objects.Service:
+def _without_new_ports(new: api.Service, old: api.Service) -> api.Service:
     """A Service with the ports that clients use already. That a new port needs the new pods is no outage."""
     numbers, names = {(each.port, each.protocol) for each in old.ports}, {each.name for each in old.ports}
     used = tuple(each for each in new.ports if (each.port, each.protocol) in numbers or each.name in names)
@@ -125,7 +125,7 @@ def _wave(change: Change, ref: Ref) -> float:
     return inf if ref in change.deleted and delivery.is_pruned_last else delivery.wave
 
 
-def dead_services(change: Change, played: objects.Manifests, answered: Iterable[ServiceResult]) -> list[ServiceResult]:
+def dead_services(change: Change, played: api.Manifests, answered: Iterable[ServiceResult]) -> list[ServiceResult]:
     """The Services that answered before a change, and select no pod after it, although their application stays.
 
     It stays if one of its workloads does, if its namespace gets a new one, or if a route still leads to the Service.
@@ -148,7 +148,7 @@ def dead_services(change: Change, played: objects.Manifests, answered: Iterable[
 
 
 def dead_addresses(
-    played: objects.Manifests, missing: Collection[str], answered: Iterable[ServiceResult]
+    played: api.Manifests, missing: Collection[str], answered: Iterable[ServiceResult]
 ) -> Iterator[ServiceResult]:
     """The addresses that answered before a change, and whose routes all lead to some missing or dead Services."""
     backends: dict[str, list[str]] = {}

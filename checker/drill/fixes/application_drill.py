@@ -13,7 +13,7 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.second_pods import Evidence, may_run_twice
 from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 
 
 @frozen(kw_only=True)
@@ -25,7 +25,7 @@ class ApplicationResult:
     all_fixed_rows: tuple[ServiceResult, ...]
     """The same rows with all `fixes` applied."""
     fixes: tuple[ProposedFix, ...] = ()
-    sources: Mapping[str, objects.Source] = Factory(dict)
+    sources: Mapping[str, api.Source] = Factory(dict)
     """The file and line of each workload."""
     single_pods: Mapping[str, Evidence] = Factory(dict)
     """The workloads that have one pod and should not get another, each with the reason."""

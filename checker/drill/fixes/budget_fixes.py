@@ -11,7 +11,7 @@ from clusterproof.checker.drill.fixes.replica_fixes import second_pod
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.inputs.clusters.workloads import Workload, replicas_of, selector_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.explain import catalogue
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
@@ -31,7 +31,7 @@ def one_budget(application: Application, workload: Workload) -> Fix | None:
 def one_at_a_time(application: Application, workload: Workload) -> Fix | None:
     """Add a budget that lets one pod go at a time, or change the existing budget to do so."""
     budgets = _budgets_of(application, workload)
-    if isinstance(workload, objects.DaemonSet | objects.Pod) or len(budgets) > 1:
+    if isinstance(workload, api.DaemonSet | api.Pod) or len(budgets) > 1:
         return None
     return _changed_budget(application, workload, budgets[0]) if budgets else _new_budget(application, workload)
 
@@ -47,7 +47,7 @@ def _new_budget(application: Application, workload: Workload) -> Fix | None:
     return Fix(resources=(budget,), shown=budget, what_to_do="add a PodDisruptionBudget that lets one pod go at a time")
 
 
-def _changed_budget(application: Application, workload: Workload, old: objects.PodDisruptionBudget) -> Fix | None:
+def _changed_budget(application: Application, workload: Workload, old: api.PodDisruptionBudget) -> Fix | None:
     jobs = application.job_labels.get(old.metadata.namespace, ())
     has_jobs = catalogue.selects_jobs(old.selector, jobs)
     if old.max_unavailable == 1 and not has_jobs:
@@ -66,7 +66,7 @@ def _changed_budget(application: Application, workload: Workload, old: objects.P
     return found if old.max_unavailable is None else attrs.evolve(found, what_to_do="let one pod go at a time")
 
 
-def _budgets_of(application: Application, workload: Workload) -> list[objects.PodDisruptionBudget]:
+def _budgets_of(application: Application, workload: Workload) -> list[api.PodDisruptionBudget]:
     return [each for each in application.manifests.pod_disruption_budgets if selects(each, workload)]
 
 

@@ -8,7 +8,7 @@ from typing import Any
 from clusterproof.checker.drill.plan.argo_rollouts import API_VERSION
 from clusterproof.checker.inputs.clusters.workloads import Workload, kind_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.explain.catalogue import Yaml
 
 
@@ -53,7 +53,7 @@ def spec_fix(workload: Workload, spec: Yaml) -> Fix:
 
     A patch of a Rollout's list cannot be written, because kustomize would replace the whole list of a custom kind.
     """
-    can_be_written = not (isinstance(workload, objects.Rollout) and _has_list(spec))
+    can_be_written = not (isinstance(workload, api.Rollout) and _has_list(spec))
     patch = {**head_of_workload(workload), "spec": spec}
     return Fix(patches=(patch,), shown={"spec": spec}, can_be_written=can_be_written)
 
@@ -64,7 +64,7 @@ def _has_list(yaml: Any) -> bool:
 
 def pod_fix(workload: Workload, spec: Yaml) -> Fix:
     """A fix of the workload's pod spec. spec: the fields to change."""
-    whole = spec_fix(workload, spec if isinstance(workload, objects.Pod) else {"template": {"spec": spec}})
+    whole = spec_fix(workload, spec if isinstance(workload, api.Pod) else {"template": {"spec": spec}})
     return Fix(patches=whole.patches, shown=spec, can_be_written=whole.can_be_written)
 
 

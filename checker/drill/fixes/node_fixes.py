@@ -11,7 +11,7 @@ from clusterproof.checker.drill.fixes.fix import Fix, pod_fix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.second_pods import Twice, may_run_twice
 from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
 from clusterproof.models.kubernetes.explain.catalogue import NOT_READY, SHORT_SECONDS, UNREACHABLE, short_tolerations
@@ -31,7 +31,7 @@ def allow_more_nodes(application: Application, workload: Workload) -> Fix | None
     Pods with a hostPath volume get no fix, because their data would be missing elsewhere.
     """
     spec = template_of(workload).spec
-    if isinstance(workload, objects.DaemonSet) or template_of(application.written(workload)).spec.has_host_path:
+    if isinstance(workload, api.DaemonSet) or template_of(application.written(workload)).spec.has_host_path:
         return None
     patch: dict[str, Any] = {}
     if places := [key for key in spec.node_selector if key in PLACES]:
@@ -60,7 +60,7 @@ def _label_more_nodes(workload: Workload) -> Fix | None:
     )
 
 
-def _elsewhere(terms: Sequence[objects.NodeSelectorTerm]) -> tuple[objects.NodeSelectorTerm, ...] | None:
+def _elsewhere(terms: Sequence[api.NodeSelectorTerm]) -> tuple[api.NodeSelectorTerm, ...] | None:
     """The terms without those expressions that name workers or zones; None if a term has no others."""
     found = []
     for term in terms:
@@ -77,7 +77,7 @@ def leave_at_all(application: Application, workload: Workload) -> Fix | None:
     That does not help pods that tolerate every taint: their replacements go to the lost nodes, too.
     """
     spec = template_of(workload).spec
-    if isinstance(workload, objects.DaemonSet) or not tolerates_lost_node(spec):
+    if isinstance(workload, api.DaemonSet) or not tolerates_lost_node(spec):
         return None
     if not _returns_to_lost_nodes(spec):
         return leave_early(application, workload)
@@ -93,7 +93,7 @@ def leave_early(application: Application, workload: Workload) -> Fix | None:
     """Make pods leave a lost node after seconds instead of five minutes."""
     spec, written = template_of(workload).spec, template_of(application.written(workload)).spec
     is_decided = any(each.key in (UNREACHABLE, NOT_READY) for each in spec.tolerations)
-    if isinstance(workload, objects.DaemonSet) or is_decided or _returns_to_lost_nodes(spec):
+    if isinstance(workload, api.DaemonSet) or is_decided or _returns_to_lost_nodes(spec):
         return None
     # A patch replaces the whole list, and of several tolerations for a taint the first counts.
     found = pod_fix(workload, {"tolerations": [*short_tolerations(), *map(toleration, spec.tolerations)]})
@@ -108,6 +108,6 @@ def leave_early(application: Application, workload: Workload) -> Fix | None:
     return found
 
 
-def _returns_to_lost_nodes(spec: objects.PodSpec) -> bool:
+def _returns_to_lost_nodes(spec: api.PodSpec) -> bool:
     """Whether the scheduler may put a new pod on a lost node, where it is evicted again."""
-    return any(tolerates_taint(each, objects.Taint(key=UNREACHABLE, effect="NoSchedule")) for each in spec.tolerations)
+    return any(tolerates_taint(each, api.Taint(key=UNREACHABLE, effect="NoSchedule")) for each in spec.tolerations)

@@ -14,7 +14,7 @@ from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Sender, Traffic
 from clusterproof.models.kubernetes.api.versions import has
 from clusterproof.models.kubernetes.decisions.stop_race import containers_on_the_path, listening_seconds, pause_seconds
@@ -57,7 +57,7 @@ def missing_pauses(cluster: DrilledCluster, drilled: Sequence[ApplicationResult]
 class _LateSender:
     """A sender that goes on sending requests of a Service to a pod that has stopped, for some seconds."""
 
-    service: objects.Service
+    service: api.Service
     sender: Sender
     seconds: int
 

@@ -16,14 +16,14 @@ from clusterproof.checker.inputs.clusters.workloads import (
     Workload,
     template_of,
 )
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import SENDERS
 from clusterproof.models.kubernetes.decisions.ports import listening_port
 from clusterproof.models.kubernetes.explain.catalogue import tcp_probe
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
 
-def _targets(application: Application, workload: Workload) -> Iterator[tuple[objects.Container, int]]:
+def _targets(application: Application, workload: Workload) -> Iterator[tuple[api.Container, int]]:
     """The application's containers that a Service leads to by TCP, each with a port that a probe can try; best first.
 
     A probe on a port where nothing listens keeps every pod out, so ports that are merely assumed come last.
@@ -62,7 +62,7 @@ def ask_earlier(_: Application, workload: Workload) -> Fix | None:
     return pod_fix(workload, {"containers": containers}) if containers else None
 
 
-def _is_late(container: objects.Container) -> bool:
+def _is_late(container: api.Container) -> bool:
     probe = container.readiness_probe
     return probe is not None and probe.initial_delay_seconds + probe.period_seconds > 20
 

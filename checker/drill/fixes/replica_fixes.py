@@ -11,7 +11,7 @@ from clusterproof.checker.drill.fixes.quota_fixes import raised_quotas
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.second_pods import ANNOTATION, Twice, may_run_twice
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 
 TWO_PODS = "run two pods"
 
@@ -19,7 +19,7 @@ TWO_PODS = "run two pods"
 def second_pod(application: Application, workload: Workload) -> Fix | None:
     """Run two pods instead of one, and raise full ResourceQuotas for it. Without evidence, this is a question."""
     evidence = may_run_twice(application, workload)
-    if not isinstance(workload, objects.Deployment) or workload.replicas != 1 or evidence.is_against:
+    if not isinstance(workload, api.Deployment) or workload.replicas != 1 or evidence.is_against:
         return None
     found = _two_pods(application, workload)
     if quotas := raised_quotas(application, workload, added=1):
@@ -35,7 +35,7 @@ def second_pod(application: Application, workload: Workload) -> Fix | None:
     )
 
 
-def _two_pods(application: Application, workload: objects.Deployment) -> Fix:
+def _two_pods(application: Application, workload: api.Deployment) -> Fix:
     """Run two pods instead of one, through the autoscaler if there is one."""
     scaler = application.scalers.get(full_name(workload))
     if scaler is None:
@@ -51,7 +51,7 @@ def more_instances(application: Application, workload: Workload) -> Fix | None:
     maker = application.makers.get(full_name(workload))
     if maker is None or full_name(workload) in application.only_once:
         return None
-    if not isinstance(workload, objects.Deployment | objects.StatefulSet) or workload.replicas >= maker.safe_replicas:
+    if not isinstance(workload, api.Deployment | api.StatefulSet) or workload.replicas >= maker.safe_replicas:
         return None
     fields: Any = maker.safe_replicas
     for name in reversed(maker.replicas_field.split(".")):

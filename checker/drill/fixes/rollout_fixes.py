@@ -10,13 +10,13 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.related_objects import disk_users
 from clusterproof.checker.drill.plan.second_pods import Twice, may_run_twice
 from clusterproof.checker.inputs.clusters.workloads import Workload
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.explain import catalogue
 
 
 def start_first(application: Application, workload: Workload) -> Fix | None:
     """Start the new pod before the old one stops, unless the workload may run only once."""
-    if not isinstance(workload, objects.Deployment):
+    if not isinstance(workload, api.Deployment):
         return None
     evidence = may_run_twice(application, workload)
     if evidence.answer is Twice.FORBIDDEN or (workload.replicas == 1 and evidence.is_against):
@@ -36,10 +36,10 @@ def start_first_with_probe(application: Application, workload: Workload) -> Fix 
 
 def stop_first(application: Application, workload: Workload) -> Fix | None:
     """Stop the old pod before the new one starts. For a single pod this is the strategy Recreate."""
-    if isinstance(workload, objects.DaemonSet) and workload.strategy == "RollingUpdate":
+    if isinstance(workload, api.DaemonSet) and workload.strategy == "RollingUpdate":
         found = _rolling(workload, catalogue.stop_first())
         return found and attrs.evolve(found, what_to_do="replace the pod of one node at a time")
-    if not isinstance(workload, objects.Deployment):
+    if not isinstance(workload, api.Deployment):
         return None
     if workload.replicas != 1:
         found = _rolling(workload, catalogue.stop_first())
@@ -55,13 +55,13 @@ def stop_first(application: Application, workload: Workload) -> Fix | None:
 
 
 def _rolling(
-    workload: objects.Deployment | objects.DaemonSet, rolling: catalogue.Yaml, *, is_alone: bool = False
+    workload: api.Deployment | api.DaemonSet, rolling: catalogue.Yaml, *, is_alone: bool = False
 ) -> Fix | None:
     """Set a rolling update. is_alone: whether two of its pods have never run together."""
     now = {"maxSurge": workload.max_surge, "maxUnavailable": workload.max_unavailable}
     if workload.strategy == "RollingUpdate" and now == rolling:
         return None
-    field = "updateStrategy" if isinstance(workload, objects.DaemonSet) else "strategy"
+    field = "updateStrategy" if isinstance(workload, api.DaemonSet) else "strategy"
     found = spec_fix(workload, {field: {"type": "RollingUpdate", "rollingUpdate": rolling}})
     is_new = is_alone or workload.strategy == "Recreate"
     return attrs.evolve(found, question="may old and new pods run side by side?") if is_new else found

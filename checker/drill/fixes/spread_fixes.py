@@ -9,7 +9,7 @@ import attrs
 from clusterproof.checker.drill.fixes.fix import Fix, pod_fix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workloads import Workload, kind_of, replicas_of, selector_of, template_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.explain.catalogue import EACH_RELEASE, WITHOUT_TAINTED_NODES, Yaml, even_spread
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import spread_constraint
@@ -29,7 +29,7 @@ def spread(key: str) -> Callable[[Application, Workload], Fix | None]:
         if (replicas_of(workload) or 0) < 2 or any(each.topology_key == key for each in _hard(workload)):
             return None
         found = pod_fix(workload, _even(key, workload))
-        has_disks = isinstance(workload, objects.StatefulSet) and workload.volume_claim_templates
+        has_disks = isinstance(workload, api.StatefulSet) and workload.volume_claim_templates
         return attrs.evolve(found, question=_VOLUMES_APART) if has_disks and key == ZONE else found
 
     return make
@@ -50,7 +50,7 @@ def leave_out_tainted(_: Application, workload: Workload) -> Fix | None:
 
 def share_workers(_: Application, workload: Workload) -> Fix | None:
     """Replace a required anti-affinity by an even spread, so that there can be more pods than workers."""
-    apart = objects.PodAffinityTerm(topology_key=HOSTNAME, label_selector=selector_of(workload))
+    apart = api.PodAffinityTerm(topology_key=HOSTNAME, label_selector=selector_of(workload))
     if template_of(workload).spec.required_pod_anti_affinity != (apart,):  # else it keeps away from others, too
         return None
     return pod_fix(workload, {"affinity": {"podAntiAffinity": {_REQUIRED: None}}, **_even(HOSTNAME, workload)})
@@ -59,7 +59,7 @@ def share_workers(_: Application, workload: Workload) -> Fix | None:
 def keep_apart(_: Application, workload: Workload) -> Fix | None:
     """Never put two members of a quorum on one worker, even while another worker is away."""
     spec = template_of(workload).spec
-    if not isinstance(workload, objects.StatefulSet) or workload.replicas < 2 or spec.required_pod_anti_affinity:
+    if not isinstance(workload, api.StatefulSet) or workload.replicas < 2 or spec.required_pod_anti_affinity:
         return None
     term = {"topologyKey": HOSTNAME, "labelSelector": label_selector(workload.selector)}
     return pod_fix(workload, {"affinity": {"podAntiAffinity": {_REQUIRED: [term]}}})
@@ -69,12 +69,12 @@ def _even(key: str, workload: Workload) -> Yaml:
     return even_spread(key, selector_of(workload), is_deployment=kind_of(workload) == "Deployment")
 
 
-def _hard(workload: Workload) -> list[objects.TopologySpreadConstraint]:
+def _hard(workload: Workload) -> list[api.TopologySpreadConstraint]:
     constraints = template_of(workload).spec.topology_spread_constraints
     return [each for each in constraints if each.when_unsatisfiable == "DoNotSchedule"]
 
 
-def _with_fields(workload: Workload, constraints: Iterable[objects.TopologySpreadConstraint], new: Yaml) -> Fix | None:
+def _with_fields(workload: Workload, constraints: Iterable[api.TopologySpreadConstraint], new: Yaml) -> Fix | None:
     """Add fields to some constraints. Each is written whole, so that the user can paste it."""
     written = [
         {name: value for name, value in spread_constraint(each).items() if value != _DEFAULTS.get(name)} | dict(new)

@@ -8,7 +8,7 @@ from clusterproof.checker.drill.fixes.fix import Fix, head_of_workload, pod_fix,
 from clusterproof.checker.drill.model.scripts.releases import SYNC_OPTIONS, recreated_by
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 
 
 def keep_in_releases(_: Application, workload: Workload) -> Fix | None:
@@ -34,7 +34,7 @@ def keep_in_releases(_: Application, workload: Workload) -> Fix | None:
 
 def start_in_parallel(_: Application, workload: Workload) -> Fix | None:
     """Let a StatefulSet create all its pods at once."""
-    if not isinstance(workload, objects.StatefulSet) or workload.pod_management_policy == "Parallel":
+    if not isinstance(workload, api.StatefulSet) or workload.pod_management_policy == "Parallel":
         return None
     found = spec_fix(workload, {"podManagementPolicy": "Parallel"})
     question = "can you create the StatefulSet anew (kubectl delete --cascade=orphan keeps its pods)?"

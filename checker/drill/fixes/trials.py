@@ -30,7 +30,7 @@ from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 
 SMALL_CLUSTER = 12
 """Up to this many nodes, a trial always includes the neighbours if room is short. In larger clusters that is slow."""
@@ -242,7 +242,7 @@ class _SmallCluster:
 
     def _new_player(self, application: Application) -> Player:
         small = attrs.evolve(
-            self._around, applications=(application,), rest=objects.Manifests(), dependencies=(), unsimulated=()
+            self._around, applications=(application,), rest=api.Manifests(), dependencies=(), unsimulated=()
         )
         if self._known is not None:
             topology = fewer_nodes(small.manifests, with_unlimited_capacity(small.topology, small.manifests))

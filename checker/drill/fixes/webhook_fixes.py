@@ -9,7 +9,7 @@ import attrs
 from clusterproof.checker.drill.fixes.fix import Fix, head_of, object_fix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workloads import Workload
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
@@ -18,7 +18,7 @@ from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_s
 def leave_out_own_namespace(application: Application, workload: Workload) -> Fix | None:
     """Exclude the namespace of a webhook's own pods from the webhook, which cannot answer before they run."""
     namespace = workload.metadata.namespace
-    other = objects.Requirement(key=NAMESPACE_NAME_LABEL, operator="NotIn", values=(namespace,))
+    other = api.Requirement(key=NAMESPACE_NAME_LABEL, operator="NotIn", values=(namespace,))
     patches = [
         {**head_of("admissionregistration.k8s.io/v1", each.kind, each.metadata.name), "webhooks": webhooks}
         for each in application.manifests.webhook_configurations
@@ -31,10 +31,10 @@ def leave_out_own_namespace(application: Application, workload: Workload) -> Fix
     return attrs.evolve(object_fix(*patches), question=question)
 
 
-def _narrowed(configuration: WebhookConfiguration, other: objects.Requirement) -> list[dict[str, Any]]:
+def _narrowed(configuration: WebhookConfiguration, other: api.Requirement) -> list[dict[str, Any]]:
     """The webhooks that fail closed, each with one more expression. A patch replaces the whole list of them."""
     return [
-        {"name": each.name, "namespaceSelector": label_selector(objects.LabelSelector(match_expressions=(*own, other)))}
+        {"name": each.name, "namespaceSelector": label_selector(api.LabelSelector(match_expressions=(*own, other)))}
         for each in configuration.webhooks
         if each.failure_policy == "Fail" and other not in (own := each.namespace_selector.match_expressions)
     ]

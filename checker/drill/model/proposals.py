@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from clusterproof.checker.drill.model.outcome import Outcome
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import Sender
 from clusterproof.models.kubernetes.explain.catalogue import Yaml
 
@@ -45,7 +45,7 @@ class MissingPause:
     """A workload whose pods stop listening while requests still come."""
 
     workload: str
-    source: objects.Source
+    source: api.Source
     sender: Sender
     """The sender with the longest delay."""
     failing_seconds: int

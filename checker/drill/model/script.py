@@ -13,7 +13,7 @@ from clusterproof.checker.drill.model.transition import Transition
 from clusterproof.checker.inputs.clusters.node_pools import Pools
 from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 
@@ -82,7 +82,7 @@ class Scaler:
 class Site:
     """The facts about a cluster that scripts depend on."""
 
-    nodes: Sequence[objects.NodeSpec]
+    nodes: Sequence[api.NodeSpec]
     pools: Pools = Factory(dict)
     workloads: Sequence[Workload] = ()
     scalers: Mapping[str, Scaler] = Factory(dict)
@@ -103,6 +103,6 @@ class Site:
         return [n for n in nodes if n not in self.dead_nodes and (n in self.only_nodes or not self.only_nodes)]
 
     @property
-    def deployments(self) -> list[objects.Deployment]:
+    def deployments(self) -> list[api.Deployment]:
         """The Deployments among the workloads."""
-        return [each for each in self.workloads if isinstance(each, objects.Deployment)]
+        return [each for each in self.workloads if isinstance(each, api.Deployment)]

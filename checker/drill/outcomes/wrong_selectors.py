@@ -16,7 +16,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     template_of,
     workloads_of,
 )
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader
 from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
@@ -24,7 +24,7 @@ from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.system import Diagnosis
 
 
-def wrong_selectors(manifests: objects.Manifests) -> Iterator[tuple[objects.Service, Workload]]:
+def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Workload]]:
     """The Services that select no workload by mistake, each with the workload of the same name.
 
     It counts as a mistake if that workload has no Service, or has another value for a label of the selector. Other
@@ -46,7 +46,7 @@ def wrong_selectors(manifests: objects.Manifests) -> Iterator[tuple[objects.Serv
             yield service, workload
 
 
-def never_answering(manifests: objects.Manifests, events: Iterable[str]) -> list[ServiceResult]:
+def never_answering(manifests: api.Manifests, events: Iterable[str]) -> list[ServiceResult]:
     """The rows of Services with a wrong selector, which are down in every event."""
     outcome = permanent_outage(Reason(Why.CORRECT_SELECTOR))
     outcomes = dict.fromkeys(events, outcome)

@@ -11,7 +11,7 @@ from clusterproof.checker.inputs.clusters.workloads import FIELDS
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.checker.reports import accepted
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.manifests.backends import SENDER
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
@@ -39,13 +39,13 @@ _VALUES = {
 """The allowed values of each annotation, as a pattern and in words."""
 
 
-def check_annotations(manifests: objects.Manifests) -> None:
+def check_annotations(manifests: api.Manifests) -> None:
     """Raises UsageError for a wrong value."""
     for written, path, key, value in own_annotations(manifests):
         _check(key, value, f"{written.place(f'{path}.{key}')}: {key}")
 
 
-def own_annotations(manifests: objects.Manifests) -> Iterator[tuple[WrittenObject, str, str, str]]:
+def own_annotations(manifests: api.Manifests) -> Iterator[tuple[WrittenObject, str, str, str]]:
     """The object, path, key and value of each annotation with the prefix of clusterproof."""
     for written in (each for each in manifests.written if not each.made_by):
         for path, found in ((_OWN, written.metadata.annotations), (OF_PODS, written.value(OF_PODS))):

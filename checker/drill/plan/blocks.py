@@ -20,7 +20,7 @@ from clusterproof.checker.inputs.clusters.dependencies.infrastructure import dns
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.network_policies import NetworkPolicy
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.decisions.network_policy import Decision, End, KnownLabels, Truth, connection
@@ -78,7 +78,7 @@ class Block:
         return Cut(str(self.client), str(self.server), purpose, why)
 
 
-def blocks_in(manifests: objects.Manifests, backends: Sequence[Backend], needs: Sequence[Dependency]) -> list[Block]:
+def blocks_in(manifests: api.Manifests, backends: Sequence[Backend], needs: Sequence[Dependency]) -> list[Block]:
     """The blocked connections."""
     policies = [*network_policies(manifests.written)]
     if not policies:
@@ -99,7 +99,7 @@ def is_of_plugin(written: WrittenObject) -> bool:
 class _Network:
     """The pods and the policies of some manifests."""
 
-    def __init__(self, manifests: objects.Manifests, policies: Sequence[NetworkPolicy]) -> None:
+    def __init__(self, manifests: api.Manifests, policies: Sequence[NetworkPolicy]) -> None:
         self._manifests, self._policies = manifests, policies
         self._index = WorkloadIndex(workloads_of(manifests))
         self._workloads = {full_name(each): each for each in self._index.workloads}
@@ -109,7 +109,7 @@ class _Network:
 
     def to_backends(self, backends: Iterable[Backend]) -> Iterator[Block]:
         """The blocks between a proxy or load balancer and the pods behind an address."""
-        ports: dict[tuple[objects.Source, str], set[int | str | None]] = {}
+        ports: dict[tuple[api.Source, str], set[int | str | None]] = {}
         for route in routes(self._manifests.written):
             ports.setdefault((route.by.source, route.service), set()).add(route.port)
         for backend in backends:
@@ -131,7 +131,7 @@ class _Network:
         return (evolve(each, dependency=need, doubt=each.doubt if need.is_certain else Doubt.GUESS) for each in found)
 
     def _to_service(
-        self, client: Ref, clients: Sequence[End], service: objects.Service, wanted: set[int | str | None]
+        self, client: Ref, clients: Sequence[End], service: api.Service, wanted: set[int | str | None]
     ) -> Iterator[Block]:
         """A block, unless one of the wanted ports of a Service can be reached at one of its pods. None: any port."""
         ports = [each for each in service.ports if not wanted.isdisjoint((None, each.port, each.name))]
@@ -193,7 +193,7 @@ class _Network:
         return KnownLabels(namespace_labels(name, self._namespaces.get(name, {})), are_all=name in self._namespaces)
 
 
-def _ports_at(pod: End, service: objects.Service, ports: Iterable[objects.ServicePort]) -> Iterator[Port]:
+def _ports_at(pod: End, service: api.Service, ports: Iterable[api.ServicePort]) -> Iterator[Port]:
     """The ports of a pod to which some ports of a Service lead. A headless Service leads to all of them."""
     for each in ports:
         if isinstance(each.target_port, int):

@@ -12,12 +12,12 @@ from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependen
 from clusterproof.checker.inputs.clusters.dependencies.modelled import needs_of
 from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import Need
 
 
 def drilled_dependencies(
-    manifests: objects.Manifests, request: Request, applications: Sequence[Application]
+    manifests: api.Manifests, request: Request, applications: Sequence[Application]
 ) -> Dependencies:
     """The dependencies of the drilled workloads. Raises UsageError for a wrong declaration.
 
@@ -58,7 +58,7 @@ def _requests_for_probes(
 
 
 def simulated_needs(
-    manifests: objects.Manifests, dependencies: Dependencies, applications: Sequence[Application]
+    manifests: api.Manifests, dependencies: Dependencies, applications: Sequence[Application]
 ) -> Mapping[str, tuple[Need, ...]]:
     """The needs that the simulation models for each workload: those of its probes and its start."""
     quorums: dict[str, int] = {}

@@ -8,7 +8,7 @@ from math import ceil
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import LimitRange
 from clusterproof.models.kubernetes.decisions.limit_range import pod_validate_limits
 from clusterproof.models.kubernetes.decisions.probes import seconds_until_failure
@@ -63,7 +63,7 @@ def _killed_while_starting(workload: Workload, startup_seconds: int | None) -> D
     return None
 
 
-def _longer_startup_probe(workload: Workload, probe: objects.Probe, kind: str, needed: int) -> str:
+def _longer_startup_probe(workload: Workload, probe: api.Probe, kind: str, needed: int) -> str:
     """A startup probe that waits at least twice as long as needed; other probes begin when it has succeeded."""
     threshold = ceil(max(2 * needed - probe.initial_delay_seconds, 0) / probe.period_seconds) + 1
     text = f"failureThreshold: {threshold}"

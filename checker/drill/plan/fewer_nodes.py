@@ -11,22 +11,22 @@ import attrs
 from clusterproof.checker.drill.plan.fewer_pods import counts_nodes
 from clusterproof.checker.inputs.clusters.workloads import replicas_of, template_of, workloads_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint, tolerates_taint
 
-Nodes = Sequence[objects.NodeSpec]
+Nodes = Sequence[api.NodeSpec]
 
 FEW_WORKERS = 6
 MIN_PER_KIND = 2
 
 
 def fewer_nodes(
-    manifests: objects.Manifests, topology: objects.Topology, wanted: int = FEW_WORKERS, of_each: int = MIN_PER_KIND
-) -> objects.Topology:
+    manifests: api.Manifests, topology: api.Topology, wanted: int = FEW_WORKERS, of_each: int = MIN_PER_KIND
+) -> api.Topology:
     """Shrink a cluster to about `wanted` workers, as far as that changes nothing for pods that fit anywhere.
 
     of_each: the least number of workers that each kind keeps.
@@ -58,14 +58,14 @@ class _Kind:
 class WorkerKinds:
     """The workers of a cluster, in groups that one application cannot tell apart."""
 
-    def __init__(self, manifests: objects.Manifests, nodes: Nodes) -> None:
+    def __init__(self, manifests: api.Manifests, nodes: Nodes) -> None:
         self._nodes = nodes
         self._specs = [template_of(each).spec for each in workloads_of(manifests)]
         self._text = repr(manifests)
         self._is_used = cache(self._label_matters)
         self._matters = cache(self._taint_matters)
-        self._groups: dict[_Kind, list[objects.NodeSpec]] = {}
-        alike: dict[Hashable, list[objects.NodeSpec]] = {}
+        self._groups: dict[_Kind, list[api.NodeSpec]] = {}
+        alike: dict[Hashable, list[api.NodeSpec]] = {}
         for node in nodes:
             if node.role == "worker":
                 alike.setdefault((node.labels.get(ZONE), self._seen(node)), []).append(node)
@@ -78,7 +78,7 @@ class WorkerKinds:
                 kind = _Kind(zone=zone, rest=self._as_domain(first), usable=False)
             self._groups.setdefault(kind, []).extend(group)
 
-    def nodes(self, *, of_each: int, together: int, rounded_up: bool = False) -> list[objects.NodeSpec]:
+    def nodes(self, *, of_each: int, together: int, rounded_up: bool = False) -> list[api.NodeSpec]:
         """Keep `of_each` usable workers of each kind, or more if the total would be less than `together`.
 
         The nodes lose the labels and taints that make no difference.
@@ -88,7 +88,7 @@ class WorkerKinds:
         kept = {node.name for kind, group in self._groups.items() for node in group[: count if kind.usable else 1]}
         return [self._bare(node) for node in self._nodes if node.name in kept or node.role != "worker"]
 
-    def _seen(self, node: objects.NodeSpec) -> Hashable:
+    def _seen(self, node: api.NodeSpec) -> Hashable:
         labels = frozenset(
             each for each in node.labels.items() if each[0] not in (HOSTNAME, ZONE) and self._is_used(each[0])
         )
@@ -96,7 +96,7 @@ class WorkerKinds:
         taints, size = tuple(filter(self._matters, node.taints)), frozenset(node.allocatable.items())
         return labels, taints, size, node.unschedulable, is_named and node.name
 
-    def _as_domain(self, node: objects.NodeSpec) -> Hashable:
+    def _as_domain(self, node: api.NodeSpec) -> Hashable:
         """The properties of an unusable worker that matter to spread constraints, which count it as an empty place."""
         return tuple(
             (
@@ -111,11 +111,11 @@ class WorkerKinds:
     def _label_matters(self, key: str) -> bool:
         return key in (HOSTNAME, ZONE) or key in self._text
 
-    def _taint_matters(self, taint: objects.Taint) -> bool:
+    def _taint_matters(self, taint: api.Taint) -> bool:
         tolerations = [[each for each in spec.tolerations if tolerates_taint(each, taint)] for spec in self._specs]
         return not all(found and all(each.toleration_seconds is None for each in found) for found in tolerations)
 
-    def _bare(self, node: objects.NodeSpec) -> objects.NodeSpec:
+    def _bare(self, node: api.NodeSpec) -> api.NodeSpec:
         labels = {key: value for key, value in node.labels.items() if self._is_used(key)}
         taints = tuple(filter(self._matters, node.taints)) if node.role == "worker" else node.taints
         return attrs.evolve(node, labels=labels, taints=taints)

@@ -9,7 +9,7 @@ import attrs
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.disruption import get_expected_pod_count
 from clusterproof.models.kubernetes.decisions.percent import resolve_fenceposts
@@ -35,12 +35,12 @@ def counts_nodes(workload: Workload) -> bool:
     """Whether its pods keep away from each other, so that the number of nodes matters."""
     spec = template_of(workload).spec
     ports = any(port.host_port for container in spec.containers for port in container.ports)
-    is_daemon = isinstance(workload, objects.DaemonSet)
+    is_daemon = isinstance(workload, api.DaemonSet)
     spread = any(each.topology_key != ZONE for each in hard_constraints(spec))
     return bool(spec.required_pod_anti_affinity or spread or (ports and not is_daemon) or spec.node_name)
 
 
-def _smallest_equivalent(application: Application, workload: objects.Deployment) -> int:
+def _smallest_equivalent(application: Application, workload: api.Deployment) -> int:
     """The fewest replicas, from MAX_PODS on, with which a Deployment behaves the same in drains and rollouts.
 
     A number above 1 would mean something else for a smaller workload, and so would a budget that it shares. A
@@ -62,7 +62,7 @@ def _smallest_equivalent(application: Application, workload: objects.Deployment)
     return next((pods for pods in smaller if lets_go(pods) == everything), workload.replicas)
 
 
-def _numbers(application: Application, workload: objects.Deployment) -> Iterator[int | str | None]:
+def _numbers(application: Application, workload: api.Deployment) -> Iterator[int | str | None]:
     """The amounts of pods in the rules of a Deployment."""
     quorum = application.quorum_for(workload)
     yield from (workload.max_surge, workload.max_unavailable, quorum.needed if quorum else None)

@@ -40,7 +40,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     workloads_of,
 )
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.traffic import Backend
@@ -54,15 +54,15 @@ from clusterproof.models.kubernetes.state.names import qualified
 class Application:
     """Workloads that get their fixes together, with their Services and budgets."""
 
-    manifests: objects.Manifests
+    manifests: api.Manifests
     """These objects, without the fields that make no difference to a drill."""
-    as_written: objects.Manifests
+    as_written: api.Manifests
     """The same objects, unchanged."""
     scalers: Mapping[str, Scaler] = Factory(dict)
     """By the name of the workload that they scale."""
     only_once: frozenset[str] = frozenset()
     """The workloads that must not get a second pod."""
-    nodes: Sequence[objects.NodeSpec] = ()
+    nodes: Sequence[api.NodeSpec] = ()
     """The nodes of the cluster; empty if nobody has described them."""
     may_run_twice: frozenset[str] = frozenset()
     """The workloads that may get a second pod, as the user says."""
@@ -107,7 +107,7 @@ class Application:
         needed = quorum_of(self.written(workload), self.as_written.pod_disruption_budgets)
         return Quorum((workload,), needed) if needed > 1 else None
 
-    def failover(self, service: objects.Service) -> int | None:
+    def failover(self, service: api.Service) -> int | None:
         """The seconds for which a Service has no pod after its leader is lost; None if it leads to all pods."""
         return failover_seconds(service, (each for each in self.workloads if selects(service, each)))
 
@@ -121,9 +121,9 @@ class Application:
 
 
 def applications(
-    manifests: objects.Manifests,
+    manifests: api.Manifests,
     only_once: Collection[str] = (),
-    nodes: Sequence[objects.NodeSpec] = (),
+    nodes: Sequence[api.NodeSpec] = (),
     twice: Collection[str] = (),
     kinds: Table | None = None,
 ) -> list[Application]:
@@ -170,7 +170,7 @@ def applications(
 def with_addresses(found: Sequence[Application], backends: Iterable[Backend]) -> list[Application]:
     """The applications, each with the addresses whose first Service it has."""
 
-    def names(application: Application) -> dict[str, objects.Service]:
+    def names(application: Application) -> dict[str, api.Service]:
         return {f"Service/{name_of(each)}": each for each in application.manifests.services}
 
     behind = {
@@ -227,7 +227,7 @@ def _groups(index: WorkloadIndex, selected_together: Iterable[Sequence[Workload]
     return {name: group[0] for name, group in together.items()}
 
 
-def with_min_replicas(manifests: objects.Manifests, scaled: Mapping[str, Scaler]) -> objects.Manifests:
+def with_min_replicas(manifests: api.Manifests, scaled: Mapping[str, Scaler]) -> api.Manifests:
     """Set each scaled workload to its present size, or else to its minimum; to at least one pod behind a Service."""
     services = services_by_workload(manifests)
 
@@ -244,7 +244,7 @@ def with_min_replicas(manifests: objects.Manifests, scaled: Mapping[str, Scaler]
     return attrs.evolve(manifests, autoscalers=(), **smaller)
 
 
-def job_labels(manifests: objects.Manifests) -> dict[str, list[Mapping[str, str]]]:
+def job_labels(manifests: api.Manifests) -> dict[str, list[Mapping[str, str]]]:
     """The labels of the pods of each Job and CronJob, by namespace."""
     found: dict[str, list[Mapping[str, str]]] = {}
     for job in (*manifests.jobs, *(each.job for each in manifests.cron_jobs)):
@@ -253,7 +253,7 @@ def job_labels(manifests: objects.Manifests) -> dict[str, list[Mapping[str, str]
 
 
 def _runs_permanently(workload: Workload) -> bool:
-    return not isinstance(workload, objects.Pod) or workload.spec.restart_policy == "Always"
+    return not isinstance(workload, api.Pod) or workload.spec.restart_policy == "Always"
 
 
 @frozen
@@ -263,18 +263,18 @@ class _Cluster:
     around: RelatedObjects
     simplifier: Simplifier
     quotas: RemainingQuotas
-    nodes: Sequence[objects.NodeSpec]
+    nodes: Sequence[api.NodeSpec]
     finished_jobs: Sequence[Job]
 
     def application(self, workloads: Sequence[Workload], selecting: Sequence[Selecting]) -> Application:
         kept: dict[str, Any] = {
-            field: tuple(each for each in workloads if isinstance(each, getattr(objects, kind)))
+            field: tuple(each for each in workloads if isinstance(each, getattr(api, kind)))
             for field, kind in FIELDS.items()
         }
-        kept["services"] = tuple(each for each in selecting if isinstance(each, objects.Service))
-        kept["pod_disruption_budgets"] = tuple(each for each in selecting if not isinstance(each, objects.Service))
+        kept["services"] = tuple(each for each in selecting if isinstance(each, api.Service))
+        kept["pod_disruption_budgets"] = tuple(each for each in selecting if not isinstance(each, api.Service))
         around = self.around.common(workloads)
-        as_written = objects.Manifests(**kept, **around, **self.around.limits(workloads))
+        as_written = api.Manifests(**kept, **around, **self.around.limits(workloads))
         if any(map(self.simplifier.needs_settings, workloads)):
             around |= self.around.settings(workloads)
         around["persistent_volume_claims"] = self.around.claims(workloads)
@@ -285,4 +285,4 @@ class _Cluster:
         for field in FIELDS:
             listening = (with_undeclared_ports(kept["services"], each, workloads) for each in kept[field])
             kept[field] = tuple(self.simplifier.simplified(without_probes_of_sidecars(each)) for each in listening)
-        return Application(manifests=objects.Manifests(**kept, **around), as_written=as_written, nodes=self.nodes)
+        return Application(manifests=api.Manifests(**kept, **around), as_written=as_written, nodes=self.nodes)

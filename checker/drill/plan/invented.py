@@ -12,7 +12,7 @@ from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.inputs.clusters.assumed_labels import asked_keys
 from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, workloads_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.setup.constants.storage import claims_given
@@ -40,22 +40,22 @@ class Invented:
         """Manifests for the claims, which let any number of nodes mount them."""
         return tuple(
             PersistentVolumeClaim(
-                metadata=objects.ObjectMeta(name=each.name, namespace=each.namespace),
+                metadata=api.ObjectMeta(name=each.name, namespace=each.namespace),
                 access_modes=("ReadWriteMany",),
-                source=objects.Source(file="", line=0),
+                source=api.Source(file="", line=0),
             )
             for each in self.claims
         )
 
 
-def missing_claims(manifests: objects.Manifests) -> list[Ref]:
+def missing_claims(manifests: api.Manifests) -> list[Ref]:
     """The claims that pods use, and that neither a manifest nor a StatefulSet creates."""
     used = {ClaimId(qualified(c.namespace, c.name)): c for each in workloads_of(manifests) for c in _claims(each)}
     given = claims_given([manifests], used)
     return [claim for name, claim in used.items() if name not in given]
 
 
-def invented_facts(manifests: objects.Manifests, given: objects.Topology, labelled: objects.Topology) -> Invented:
+def invented_facts(manifests: api.Manifests, given: api.Topology, labelled: api.Topology) -> Invented:
     """The facts that were invented for some manifests. labelled: the given nodes, with the labels that pods ask for."""
     pairs = {pair for node in labelled.nodes for pair in node.labels.items()}
     pairs -= {pair for node in given.nodes for pair in node.labels.items()}

@@ -11,7 +11,7 @@ from clusterproof.checker.drill.plan.selecting import selected
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.checker.inputs.clusters.workloads import Workload, workloads_of
 from clusterproof.checker.inputs.targets.startup import duration_seconds
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER
 
 FAILOVER_SECONDS = 30
@@ -20,11 +20,11 @@ FAILOVER_SECONDS = 30
 _LEADS = re.compile(r"(?:^|[./_-])(?:active|leader|master|primary)$", re.IGNORECASE)
 
 
-def with_leaders(manifests: objects.Manifests) -> objects.Manifests:
+def with_leaders(manifests: api.Manifests) -> api.Manifests:
     """Make each Service for a leader select all pods that may lead, and mark it with an annotation."""
     index = WorkloadIndex(workloads_of(manifests))
 
-    def marked(service: objects.Service) -> objects.Service:
+    def marked(service: api.Service) -> api.Service:
         labels = service.selector or {}
         rest = {key: value for key, value in labels.items() if not _names_the_leader(key, value)}
         is_denied = service.metadata.annotations.get(LEADER, "").lower() == "false"
@@ -33,7 +33,7 @@ def with_leaders(manifests: objects.Manifests) -> objects.Manifests:
         metadata = attrs.evolve(service.metadata, annotations={**service.metadata.annotations, LEADER: "true"})
         wider = attrs.evolve(service, selector=rest, metadata=metadata)
         behind = selected(wider, index)
-        return wider if behind and all(isinstance(each, objects.StatefulSet) for each in behind) else service
+        return wider if behind and all(isinstance(each, api.StatefulSet) for each in behind) else service
 
     return attrs.evolve(manifests, services=tuple(map(marked, manifests.services)))
 
@@ -43,7 +43,7 @@ def _names_the_leader(key: str, value: str) -> bool:
     return bool(_LEADS.search(value) or (_LEADS.search(key) and value == "true"))
 
 
-def failover_seconds(service: objects.Service, behind: Iterable[Workload]) -> int | None:
+def failover_seconds(service: api.Service, behind: Iterable[Workload]) -> int | None:
     """The seconds for which a Service has no pod after its leader is lost; None if it leads to all pods."""
     if service.metadata.annotations.get(LEADER, "").lower() != "true":
         return None

@@ -25,7 +25,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.live import LIVE
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.status import NOT_READY, ClusterStatus, PodStatus
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
@@ -43,9 +43,9 @@ TAINTS = {
 
 def present_of(
     request: Request,
-    manifests: objects.Manifests,
+    manifests: api.Manifests,
     applications: Sequence[Application],
-    topology: objects.Topology,
+    topology: api.Topology,
     min_startup_seconds: int = 0,
 ) -> Present:
     """The state of the workloads that are drilled, and of the nodes. Raises UsageError."""
@@ -94,7 +94,7 @@ def _date(choice: DrillChoice) -> int:
 
 def _blocked(
     application: Application, real: Mapping[str, RealWorkload], status: ClusterStatus
-) -> Iterator[objects.PodDisruptionBudget]:
+) -> Iterator[api.PodDisruptionBudget]:
     """The budgets that allow no eviction for a reason that the simulated pods do not show, such as a pod of a Job."""
     for budget in application.manifests.pod_disruption_budgets:
         if (said := status.blocked_budgets.get((budget.metadata.namespace, budget.metadata.name))) is not None:
@@ -104,7 +104,7 @@ def _blocked(
                 yield budget
 
 
-def _only_nodes(choice: DrillChoice, nodes: Sequence[objects.NodeSpec], dead: Collection[str]) -> frozenset[str]:
+def _only_nodes(choice: DrillChoice, nodes: Sequence[api.NodeSpec], dead: Collection[str]) -> frozenset[str]:
     names = dict.fromkeys(workers_of(nodes))
     workers = [node for node in nodes if node.name in names and (choice.node or choice.zone)]
     if choice.node and choice.node not in names:
@@ -116,7 +116,7 @@ def _only_nodes(choice: DrillChoice, nodes: Sequence[objects.NodeSpec], dead: Co
     return frozenset(node.name for node in workers if choice.node == node.name or choice.zone == node.labels.get(ZONE))
 
 
-def with_present_nodes(topology: objects.Topology, present: Present) -> objects.Topology:
+def with_present_nodes(topology: api.Topology, present: Present) -> api.Topology:
     """The nodes without what the pods that are not simulated take of them, and with the taints of their conditions.
 
     Pods that every drilled workload could preempt take no capacity.
@@ -133,7 +133,7 @@ def with_present_nodes(topology: objects.Topology, present: Present) -> objects.
     for use in filter(None, (each.memory_use for each in present.workloads.values())):
         in_use.update({node: sum(amounts) for node, amounts in use.measured.items()})
 
-    def changed(node: objects.NodeSpec) -> objects.NodeSpec:
+    def changed(node: api.NodeSpec) -> api.NodeSpec:
         there, taken = others.get(node.name, []), Counter[str]()
         for pod in (each for each in there if each.priority >= lowest):
             taken.update({**pod.requests, "pods": 1})
@@ -144,14 +144,14 @@ def with_present_nodes(topology: objects.Topology, present: Present) -> objects.
             node,
             allocatable={name: max(amount - taken[name], 0) for name, amount in node.allocatable.items()},
             usable_memory=None if memory is None else max(memory - used, in_use[node.name]),
-            taints=(*node.taints, *(objects.Taint(key=key, effect="NoSchedule") for key in keys)),
+            taints=(*node.taints, *(api.Taint(key=key, effect="NoSchedule") for key in keys)),
             unschedulable=node.unschedulable or node.name in present.dead_nodes,
         )
 
     return attrs.evolve(topology, nodes=tuple(map(changed, topology.nodes)))
 
 
-def _may_run_out(present: Present, workloads: Iterable[Workload], nodes: Sequence[objects.NodeSpec]) -> bool:
+def _may_run_out(present: Present, workloads: Iterable[Workload], nodes: Sequence[api.NodeSpec]) -> bool:
     """Whether some node could get more pods than its memory holds: they use more than they request, and it is small."""
     uses = [(each, use) for each in workloads if (use := memory_use_of(present, each)) is not None]
     total = sum(2 * use * (replicas_of(each) or 1) for each, use in uses)  # a rollout may double the pods
@@ -171,7 +171,7 @@ def memory_use_of(present: Present, workload: Workload) -> int | None:
     return None if use is None else use.anywhere
 
 
-def with_present_pods(manifests: objects.Manifests, present: Present) -> objects.Manifests:
+def with_present_pods(manifests: api.Manifests, present: Present) -> api.Manifests:
     """Give workloads the start-up time, use of memory and sidecars of their real pods, unless a setting says otherwise.
 
     Budgets block as the real ones do.
@@ -195,7 +195,7 @@ def with_present_pods(manifests: objects.Manifests, present: Present) -> objects
     return attrs.evolve(manifests, **workloads, pod_disruption_budgets=budgets)
 
 
-def _as_seen(spec: objects.PodSpec, real: RealWorkload, min_startup_seconds: int) -> objects.PodSpec:
+def _as_seen(spec: api.PodSpec, real: RealWorkload, min_startup_seconds: int) -> api.PodSpec:
     seen = real.startup_seconds and max(real.startup_seconds, min_startup_seconds)
     return attrs.evolve(
         spec,

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 import re
 
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 
 
-def program_of(container: objects.Container) -> str:
+def program_of(container: api.Container) -> str:
     """The name of a container's image, without its registry, owner and version.
 
-    >>> program_of(objects.Container(name="db", image="registry:5000/bitnami/postgresql:16@sha256:1"))
+    >>> program_of(api.Container(name="db", image="registry:5000/bitnami/postgresql:16@sha256:1"))
     'postgresql'
     """
     return re.split("[:@]", container.image.rpartition("/")[2])[0]
 
 
-def settings_of(spec: objects.PodSpec) -> str:
+def settings_of(spec: api.PodSpec) -> str:
     """The commands, arguments and variables of a pod's containers, as one text to search."""
     words = [value for place, value in spec.not_modelled if place.endswith((".command", ".args"))]
     variables = [f"{name}={value}" for each in spec.containers for name, value in each.environment.items()]

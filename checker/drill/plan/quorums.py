@@ -13,7 +13,7 @@ from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.plan.sidecars import application_containers
 from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import QUORUM, QUORUM_GROUP
 
 _ALWAYS = named("etcd zookeeper cockroach cockroachdb consul galera xtradb-cluster redis-sentinel clickhouse-keeper pd")
@@ -36,22 +36,22 @@ class Quorum:
 def group_of(workload: Workload) -> tuple[str, str] | None:
     """The namespace and the name of the quorum that a workload shares with others; None if it shares none."""
     name = workload.metadata.annotations.get(QUORUM_GROUP)
-    return (workload.metadata.namespace, name) if name and isinstance(workload, objects.StatefulSet) else None
+    return (workload.metadata.namespace, name) if name and isinstance(workload, api.StatefulSet) else None
 
 
 def shared_quorum(workload: Workload, workloads: Sequence[Workload]) -> Quorum | None:
     """The quorum of the group in which a workload votes; None if it does not vote, or is alone."""
     group = group_of(workload)
-    members = [each for each in workloads if isinstance(each, objects.StatefulSet) and group_of(each) == group]
+    members = [each for each in workloads if isinstance(each, api.StatefulSet) and group_of(each) == group]
     voters = tuple(each for each in members if each.metadata.annotations.get(QUORUM) != "none")
     if group is None or len(members) < 2 or not any(each.metadata.name == workload.metadata.name for each in voters):
         return None
     return Quorum(voters, sum(each.replicas for each in voters) // 2 + 1)
 
 
-def quorum_of(workload: Workload, budgets: Iterable[objects.PodDisruptionBudget]) -> int:
+def quorum_of(workload: Workload, budgets: Iterable[api.PodDisruptionBudget]) -> int:
     """The number of pods of a workload, as it is written, that have to run for any of them to answer."""
-    if not isinstance(workload, objects.StatefulSet) or workload.replicas < 2:
+    if not isinstance(workload, api.StatefulSet) or workload.replicas < 2:
         return 1
     majority = workload.replicas // 2 + 1
     said = workload.metadata.annotations.get(QUORUM)
@@ -65,6 +65,6 @@ def quorum_of(workload: Workload, budgets: Iterable[objects.PodDisruptionBudget]
     return majority if any(map(_USUALLY.search, programs)) or _VOTES.search(settings_of(workload.template.spec)) else 1
 
 
-def is_protected(workload: Workload, budgets: Iterable[objects.PodDisruptionBudget]) -> bool:
+def is_protected(workload: Workload, budgets: Iterable[api.PodDisruptionBudget]) -> bool:
     """Whether a budget selects the pods of a workload."""
     return any(selects(budget, workload) for budget in budgets)

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 import attrs
 
 from clusterproof.checker.inputs.clusters.workloads import Workload, replicas_of, template_of, workloads_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.decisions.daemonset import (
     add_or_update_daemon_pod_tolerations,
@@ -20,15 +20,15 @@ RemainingQuotas = Mapping[str, Sequence[tuple[ResourceQuota, Mapping[str, int]]]
 """The quotas of each namespace, with their unused amounts."""
 
 
-def wanted_pods(workload: Workload, nodes: Iterable[objects.NodeSpec]) -> int:
+def wanted_pods(workload: Workload, nodes: Iterable[api.NodeSpec]) -> int:
     """The desired number of pods. nodes: the nodes for a DaemonSet; empty if nobody has described them."""
-    if not isinstance(workload, objects.DaemonSet):
+    if not isinstance(workload, api.DaemonSet):
         return replicas_of(workload) or 0
     spec = add_or_update_daemon_pod_tolerations(workload.template.spec)
     return sum(node_should_run_daemon_pod(spec, node, node.taints)[0] for node in nodes)
 
 
-def remaining_quotas(manifests: objects.Manifests, nodes: Sequence[objects.NodeSpec]) -> RemainingQuotas:
+def remaining_quotas(manifests: api.Manifests, nodes: Sequence[api.NodeSpec]) -> RemainingQuotas:
     """The unused amounts of each quota when every pod runs. Jobs are not counted, so a quota may be tighter.
 
     manifests: with the defaults of LimitRanges. nodes: as for `wanted_pods`.
@@ -45,7 +45,7 @@ def remaining_quotas(manifests: objects.Manifests, nodes: Sequence[objects.NodeS
     return found
 
 
-def counted_namespaces(manifests: objects.Manifests, nodes: Sequence[objects.NodeSpec]) -> set[str]:
+def counted_namespaces(manifests: api.Manifests, nodes: Sequence[api.NodeSpec]) -> set[str]:
     """The namespaces with a quota that does not hold all of their pods twice, as a rollout may need."""
     return {
         namespace
@@ -55,7 +55,7 @@ def counted_namespaces(manifests: objects.Manifests, nodes: Sequence[objects.Nod
 
 
 def tight_quotas(
-    quotas: RemainingQuotas, workloads: Sequence[Workload], nodes: Sequence[objects.NodeSpec]
+    quotas: RemainingQuotas, workloads: Sequence[Workload], nodes: Sequence[api.NodeSpec]
 ) -> Iterator[ResourceQuota]:
     """The quotas that hold at most twice the pods of an application, converted to numbers of pods.
 

@@ -20,7 +20,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     template_of,
 )
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.pods import MemoryUse
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import ClusterStatus, Identity, PodStatus
@@ -36,10 +36,10 @@ MAX_STARTUP_SECONDS = 1800
 """A pod that became ready later than this has probably been ready before."""
 
 
-def pods_by_workload(workloads: Sequence[Workload], manifests: objects.Manifests) -> dict[str, list[PodStatus]]:
+def pods_by_workload(workloads: Sequence[Workload], manifests: api.Manifests) -> dict[str, list[PodStatus]]:
     """The pods of each workload: by their owners or, for those of Argo Rollouts and operators, by their labels."""
     named = {identity_of(each): full_name(each) for each in workloads}
-    by_labels = [each for each in workloads if isinstance(each, objects.Rollout) or identity_of(each) in manifests.made]
+    by_labels = [each for each in workloads if isinstance(each, api.Rollout) or identity_of(each) in manifests.made]
     found: dict[str, list[PodStatus]] = {}
     for pod in manifests.status.pods:
         name = named.get(pod.workload)
@@ -56,7 +56,7 @@ def identity_of(workload: Workload) -> Identity:
     return kind_of(workload), workload.metadata.namespace, workload.metadata.name
 
 
-def container_uses(workloads: Sequence[Workload], manifests: objects.Manifests) -> dict[str, Counter[str]]:
+def container_uses(workloads: Sequence[Workload], manifests: api.Manifests) -> dict[str, Counter[str]]:
     """The largest use of memory of each container, by workload."""
     found: dict[str, Counter[str]] = {}
     memory = manifests.status.memory
@@ -109,7 +109,7 @@ class Observer:
 
     def _holds_its_place(self, pod: PodStatus, workload: Workload) -> bool:
         """Whether a pod has no replacement. A StatefulSet waits for a terminating pod, even on a node that is down."""
-        is_waited_for = pod.is_terminating and isinstance(workload, objects.StatefulSet | objects.DaemonSet)
+        is_waited_for = pod.is_terminating and isinstance(workload, api.StatefulSet | api.DaemonSet)
         return pod.is_active or is_waited_for
 
     def _counts(self, workload: Workload, healthy: int, listed: int, *, has_pods: bool) -> tuple[int, int, int]:
@@ -158,7 +158,7 @@ class Observer:
         oldest = min((each.start_time or 0 for each in healthy), default=None)
         newer = (each for each in broken if oldest is not None and (each.start_time or oldest) >= oldest)
         if any(each.revision not in working and not self._is_starting(each, startup) for each in newer):
-            return "released" if isinstance(workload, objects.Deployment) else "all"
+            return "released" if isinstance(workload, api.Deployment) else "all"
         return ""
 
     def _memory_use(self, name: str, pods: Sequence[PodStatus]) -> MemoryUse | None:
@@ -171,7 +171,7 @@ class Observer:
         return MemoryUse(anywhere=max(map(max, on.values())), workload=name, measured=measured) if on else None
 
 
-def _startup_seconds(spec: objects.PodSpec, pods: Sequence[PodStatus]) -> int | None:
+def _startup_seconds(spec: api.PodSpec, pods: Sequence[PodStatus]) -> int | None:
     """The typical time from getting a node to being ready. Without a probe, that says nothing about listening."""
     if not any(each.readiness_probe or each.startup_probe for each in long_running(spec)):
         return None
@@ -184,7 +184,7 @@ def _startup_seconds(spec: objects.PodSpec, pods: Sequence[PodStatus]) -> int | 
     return median_high(plausible) if plausible else None
 
 
-def _injected(spec: objects.PodSpec, pods: Sequence[PodStatus]) -> Mapping[str, int]:
+def _injected(spec: api.PodSpec, pods: Sequence[PodStatus]) -> Mapping[str, int]:
     """Unless no name agrees, as for a workload that stands for an operator's pods."""
     own, found = {each.name for each in long_running(spec)}, Counter[str]()
     resources = pods[0].resources if pods and not own.isdisjoint(pods[0].resources) else {}

@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 import attrs
 
 from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
 from clusterproof.models.kubernetes.api.storage import PersistentVolume
 
@@ -18,7 +18,7 @@ Item = TypeVar("Item")
 class RelatedObjects:
     """Finds related objects by name, so that an application is as small in a large cluster as it is alone."""
 
-    def __init__(self, manifests: objects.Manifests) -> None:
+    def __init__(self, manifests: api.Manifests) -> None:
         self._manifests = manifests
         self._namespaces = _by(manifests.namespaces, lambda each: each.metadata.name)
         self._quotas = _by(manifests.resource_quotas, _namespace)
@@ -57,7 +57,7 @@ class RelatedObjects:
         """The PersistentVolumeClaims that the pods of workloads share."""
         return _at(self._claims, (claim for each in workloads for claim in claims_of(each)))
 
-    def webhooks(self, services: Iterable[objects.Service]) -> tuple[WebhookConfiguration, ...]:
+    def webhooks(self, services: Iterable[api.Service]) -> tuple[WebhookConfiguration, ...]:
         """The webhooks that these Services answer. All other webhooks are assumed to answer."""
         own = set(map(_name, services))
         return tuple(
@@ -70,7 +70,7 @@ class RelatedObjects:
         """The free volumes, those of the workloads, and one of each other class to show that the class is static."""
         names = [_without_ordinal(*claim) for each in workloads for claim in claims_of(each)]
         for each in workloads:
-            templates = each.volume_claim_templates if isinstance(each, objects.StatefulSet) else ()
+            templates = each.volume_claim_templates if isinstance(each, api.StatefulSet) else ()
             names += [(each.metadata.namespace, f"{one.metadata.name}-{each.metadata.name}") for one in templates]
         if not names:
             return ()
@@ -84,7 +84,7 @@ def claims_of(workload: Workload) -> list[tuple[str, str]]:
     return [(workload.metadata.namespace, claim) for claim in template_of(workload).spec.claims]
 
 
-def disk_users(workloads: Iterable[Workload], manifests: objects.Manifests) -> list[list[Workload]]:
+def disk_users(workloads: Iterable[Workload], manifests: api.Manifests) -> list[list[Workload]]:
     """For each claim that only one node at a time can have, the workloads that use it."""
     users: dict[tuple[str, str], list[Workload]] = {}
     for each in workloads:

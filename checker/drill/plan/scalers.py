@@ -11,7 +11,7 @@ import attrs
 
 from clusterproof.checker.drill.model.script import Scaler
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
 from clusterproof.models.kubernetes.setup.constants.autoscalers import target_of
@@ -23,7 +23,7 @@ _NOT_SCALABLE = ("DaemonSet", "Pod")
 """These kinds have no scale subresource. The API server accepts a scaler that names one, and it has no effect."""
 
 
-def idle_autoscalers(manifests: objects.Manifests) -> Iterator[tuple[HorizontalPodAutoscaler, Workload]]:
+def idle_autoscalers(manifests: api.Manifests) -> Iterator[tuple[HorizontalPodAutoscaler, Workload]]:
     """Autoscalers that need the CPU requests of a workload that has none, and have no other metric."""
     workloads = {full_name(each): each for each in workloads_of(manifests)}
     for autoscaler in manifests.autoscalers:
@@ -35,7 +35,7 @@ def idle_autoscalers(manifests: objects.Manifests) -> Iterator[tuple[HorizontalP
             yield autoscaler, workload
 
 
-def scalers(manifests: objects.Manifests) -> dict[str, Scaler]:
+def scalers(manifests: api.Manifests) -> dict[str, Scaler]:
     """The scaler of each scaled workload, by the full name of the workload."""
     found, written_replicas = {}, _written_replicas(manifests)
     idle = {id(autoscaler) for autoscaler, _ in idle_autoscalers(manifests)}
@@ -73,8 +73,8 @@ def scalers(manifests: objects.Manifests) -> dict[str, Scaler]:
     }
 
 
-def _written_replicas(manifests: objects.Manifests) -> dict[str, int]:
+def _written_replicas(manifests: api.Manifests) -> dict[str, int]:
     """The replicas that manifests give. Those of a dump are left out, because the autoscaler has set them."""
     stored = {each.source for each in manifests.written if each.is_stored}
-    scalable: tuple[objects.Deployment | objects.StatefulSet, ...] = (*manifests.deployments, *manifests.stateful_sets)
+    scalable: tuple[api.Deployment | api.StatefulSet, ...] = (*manifests.deployments, *manifests.stateful_sets)
     return {full_name(each): each.replicas for each in scalable if each.replicas_given and each.source not in stored}

@@ -11,7 +11,7 @@ from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.plan.sidecars import application_containers
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches
 
 ANNOTATION = "clusterproof/may-run-twice"
@@ -102,7 +102,7 @@ def may_run_twice(application: Application, workload: Workload) -> Evidence:
         return Evidence(Twice.FORBIDDEN, "you said that it may run only once")
     if name in application.makers:
         return Evidence(Twice.OF_AN_OPERATOR, "an operator makes it")
-    if isinstance(written, objects.StatefulSet):
+    if isinstance(written, api.StatefulSet):
         return Evidence(Twice.HAS_DATA, "it is a StatefulSet")
     if name in application.may_run_twice or said == "true":
         return Evidence(Twice.YES, "its annotation allows it" if said == "true" else "you said so")
@@ -125,7 +125,7 @@ def _why_once(workload: Workload, written: Workload) -> Evidence | None:
             return Evidence(Twice.HAS_DATA, "it looks like a data store", f"image {found[1]}")
         if ports:
             return Evidence(Twice.HAS_DATA, "it looks like a data store", f"port {ports[0]}, {PORTS[ports[0]]}")
-    if isinstance(workload, objects.Deployment) and (workload.strategy, workload.replicas) == ("Recreate", 1):
+    if isinstance(workload, api.Deployment) and (workload.strategy, workload.replicas) == ("Recreate", 1):
         return Evidence(Twice.STOPS_FIRST, "its strategy is Recreate")
     return None
 
@@ -150,7 +150,7 @@ def _why_twice(application: Application, workload: Workload) -> str:
         return "it answers a webhook"
     if _keeps_apart(workload):
         return "it has rules that keep its pods apart"
-    if isinstance(workload, objects.Deployment) and workload.max_unavailable in (0, "0%"):
+    if isinstance(workload, api.Deployment) and workload.max_unavailable in (0, "0%"):
         return "its strategy asks for two pods during a rollout"
     return ""
 

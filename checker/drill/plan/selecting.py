@@ -6,11 +6,11 @@ from collections import defaultdict
 
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, workloads_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches, matches_labels
 from clusterproof.models.kubernetes.state.names import qualified
 
-Selecting = objects.Service | objects.PodDisruptionBudget
+Selecting = api.Service | api.PodDisruptionBudget
 
 
 def selects(by: Selecting, workload: Workload) -> bool:
@@ -25,32 +25,32 @@ def pods_selected(by: Selecting, workload: Workload) -> list[bool]:
     return [_selects_pod(by, labels) for labels in labels_of_pods(workload)]
 
 
-def _selects_pod(by: Selecting, labels: objects.Labels) -> bool:
-    if isinstance(by, objects.Service):
+def _selects_pod(by: Selecting, labels: api.Labels) -> bool:
+    if isinstance(by, api.Service):
         return bool(by.selector) and by.type != "ExternalName" and matches_labels(by.selector or {}, labels)
     return matches(by.selector, labels)
 
 
 def selected(by: Selecting, index: WorkloadIndex) -> list[Workload]:
     """The workloads of which a Service or a budget selects pods."""
-    if isinstance(by, objects.Service):
-        selector = objects.LabelSelector(match_labels=by.selector) if by.selector else None
+    if isinstance(by, api.Service):
+        selector = api.LabelSelector(match_labels=by.selector) if by.selector else None
     else:
         selector = by.selector
     return [each for each in index.candidates(by.metadata.namespace, selector) if selects(by, each)]
 
 
-def services_by_workload(manifests: objects.Manifests) -> defaultdict[str, list[objects.Service]]:
+def services_by_workload(manifests: api.Manifests) -> defaultdict[str, list[api.Service]]:
     """The Services that select each workload, by its full name."""
     index = WorkloadIndex(workloads_of(manifests))
-    found: defaultdict[str, list[objects.Service]] = defaultdict(list)
+    found: defaultdict[str, list[api.Service]] = defaultdict(list)
     for service in manifests.services:
         for workload in selected(service, index):
             found[full_name(workload)].append(service)
     return found
 
 
-def services_without_workload(manifests: objects.Manifests) -> list[str]:
+def services_without_workload(manifests: api.Manifests) -> list[str]:
     """The full names of Services whose selectors no workload matches: by mistake, or its pods are made elsewhere."""
     index = WorkloadIndex(workloads_of(manifests))
     return [
@@ -60,13 +60,13 @@ def services_without_workload(manifests: objects.Manifests) -> list[str]:
     ]
 
 
-def budgets_without_workload(manifests: objects.Manifests) -> list[objects.PodDisruptionBudget]:
+def budgets_without_workload(manifests: api.Manifests) -> list[api.PodDisruptionBudget]:
     """The budgets whose selectors no workload matches: by mistake, or its pods are made elsewhere."""
     index = WorkloadIndex(workloads_of(manifests))
     return [each for each in manifests.pod_disruption_budgets if not selected(each, index)]
 
 
-def services_of_members(manifests: objects.Manifests) -> list[str]:
+def services_of_members(manifests: api.Manifests) -> list[str]:
     """The full names of Services that lead to one pod of a StatefulSet each, where every pod has such a Service.
 
     Clients use another one when one does not answer, as those of Kafka do.
@@ -81,7 +81,7 @@ def services_of_members(manifests: objects.Manifests) -> list[str]:
     return found
 
 
-def services_of_peers(manifests: objects.Manifests) -> list[str]:
+def services_of_peers(manifests: api.Manifests) -> list[str]:
     """The full names of headless Services that publish unready pods for peer discovery, while clients use another."""
     needed: dict[str, bool] = {}
     for services in services_by_workload(manifests).values():
@@ -91,5 +91,5 @@ def services_of_peers(manifests: objects.Manifests) -> list[str]:
     return [name for name, is_needed in needed.items() if not is_needed]
 
 
-def _full_name(service: objects.Service) -> str:
+def _full_name(service: api.Service) -> str:
     return f"Service/{qualified(service.metadata.namespace, service.metadata.name)}"

@@ -6,7 +6,7 @@ import attrs
 
 from clusterproof.checker.drill.plan.programs import named, program_of
 from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, with_template
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.ports import probe_port
 
 _WEB_SERVERS = named("nginx httpd apache caddy envoy haproxy varnish")
@@ -16,25 +16,25 @@ _HELPERS = named(
 )
 
 
-def application_containers(spec: objects.PodSpec) -> tuple[objects.Container, ...]:
+def application_containers(spec: api.PodSpec) -> tuple[api.Container, ...]:
     """The containers of a pod without its sidecars. If all look like sidecars, the first is the application."""
     own = tuple(each for each in spec.containers if not _looks_like_sidecar(each))
     return own or spec.containers[:1]
 
 
-def _looks_like_sidecar(container: objects.Container) -> bool:
+def _looks_like_sidecar(container: api.Container) -> bool:
     program = program_of(container)
     return bool(_HELPERS.search(program) or _HELPERS.search(container.name) or _WEB_SERVERS.search(program))
 
 
-def probed_sidecars(spec: objects.PodSpec) -> list[objects.Container]:
+def probed_sidecars(spec: api.PodSpec) -> list[api.Container]:
     """The sidecars with a readiness probe, if no such probe of the pod reaches the application."""
     own = application_containers(spec)
     probed = [each for each in spec.containers if each.readiness_probe is not None]
     return [] if any(each in own or _passes_on(each, own) for each in probed) else probed
 
 
-def _passes_on(sidecar: objects.Container, own: tuple[objects.Container, ...]) -> bool:
+def _passes_on(sidecar: api.Container, own: tuple[api.Container, ...]) -> bool:
     """Whether the application answers the readiness probe of a sidecar. The containers of a pod share their ports."""
     probe = sidecar.readiness_probe
     assert probe is not None

@@ -10,7 +10,7 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, with_template
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.pod_security_admission import ENFORCE
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.state.names import qualified
@@ -26,7 +26,7 @@ class Simplifier:
     every port: it does not show that nothing else listens, such as an injected sidecar.
     """
 
-    manifests: objects.Manifests
+    manifests: api.Manifests
 
     @cached_property
     def _keys(self) -> Mapping[tuple[str, str], frozenset[str]]:
@@ -59,7 +59,7 @@ class Simplifier:
             termination_grace_period_seconds=_simple_grace(template.spec),
             **changes,
         )
-        if not (isinstance(workload, objects.Pod) or self.manifests.webhook_configurations):
+        if not (isinstance(workload, api.Pod) or self.manifests.webhook_configurations):
             workload = attrs.evolve(workload, metadata=attrs.evolve(workload.metadata, labels={}))
         return with_template(workload, attrs.evolve(template, annotations={}, spec=spec))
 
@@ -73,7 +73,7 @@ class Simplifier:
         return False
 
 
-def _simple(container: objects.Container, *, keeps_settings: bool) -> objects.Container:
+def _simple(container: api.Container, *, keeps_settings: bool) -> api.Container:
     return attrs.evolve(
         container,
         image="",
@@ -87,12 +87,12 @@ def _simple(container: objects.Container, *, keeps_settings: bool) -> objects.Co
     )
 
 
-def _simple_probe(probe: objects.Probe | None) -> objects.Probe | None:
+def _simple_probe(probe: api.Probe | None) -> api.Probe | None:
     """A probe without its handler and path, because it succeeds whenever the container listens on its port."""
     return probe and attrs.evolve(probe, handler="exec" if probe.port is None else "tcpSocket", path="")
 
 
-def _simple_grace(spec: objects.PodSpec) -> int:
+def _simple_grace(spec: api.PodSpec) -> int:
     """The default grace period, unless a preStop hook takes time. Without one, containers exit at once."""
     containers = (*spec.containers, *spec.init_containers)
     hooks = any(each.pre_stop_sleep_seconds or each.has_unknown_pre_stop for each in containers)

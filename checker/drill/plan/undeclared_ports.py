@@ -16,7 +16,7 @@ from clusterproof.checker.drill.plan.programs import program_of
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, with_template
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE
 from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
 
@@ -36,13 +36,13 @@ class PortGuess(Enum):
 class UndeclaredPort:
     """A port of a workload that a Service leads to."""
 
-    service: objects.Service
+    service: api.Service
     port: int
     guess: PortGuess
 
 
 def undeclared_ports(
-    services: Iterable[objects.Service], workload: Workload, others: Sequence[Workload]
+    services: Iterable[api.Service], workload: Workload, others: Sequence[Workload]
 ) -> Iterator[UndeclaredPort]:
     """The undeclared ports of a workload. others: the workloads that its Services may select, too."""
     spec, known = template_of(workload).spec, _declared(workload)
@@ -69,7 +69,7 @@ def _programs(workload: Workload) -> set[str]:
     return set(map(program_of, template_of(workload).spec.containers))
 
 
-def _targets(service: objects.Service) -> list[int | str]:
+def _targets(service: api.Service) -> list[int | str]:
     return [port.port if port.target_port is None else port.target_port for port in service.ports]
 
 
@@ -79,23 +79,21 @@ def _declared(workload: Workload) -> set[int | str]:
     return {port.container_port for port in ports} | {port.name for port in ports if port.name}
 
 
-def _has_port_variable(spec: objects.PodSpec) -> bool:
+def _has_port_variable(spec: api.PodSpec) -> bool:
     return all(
         PORT_VARIABLE in (*each.environment, *(ref.variable for ref in each.config_map_key_refs))
         for each in spec.containers
     )
 
 
-def with_undeclared_ports(
-    services: Sequence[objects.Service], workload: Workload, others: Sequence[Workload]
-) -> Workload:
+def with_undeclared_ports(services: Sequence[api.Service], workload: Workload, others: Sequence[Workload]) -> Workload:
     """Declare the ports of a workload on which something is assumed to listen."""
     found = undeclared_ports(services, workload, others)
     missing = {each.port for each in found if each.guess is not PortGuess.OTHER_APPLICATION}
     if not missing:
         return workload
     ports = dict.fromkeys(
-        objects.ContainerPort(container_port=target, protocol=port.protocol)
+        api.ContainerPort(container_port=target, protocol=port.protocol)
         for service in services
         for port, target in zip(service.ports, _targets(service), strict=True)
         if isinstance(target, int) and target in missing
@@ -106,7 +104,7 @@ def with_undeclared_ports(
     return with_template(workload, attrs.evolve(template, spec=attrs.evolve(template.spec, containers=containers)))
 
 
-def idle_side_ports(service: objects.Service, workloads: Sequence[Workload]) -> list[objects.ServicePort]:
+def idle_side_ports(service: api.Service, workloads: Sequence[Workload]) -> list[api.ServicePort]:
     """Ports for metrics and the like whose name no container has, beside ports that work.
 
     Charts often leave them in the Service when the exporter is switched off. Kubernetes gives them no endpoints.
@@ -117,12 +115,12 @@ def idle_side_ports(service: objects.Service, workloads: Sequence[Workload]) -> 
     return idle if known and len(idle) < len(service.ports) else []
 
 
-def without_idle_side_ports(service: objects.Service, workloads: Sequence[Workload]) -> objects.Service:
+def without_idle_side_ports(service: api.Service, workloads: Sequence[Workload]) -> api.Service:
     """The Service with the ports that its clients use."""
     idle = idle_side_ports(service, workloads)
     return attrs.evolve(service, ports=tuple(port for port in service.ports if port not in idle)) if idle else service
 
 
-def is_side_port(port: objects.ServicePort) -> bool:
+def is_side_port(port: api.ServicePort) -> bool:
     """Whether its name says that it is for metrics or debugging, which an application may have switched off."""
     return re.search("metric|prom|debug|admin|jmx|pprof", f"{port.name} {port.target_port}") is not None

@@ -14,7 +14,7 @@ from clusterproof.checker.inputs.clusters.dependencies.dependency import Depende
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import dns_service
 from clusterproof.checker.inputs.clusters.dependencies.modelled import readiness_needs_quorum
 from clusterproof.checker.inputs.clusters.workloads import full_name
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.components.prober import probes_of
@@ -153,7 +153,7 @@ def blocking_webhooks(facts: Facts) -> Iterator[Note]:
             yield Note(objects=(service,), data={"operations": operations, "resources": resources})
 
 
-def _locked_out(webhook: Webhook, labels: Mapping[str, objects.Labels]) -> tuple[str, str] | None:
+def _locked_out(webhook: Webhook, labels: Mapping[str, api.Labels]) -> tuple[str, str] | None:
     """A namespace in which a webhook blocks pods that it needs itself, and the case of its note; None if there is none.
 
     The events already show a webhook that blocks the creation of its own pods.
@@ -177,7 +177,7 @@ def _fails_closed(webhook: Webhook) -> bool:
     return webhook.failure_policy == "Fail" and not webhook.conditional and matches(webhook.object_selector, {})
 
 
-def _guarded(webhook: Webhook, labels: Mapping[str, objects.Labels]) -> Iterator[str]:
+def _guarded(webhook: Webhook, labels: Mapping[str, api.Labels]) -> Iterator[str]:
     """The vital objects that a webhook guards.
 
     A namespaceSelector does not count for Nodes. Source: webhook/predicates/namespace/matcher.go

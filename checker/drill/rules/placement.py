@@ -17,7 +17,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     replicas_of,
     template_of,
 )
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 
@@ -123,7 +123,7 @@ def crowded_together(facts: Facts) -> Iterator[Note]:
             yield Note(objects=(Ref.named(row.name),))
 
 
-def _may_share_a_node(workload: Workload, nodes: Sequence[objects.NodeSpec]) -> bool:
+def _may_share_a_node(workload: Workload, nodes: Sequence[api.NodeSpec]) -> bool:
     """Whether no rule keeps its pods apart, and some node is large enough for all of them."""
     spec, pods = template_of(workload).spec, replicas_of(workload) or 0
     wanted = {name: pods * sum(each.requests.get(name, 0) for each in spec.containers) for name in ("cpu", "memory")}

@@ -13,14 +13,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.clusters.workloads import full_name
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import host_ports
 
 
-def max_left(application: Application, nodes: Sequence[objects.NodeSpec], key: str) -> Mapping[str, int]:
+def max_left(application: Application, nodes: Sequence[api.NodeSpec], key: str) -> Mapping[str, int]:
     """For each Deployment that can shrink, the most pods that may remain in one place while none remains elsewhere.
 
     key: the topology key of the places, such as the label of zones.
@@ -39,7 +39,7 @@ def max_left(application: Application, nodes: Sequence[objects.NodeSpec], key: s
     return found
 
 
-def _keeps_apart(deployment: objects.Deployment, key: str) -> bool:
+def _keeps_apart(deployment: api.Deployment, key: str) -> bool:
     """Whether no two of its pods may be in one place."""
     template = deployment.template
     pod = PlacedPod(namespace=deployment.metadata.namespace, labels=template.labels, spec=template.spec)
@@ -47,7 +47,7 @@ def _keeps_apart(deployment: objects.Deployment, key: str) -> bool:
     return any(term_matches(pod, term, pod) for term in terms) or (key == HOSTNAME and any(host_ports(template.spec)))
 
 
-def _spread(nodes: Sequence[objects.NodeSpec], most: int) -> Iterable[Counter[str]]:
+def _spread(nodes: Sequence[api.NodeSpec], most: int) -> Iterable[Counter[str]]:
     """The pods on each node after each new pod, if the scheduler takes the emptiest node and zone."""
     there: Counter[str] = Counter()
     in_zones: Counter[str | None] = Counter()

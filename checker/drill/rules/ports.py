@@ -22,12 +22,12 @@ from clusterproof.checker.inputs.clusters.workloads import (
     template_of,
     workloads_of,
 )
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.ports import listening_port, listens_on
 from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
 
 
-def _undeclared(manifests: objects.Manifests, guess: PortGuess) -> Iterator[tuple[Workload, UndeclaredPort]]:
+def _undeclared(manifests: api.Manifests, guess: PortGuess) -> Iterator[tuple[Workload, UndeclaredPort]]:
     services, index = services_by_workload(manifests), WorkloadIndex(workloads_of(manifests))
     behind = {id(service): selected(service, index) for service in manifests.services}
     for workload in workloads_of(manifests):

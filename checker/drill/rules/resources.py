@@ -13,7 +13,7 @@ from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import DNS_SERVICES
 from clusterproof.checker.inputs.clusters.workloads import full_name, template_of, workloads_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.quantity import memory_bytes
 from clusterproof.models.kubernetes.manifests.written import at, items_of
 
@@ -60,7 +60,7 @@ def assumed_disks(facts: Facts) -> Iterator[Note]:
     written = {each.source: each for each in facts.manifests.written}
     for workload in workloads_of(facts.manifests):
         requested = sum(each.requests.get(DISK, 0) for each in template_of(workload).spec.containers)
-        path = "spec.volumes" if isinstance(workload, objects.Pod) else "spec.template.spec.volumes"
+        path = "spec.volumes" if isinstance(workload, api.Pod) else "spec.template.spec.volumes"
         for volume in items_of(written[workload.source].value(path) if workload.source in written else None):
             size, medium = at(volume, "emptyDir", "sizeLimit"), at(volume, "emptyDir", "medium")
             with suppress(ValueError):

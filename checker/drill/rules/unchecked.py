@@ -13,7 +13,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     waits_for_deletion,
     workloads_of,
 )
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 
 PUBLIC_PORTS = {80, 443}
 """Host ports by which clients from outside reach a cluster; others are for agents."""
@@ -39,7 +39,7 @@ def unknown_capacity(facts: Facts) -> Iterator[Note]:
 )
 def argo_rollouts(facts: Facts) -> Iterator[Note]:
     """Their pods are drilled in all other events."""
-    return (note_on(each) for each in facts.manifests.deployments if isinstance(each, objects.Rollout))
+    return (note_on(each) for each in facts.manifests.deployments if isinstance(each, api.Rollout))
 
 
 @rule(

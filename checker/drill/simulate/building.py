@@ -18,7 +18,7 @@ from clusterproof.checker.drill.simulate.capacity import ROLLING, with_unlimited
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.assumed_labels import contested_labels, with_wanted_labels
 from clusterproof.checker.inputs.clusters.workloads import FIELDS, full_name, replicas_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 
 MAX_PODS = 500
 """An application gets no answer if it still has more pods after `with_fewer_pods`."""
@@ -27,9 +27,9 @@ MAX_NODES = 300
 
 
 def drilled_cluster(
-    manifests: objects.Manifests,
+    manifests: api.Manifests,
     applications: Sequence[Application],
-    topology: objects.Topology,
+    topology: api.Topology,
     *,
     startup_seconds: int = 10,
     labels_known: bool = True,
@@ -67,7 +67,7 @@ def drilled_cluster(
     return cluster
 
 
-def _without_placed(manifests: objects.Manifests, present: Present) -> objects.Manifests:
+def _without_placed(manifests: api.Manifests, present: Present) -> api.Manifests:
     """Leave out the Jobs and Deployments whose real pods are already subtracted from their nodes."""
     nodes = present.status.nodes if present.is_exact else {}
     placed = {pod.workload for pod in present.status.pods if pod.is_active and pod.node in nodes}
@@ -84,7 +84,7 @@ def _pods(application: Application) -> int:
     return sum(replicas_of(each) or 0 for each in application.workloads)
 
 
-def _rest(manifests: objects.Manifests, applications: Sequence[Application]) -> objects.Manifests:
+def _rest(manifests: api.Manifests, applications: Sequence[Application]) -> api.Manifests:
     """The objects that belong to no application but limit them. Jobs count only if a dump shows that they exist."""
     own = {full_name(each) for application in applications for each in application.workloads}
     simplifier = Simplifier(manifests)
@@ -98,7 +98,7 @@ def _rest(manifests: objects.Manifests, applications: Sequence[Application]) -> 
     }
     running = {each.source for each in manifests.written if each.kind == "Job" and each.is_stored}
     jobs = (each for each in manifests.jobs if each.source in running and (each.completions or 0) <= MAX_PODS)
-    return objects.Manifests(
+    return api.Manifests(
         **workloads,
         jobs=tuple(each for each in jobs if each.parallelism <= MAX_PODS),
         resource_quotas=manifests.resource_quotas,

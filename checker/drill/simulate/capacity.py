@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 import attrs
 
 from clusterproof.checker.inputs.clusters.workloads import replicas_of, template_of, workloads_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
@@ -23,12 +23,12 @@ MANY_DEVICES = 10**15
 ROLLING = 2
 """During a rollout every pod may exist twice."""
 
-Nodes = Sequence[objects.NodeSpec]
+Nodes = Sequence[api.NodeSpec]
 
 
 def with_unlimited_capacity(
-    topology: objects.Topology, manifests: objects.Manifests, keep: Collection[str] = ()
-) -> objects.Topology:
+    topology: api.Topology, manifests: api.Manifests, keep: Collection[str] = ()
+) -> api.Topology:
     """The cluster with nodes that have enough of everything, except for the resources to keep."""
     wanted = (name for spec, _ in _pods(manifests) for name in pod_requests(spec))
     devices = dict.fromkeys((name for name in wanted if name not in UNLIMITED_UNLESS_STATED), MANY_DEVICES)
@@ -39,7 +39,7 @@ def with_unlimited_capacity(
     return attrs.evolve(topology, nodes=tuple(nodes))
 
 
-def has_ample_capacity(manifests: objects.Manifests, nodes: Nodes) -> bool:
+def has_ample_capacity(manifests: api.Manifests, nodes: Nodes) -> bool:
     """Whether every pod fits, also during a rollout of all workloads and without any one zone or worker."""
     on_each_node = Counter[str]()
     demands: dict[frozenset[str], Counter[str]] = {}
@@ -77,7 +77,7 @@ def has_ample_capacity(manifests: objects.Manifests, nodes: Nodes) -> bool:
     return True
 
 
-def _depends_on_other_pods(spec: objects.PodSpec) -> bool:
+def _depends_on_other_pods(spec: api.PodSpec) -> bool:
     """Whether other pods can restrict a pod to a few nodes, so that capacity elsewhere does not help it."""
     has_host_port = any(port.host_port for container in spec.containers for port in container.ports)
     return bool(
@@ -85,13 +85,13 @@ def _depends_on_other_pods(spec: objects.PodSpec) -> bool:
     )
 
 
-def _fits(node: objects.NodeSpec, requests: Mapping[str, int]) -> bool:
+def _fits(node: api.NodeSpec, requests: Mapping[str, int]) -> bool:
     capacity = room_of(node)
     stated = (name for name in requests if name in capacity or name not in UNLIMITED_UNLESS_STATED)
     return all(requests[name] <= capacity.get(name, 0) for name in stated)
 
 
-def _pods(manifests: objects.Manifests) -> Iterator[tuple[objects.PodSpec, int | None]]:
+def _pods(manifests: api.Manifests) -> Iterator[tuple[api.PodSpec, int | None]]:
     """Each pod spec with its number of pods, which is None for one on each node."""
     yield from ((template_of(each).spec, replicas_of(each)) for each in workloads_of(manifests))
     yield from ((each.template.spec, each.parallelism) for each in manifests.jobs)

@@ -48,7 +48,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
 )
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import FixedPod
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
 from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.needs import Need
@@ -71,12 +71,12 @@ class DrilledCluster:
     """The input of a simulation. It is sent to other processes."""
 
     applications: tuple[Application, ...]
-    topology: objects.Topology
+    topology: api.Topology
     startup_seconds: int = 10
     """The time from the start of a container until it listens."""
     startup_given: bool = False
     """Whether the user gave `startup_seconds`. Otherwise containers are assumed to start before a probe kills them."""
-    rest: objects.Manifests = Factory(objects.Manifests)
+    rest: api.Manifests = Factory(api.Manifests)
     """Objects without a row that use or limit capacity: load generators, running Jobs, quotas and LimitRanges."""
     background: tuple[FixedPod, ...] = ()
     """The pods of other applications, which never move."""
@@ -129,7 +129,7 @@ class DrilledCluster:
         )
 
     @cached_property
-    def manifests(self) -> objects.Manifests:
+    def manifests(self) -> api.Manifests:
         """All objects that are simulated."""
         return with_missing(with_needs(self._merged(self.simulated), self.needs), self.unstartable)
 
@@ -244,23 +244,23 @@ class DrilledCluster:
         sizes = (replicas_of(each) for application in self.simulated for each in application.workloads)
         return sum(len(self.topology.nodes) if size is None else size for size in sizes)
 
-    def batches(self) -> tuple[list[objects.Manifests], dict[Release | int, objects.Manifests]]:
+    def batches(self) -> tuple[list[api.Manifests], dict[Release | int, api.Manifests]]:
         """Return the batches of manifests that deploy the cluster, in order, and the releases that events may apply."""
         everything, waves = versions_of(self.manifests, self.transition) if self.transition else (self.manifests, [])
-        first = objects.Manifests(resource_quotas=everything.resource_quotas, jobs=self.finished_jobs)
-        last = objects.Manifests(webhook_configurations=everything.webhook_configurations)  # once their pods answer
+        first = api.Manifests(resource_quotas=everything.resource_quotas, jobs=self.finished_jobs)
+        last = api.Manifests(webhook_configurations=everything.webhook_configurations)  # once their pods answer
         between = attrs.evolve(everything, resource_quotas=(), webhook_configurations=())
-        deployed = [each for each in (first, between, last) if each != objects.Manifests()]
+        deployed = [each for each in (first, between, last) if each != api.Manifests()]
         if self.transition:  # each `apply` sends the next wave
-            return deployed or [between], {"good": objects.Manifests(), **dict(enumerate(waves))}
+            return deployed or [between], {"good": api.Manifests(), **dict(enumerate(waves))}
         own = {name for one in self.applications for name in map(full_name, one.workloads) if name not in one.makers}
         site = attrs.evolve(self.site, workloads=[each for each in self.site.workloads if full_name(each) in own])
         return deployed, {"good": _released(everything, site, "good"), "bad": _released(everything, site, "bad")}
 
-    def _merged(self, applications: Sequence[Application]) -> objects.Manifests:
+    def _merged(self, applications: Sequence[Application]) -> api.Manifests:
         parts = [*(each.manifests for each in applications), self.rest]
         found: dict[str, Any] = {}
-        for name in attrs.fields_dict(objects.Manifests):
+        for name in attrs.fields_dict(api.Manifests):
             if isinstance(getattr(self.rest, name), tuple):
                 found[name] = tuple({id(each): each for part in parts for each in getattr(part, name)}.values())
         found["jobs"] = self.rest.jobs
@@ -268,7 +268,7 @@ class DrilledCluster:
         if self.rest.resource_quotas:
             found["resource_quotas"] = tuple(_raised(quota, applications) for quota in self.rest.resource_quotas)
         found["persistent_volume_claims"] += self.invented.shared_claims
-        merged = with_present_pods(objects.Manifests(**found), self.present)
+        merged = with_present_pods(api.Manifests(**found), self.present)
         return without_labels(merged, self.unknown_labels | self.invented.labels)
 
 
@@ -296,7 +296,7 @@ def _pods_per_replica(cluster: DrilledCluster) -> int:
     A rollout that waits for a disk keeps an old and a new pod, and a lost zone replaces both.
     """
     users = (each for same in disk_users(cluster.site.workloads, cluster.manifests) for each in same)
-    may_wait = any(isinstance(each, objects.Deployment) and each.strategy != "Recreate" for each in users)
+    may_wait = any(isinstance(each, api.Deployment) and each.strategy != "Recreate" for each in users)
     return (REPLACED_TWICE if may_wait else REPLACED_ONCE) + cluster.spare_names
 
 
@@ -317,7 +317,7 @@ def _raised(quota: ResourceQuota, applications: Sequence[Application]) -> Resour
     return attrs.evolve(quota, hard=hard)
 
 
-def _released(manifests: objects.Manifests, site: Site, release: Release) -> objects.Manifests:
+def _released(manifests: api.Manifests, site: Site, release: Release) -> api.Manifests:
     """A new release of the workloads of a site, except for those that Argo Rollouts releases."""
     names = set(map(full_name, site.workloads))
 
@@ -330,13 +330,13 @@ def _released(manifests: objects.Manifests, site: Site, release: Release) -> obj
         return with_template(workload, attrs.evolve(template, annotations=annotations, spec=spec))
 
     def is_released(workload: Any) -> bool:
-        return full_name(workload) in names and not isinstance(workload, objects.Rollout | objects.Pod)
+        return full_name(workload) in names and not isinstance(workload, api.Rollout | api.Pod)
 
     changed: dict[str, Any] = {f: tuple(map(released, filter(is_released, getattr(manifests, f)))) for f in FIELDS}
-    return objects.Manifests(**changed)
+    return api.Manifests(**changed)
 
 
-def scope_of(cluster: DrilledCluster, new_nodes: Sequence[objects.NodeSpec] = ()) -> Scope:
+def scope_of(cluster: DrilledCluster, new_nodes: Sequence[api.NodeSpec] = ()) -> Scope:
     """The scope that allows exactly the faults and user actions which the scripts of all events need.
 
     new_nodes: the machines that replace workers, if the simulation has them.

@@ -9,7 +9,7 @@ from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.drill.simulate.timeline import DOWN, Span, Timeline
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import needs_of_webhooks
 from clusterproof.checker.inputs.clusters.workloads import full_name, template_of, workloads_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import Effect
 
 _PROBES = ("readiness", "liveness")
@@ -20,7 +20,7 @@ KILL_SECONDS = 60
 class NeededServices:
     """The Services that the workloads of a simulation need."""
 
-    def __init__(self, manifests: objects.Manifests, behind: Mapping[str, Iterable[str]]) -> None:
+    def __init__(self, manifests: api.Manifests, behind: Mapping[str, Iterable[str]]) -> None:
         """behind: the workloads behind each subject."""
         self._behind = behind
         self._needs: dict[str, list[tuple[str, Effect]]] = {}

@@ -19,7 +19,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     waits_for_deletion,
 )
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components.addresses import address_availability
 from clusterproof.models.kubernetes.components.endpoints import Availability, availability, listens
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
@@ -121,7 +121,7 @@ def _pods(workloads: list[Workload], chosen: list[list[bool]]) -> int | None:
     return None if None in counts else sum(count or 0 for count in counts)
 
 
-def _service(service: objects.Service, behind: list[Workload], application: Application) -> Subject:
+def _service(service: api.Service, behind: list[Workload], application: Application) -> Subject:
     s = ServiceId(name_of(service))
     chosen = [pods_selected(service, each) for each in behind]
     wholly = (each for each, pods in zip(behind, chosen, strict=True) if all(pods))
@@ -146,7 +146,7 @@ def _service(service: objects.Service, behind: list[Workload], application: Appl
         availability=current,
         running=running,
         needed=needed,
-        has_own_releases=any(isinstance(each, objects.Rollout) for each in behind)
+        has_own_releases=any(isinstance(each, api.Rollout) for each in behind)
         or all(_keeps_its_pods(each, application) for each in behind),
         leader=None if failover is None else Leader(candidates, failover),
     )
@@ -169,7 +169,7 @@ def _without_service(workload: Workload, application: Application) -> Subject:
         availability=current,
         running=running,
         needed=application.quorum(workload),
-        has_own_releases=isinstance(workload, objects.Rollout) or _keeps_its_pods(workload, application),
+        has_own_releases=isinstance(workload, api.Rollout) or _keeps_its_pods(workload, application),
     )
 
 

@@ -8,7 +8,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.inputs.clusters.workloads import FIELDS, Workload, template_of, with_template, workloads_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
@@ -21,7 +21,7 @@ MIN_DOMAINS = 2
 """A topology key gets at least this many values, so that pods can spread."""
 
 
-def with_wanted_labels(topology: objects.Topology, manifests: objects.Manifests) -> objects.Topology:
+def with_wanted_labels(topology: api.Topology, manifests: api.Manifests) -> api.Topology:
     """Add the labels that pods require to the workers, for example the label of a node pool."""
     wanted: dict[str, dict[str, None]] = {}
     for key, values in wanted_labels(manifests):
@@ -40,7 +40,7 @@ def with_wanted_labels(topology: objects.Topology, manifests: objects.Manifests)
     return attrs.evolve(topology, nodes=tuple(changed.get(node.name, node) for node in topology.nodes))
 
 
-def contested_labels(manifests: objects.Manifests) -> frozenset[str]:
+def contested_labels(manifests: api.Manifests) -> frozenset[str]:
     """The label keys for which workloads require different values. These mark node pools of unknown size."""
     wanted: dict[str, set[frozenset[str]]] = {}
     for spec in _pod_specs(manifests):
@@ -49,16 +49,16 @@ def contested_labels(manifests: objects.Manifests) -> frozenset[str]:
     return frozenset(key for key, found in wanted.items() if len(found) > 1 and key not in (HOSTNAME, ZONE))
 
 
-def asked_keys(spec: objects.PodSpec) -> set[str]:
+def asked_keys(spec: api.PodSpec) -> set[str]:
     """The keys of the node labels that a pod requires or prefers."""
     terms = (*(spec.required_node_affinity or ()), *(each.preference for each in spec.preferred_node_affinity))
     return {*spec.node_selector, *(each.key for term in terms for each in term.match_expressions)}
 
 
-def without_labels(manifests: objects.Manifests, keys: Collection[str]) -> objects.Manifests:
+def without_labels(manifests: api.Manifests, keys: Collection[str]) -> api.Manifests:
     """Remove the requirements and preferences on these node labels from all workloads."""
 
-    def term_without(term: objects.NodeSelectorTerm) -> objects.NodeSelectorTerm:
+    def term_without(term: api.NodeSelectorTerm) -> api.NodeSelectorTerm:
         return attrs.evolve(term, match_expressions=tuple(e for e in term.match_expressions if e.key not in keys))
 
     def indifferent(workload: Workload) -> Workload:
@@ -80,26 +80,26 @@ def without_labels(manifests: objects.Manifests, keys: Collection[str]) -> objec
     return attrs.evolve(manifests, **changed)
 
 
-def _pod_requirements(spec: objects.PodSpec) -> Iterator[LabelRequirement]:
+def _pod_requirements(spec: api.PodSpec) -> Iterator[LabelRequirement]:
     yield from ((key, (value,)) for key, value in spec.node_selector.items())
     yield from _term_requirements(spec.required_node_affinity)
 
 
-def _pod_specs(manifests: objects.Manifests) -> Iterator[objects.PodSpec]:
+def _pod_specs(manifests: api.Manifests) -> Iterator[api.PodSpec]:
     """The specs of all pods, including those of Jobs and CronJobs."""
     yield from (template_of(each).spec for each in workloads_of(manifests))
     yield from (each.template.spec for each in manifests.jobs)
     yield from (each.job.template.spec for each in manifests.cron_jobs)
 
 
-def _topology_keys(manifests: objects.Manifests) -> Iterator[tuple[str, int]]:
+def _topology_keys(manifests: api.Manifests) -> Iterator[tuple[str, int]]:
     """The topology keys of hard spread constraints and pod affinity, each with the number of domains it needs."""
     for spec in _pod_specs(manifests):
         yield from ((each.topology_key, max(each.min_domains or 0, MIN_DOMAINS)) for each in hard_constraints(spec))
         yield from ((each.topology_key, MIN_DOMAINS) for each in spec.required_pod_affinity)
 
 
-def wanted_labels(manifests: objects.Manifests) -> Iterator[LabelRequirement]:
+def wanted_labels(manifests: api.Manifests) -> Iterator[LabelRequirement]:
     """The labels without which some pod or its volume fits on no node."""
     for spec in _pod_specs(manifests):
         yield from _pod_requirements(spec)
@@ -111,7 +111,7 @@ def wanted_labels(manifests: objects.Manifests) -> Iterator[LabelRequirement]:
             yield from _term_requirements(storage_class.allowed_nodes)
 
 
-def _term_requirements(terms: Sequence[objects.NodeSelectorTerm] | None) -> Iterator[LabelRequirement]:
+def _term_requirements(terms: Sequence[api.NodeSelectorTerm] | None) -> Iterator[LabelRequirement]:
     """The requirements of the first term that can match. Terms are alternatives, so one is enough."""
     possible = (each for each in terms or () if each.match_expressions or each.match_fields)
     first = next((each for each in possible if all(map(is_well_formed, each.match_expressions))), None)
@@ -123,7 +123,7 @@ def _term_requirements(terms: Sequence[objects.NodeSelectorTerm] | None) -> Iter
             yield requirement.key, (str(bound + (1 if requirement.operator == "Gt" else -1)),)
 
 
-def _with_label(nodes: Sequence[objects.NodeSpec], key: str, wanted: Sequence[str]) -> tuple[objects.NodeSpec, ...]:
+def _with_label(nodes: Sequence[api.NodeSpec], key: str, wanted: Sequence[str]) -> tuple[api.NodeSpec, ...]:
     """Give the nodes the wanted values of a label.
 
     Existing values are renamed if there are enough of them, so zones and host names stay distinct.

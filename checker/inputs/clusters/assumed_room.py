@@ -9,7 +9,7 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.room import shortage
 from clusterproof.checker.inputs.clusters.workloads import replicas_of, template_of, workloads_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import pod_requests, room_of
 
 RESOURCES = ("cpu", "memory")
@@ -17,7 +17,7 @@ MAX_POD_REQUESTS = {"cpu": 64_000, "memory": 2**40}
 """Few machines have room for a pod of more than 64 cores or 1 TiB. It is probably a mistake, such as 100 for 100m."""
 
 
-def with_room(topology: objects.Topology, manifests: objects.Manifests) -> objects.Topology:
+def with_room(topology: api.Topology, manifests: api.Manifests) -> api.Topology:
     """Keep the nodes if all pods fit. Otherwise enlarge each node until it holds all pods, even during a rollout."""
     pods = [(Counter(pod_requests(spec)), count) for spec, count in _pods(manifests)]
     found = shortage(manifests, topology.nodes)
@@ -33,19 +33,19 @@ def with_room(topology: objects.Topology, manifests: objects.Manifests) -> objec
     return attrs.evolve(topology, nodes=nodes)
 
 
-def _larger(node: objects.NodeSpec, wanted: Counter[str]) -> dict[str, int]:
+def _larger(node: api.NodeSpec, wanted: Counter[str]) -> dict[str, int]:
     """Twice the CPU and memory of a node, plus the wanted devices such as GPUs."""
     twice = {name: 2 * node.allocatable[name] for name in RESOURCES}
     return {**node.allocatable, **{name: amount for name, amount in wanted.items() if "/" in name}, **twice}
 
 
-def _pods(manifests: objects.Manifests) -> Iterator[tuple[objects.PodSpec, int]]:
+def _pods(manifests: api.Manifests) -> Iterator[tuple[api.PodSpec, int]]:
     """The pod spec of each workload and Job, with the most pods that one node may have to run."""
     yield from ((template_of(each).spec, replicas_of(each) or 1) for each in workloads_of(manifests))
     jobs = (*manifests.jobs, *(each.job for each in manifests.cron_jobs))
     yield from ((each.template.spec, each.parallelism) for each in jobs)
 
 
-def _fits(requests: Counter[str], node: objects.NodeSpec) -> bool:
+def _fits(requests: Counter[str], node: api.NodeSpec) -> bool:
     room = room_of(node)
     return all(amount <= room.get(name, 0) for name, amount in requests.items() if name in RESOURCES or "/" in name)

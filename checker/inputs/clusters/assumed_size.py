@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from clusterproof.checker.inputs.clusters.assumed_labels import wanted_labels
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.checker.inputs.clusters.workloads import Workload, replicas_of, template_of, workloads_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 
@@ -18,7 +18,7 @@ MAX_ZONES = 3
 """Few regions have more zones, so pods that need more should be reported."""
 
 
-def workers_and_zones(manifests: objects.Manifests, spare: int = 1) -> tuple[int, int]:
+def workers_and_zones(manifests: api.Manifests, spare: int = 1) -> tuple[int, int]:
     """The fewest workers and zones that satisfy the rules that separate pods, and the names in node selectors.
 
     spare: the number of extra workers. A cluster seldom has exactly as many as one application needs.

@@ -13,7 +13,7 @@ from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, placed_pod
 from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of, workloads_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions.scheduler import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import inter_pod_affinity
@@ -56,7 +56,7 @@ class Shortage:
     """Whether other workloads have the same priority, so that their pods may be left out instead."""
 
 
-def shortage(manifests: objects.Manifests, nodes: Sequence[objects.NodeSpec]) -> Shortage | None:
+def shortage(manifests: api.Manifests, nodes: Sequence[api.NodeSpec]) -> Shortage | None:
     """The pods that do not fit after the worst loss of one worker; None if all fit.
 
     Large pods are placed first, each on the node with the most free memory. If pods are left over, the result names
@@ -104,7 +104,7 @@ def _size(pods: _PodGroup) -> tuple[int, int]:
 class _Cluster:
     """The pod groups and the nodes. Nodes that no pod's rules tell apart form one class."""
 
-    def __init__(self, index: WorkloadIndex, nodes: Sequence[objects.NodeSpec]) -> None:
+    def __init__(self, index: WorkloadIndex, nodes: Sequence[api.NodeSpec]) -> None:
         self.nodes = nodes
         self.pods: list[_PodGroup] = []
         self._usable: dict[str, frozenset[str]] = {}
@@ -123,7 +123,7 @@ class _Cluster:
             )
         keys = {key for each in self.pods for key in _topology_keys(each.pod.spec)} - {HOSTNAME}
         sets = {*self._usable.values(), *self._selected}
-        self.node_classes: dict[object, list[objects.NodeSpec]] = {}
+        self.node_classes: dict[object, list[api.NodeSpec]] = {}
         for node in nodes:
             kind = node.taints, *map(node.labels.get, keys), *(node.name in each for each in sets)
             self.node_classes.setdefault(kind, []).append(node)
@@ -149,12 +149,12 @@ class _Cluster:
                     yield node.name
 
 
-def _is_within(node: objects.NodeSpec, other: objects.NodeSpec) -> bool:
+def _is_within(node: api.NodeSpec, other: api.NodeSpec) -> bool:
     same = node.allocatable.keys() == other.allocatable.keys()
     return same and all(amount <= other.allocatable[name] for name, amount in node.allocatable.items())
 
 
-def _topology_keys(spec: objects.PodSpec) -> list[str]:
+def _topology_keys(spec: api.PodSpec) -> list[str]:
     terms = (*spec.required_pod_affinity, *spec.required_pod_anti_affinity)
     return [each.topology_key for each in hard_constraints(spec)] + [each.topology_key for each in terms]
 

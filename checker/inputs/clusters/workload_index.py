@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, is_constrained_by
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import host_ports
@@ -28,11 +28,11 @@ class WorkloadIndex:
                 for label in (*labels, *template_of(workload).labels.items() - labels, None):
                     self._numbers.setdefault((namespace, label), []).append(number)
 
-    def candidates(self, namespace: str | None, selector: objects.LabelSelector | None) -> list[Workload]:
+    def candidates(self, namespace: str | None, selector: api.LabelSelector | None) -> list[Workload]:
         """All workloads whose pods a selector matches, and maybe others, in order. namespace: None for all."""
         return [self.workloads[number] for number in self._candidates(namespace, selector)]
 
-    def matched_by(self, owner: Workload, term: objects.PodAffinityTerm) -> list[Workload]:
+    def matched_by(self, owner: Workload, term: api.PodAffinityTerm) -> list[Workload]:
         """The workloads that match an affinity term of the owner."""
         found = self.candidates(_namespace_of(owner, term), term.label_selector)
         return [each for each in found if term_matches(placed_pod(owner), term, placed_pod(each))]
@@ -54,7 +54,7 @@ class WorkloadIndex:
                     found[other].add(number)
         return found
 
-    def _candidates(self, namespace: str | None, selector: objects.LabelSelector | None) -> Sequence[int]:
+    def _candidates(self, namespace: str | None, selector: api.LabelSelector | None) -> Sequence[int]:
         if selector is None:
             return ()
         found = [self._numbers.get((namespace, label), []) for label in (None, *selector.match_labels.items())]
@@ -65,14 +65,14 @@ class WorkloadIndex:
         return min(found, key=len)
 
 
-def _namespace_of(owner: Workload, term: objects.PodAffinityTerm) -> str | None:
+def _namespace_of(owner: Workload, term: api.PodAffinityTerm) -> str | None:
     return None if term.namespaces or term.namespace_selector is not None else owner.metadata.namespace
 
 
-def labels_of_pods(workload: Workload) -> Iterator[objects.Labels]:
+def labels_of_pods(workload: Workload) -> Iterator[api.Labels]:
     """The labels of each pod of a StatefulSet; for other workloads those that all pods have."""
     labels = template_of(workload).labels
-    if not isinstance(workload, objects.StatefulSet):
+    if not isinstance(workload, api.StatefulSet):
         yield labels
         return
     for ordinal in range(workload.start, workload.start + min(workload.replicas, MAX_ORDINALS)):

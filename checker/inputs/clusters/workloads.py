@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 import attrs
 
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, WorkloadId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
-Workload = objects.Deployment | objects.StatefulSet | objects.DaemonSet | objects.ReplicaSet | objects.Pod
+Workload = api.Deployment | api.StatefulSet | api.DaemonSet | api.ReplicaSet | api.Pod
 
 FIELDS = {
     "deployments": "Deployment",
@@ -38,38 +38,38 @@ def bare_name(name: str) -> str:
     return name.rpartition("/")[2]
 
 
-def workloads_of(manifests: objects.Manifests) -> Iterator[Workload]:
+def workloads_of(manifests: api.Manifests) -> Iterator[Workload]:
     """The long-running workloads: all except Jobs and CronJobs."""
     for field in FIELDS:
         yield from getattr(manifests, field)
 
 
-def template_of(workload: Workload) -> objects.PodTemplate:
+def template_of(workload: Workload) -> api.PodTemplate:
     """The pod template of a workload."""
-    if isinstance(workload, objects.Pod):
-        return objects.PodTemplate(labels=workload.metadata.labels, spec=workload.spec)
+    if isinstance(workload, api.Pod):
+        return api.PodTemplate(labels=workload.metadata.labels, spec=workload.spec)
     return workload.template
 
 
-def selector_of(workload: Workload) -> objects.LabelSelector:
+def selector_of(workload: Workload) -> api.LabelSelector:
     """The selector of a workload. Unlike the labels of its pods, it stays the same in the next release."""
-    if isinstance(workload, objects.Pod):
-        return objects.LabelSelector(match_labels=dict(workload.metadata.labels))
+    if isinstance(workload, api.Pod):
+        return api.LabelSelector(match_labels=dict(workload.metadata.labels))
     return workload.selector
 
 
-def with_template(workload: Workload, template: objects.PodTemplate) -> Workload:
+def with_template(workload: Workload, template: api.PodTemplate) -> Workload:
     """The same workload with another template."""
-    if isinstance(workload, objects.Pod):
+    if isinstance(workload, api.Pod):
         return attrs.evolve(workload, spec=template.spec)
     return attrs.evolve(workload, template=template)
 
 
 def replicas_of(workload: Workload) -> int | None:
     """The desired number of pods; None for a DaemonSet."""
-    if isinstance(workload, objects.DaemonSet):
+    if isinstance(workload, api.DaemonSet):
         return None
-    return 1 if isinstance(workload, objects.Pod) else workload.replicas
+    return 1 if isinstance(workload, api.Pod) else workload.replicas
 
 
 def pods_of(scope: ClusterScope, workload: Workload) -> tuple[PodId, ...]:
@@ -79,7 +79,7 @@ def pods_of(scope: ClusterScope, workload: Workload) -> tuple[PodId, ...]:
 
 def waits_for_deletion(workload: Workload) -> bool:
     """Whether a new release replaces a pod only when somebody deletes it: the strategy OnDelete."""
-    return isinstance(workload, objects.StatefulSet | objects.DaemonSet) and workload.strategy == "OnDelete"
+    return isinstance(workload, api.StatefulSet | api.DaemonSet) and workload.strategy == "OnDelete"
 
 
 def owners_of(scope: ClusterScope, name: str) -> tuple[str, ...]:

@@ -17,7 +17,7 @@ from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.simulator import Simulator
 from clusterproof.checker.search.simulator.tasks import FOLLOWERS, Order, draw
 from clusterproof.checker.search.simulator.traces import Rows
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.cluster import COMPONENTS, Scope, constants_of
 from clusterproof.models.kubernetes.components import (
     application,
@@ -59,8 +59,8 @@ class SimulatedCluster(Simulator[Cluster]):
 
     def __init__(
         self,
-        applied: Sequence[objects.Manifests],
-        topology: objects.Topology,
+        applied: Sequence[api.Manifests],
+        topology: api.Topology,
         scope: Scope,
         background: Sequence[FixedPod] = (),
         *,
@@ -107,7 +107,7 @@ class SimulatedCluster(Simulator[Cluster]):
     def fixed_pods(self, keep: Callable[[PodId], bool] = lambda _: True) -> list[FixedPod]:
         """The pods that are on nodes now, as the background of another simulation."""
         self._settle(self.steps, stage=FOLLOWERS)
-        specs: dict[int, objects.PodSpec] = {}
+        specs: dict[int, api.PodSpec] = {}
         kept = [pod for p, pod in self._index.pods().items() if keep(p)]
         for pod in kept:
             if id(pod.spec) not in specs:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from clusterproof import Timer
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.components.initialization import long_running
 from clusterproof.models.kubernetes.decisions.pod_lifecycle import (
@@ -156,7 +156,7 @@ def stops_sidecars_last(c: Cluster, p: PodId) -> bool:
     return p in c.scope.sidecar_pods and p not in c.scope.ending_pods
 
 
-def _termination(spec: PodSpec, containers: Iterable[objects.Container]) -> Termination:
+def _termination(spec: PodSpec, containers: Iterable[api.Container]) -> Termination:
     hooks = (each.pre_stop_sleep_seconds or 0 for each in containers)
     return kill_container(spec.termination_grace_period_seconds, max(hooks, default=0))
 

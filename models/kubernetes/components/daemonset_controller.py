@@ -8,7 +8,7 @@ pkg/controller/daemon/{daemon_controller,update}.go
 from __future__ import annotations
 
 from clusterproof import Component, choose, cover, require, weak
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components import apiserver, controller_revisions, node_objects
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.components.scheduler import taints_of
@@ -23,7 +23,7 @@ from clusterproof.models.kubernetes.state.names import ControllerRevisionId, Dae
 controller = Component("daemonset-controller", runs_when=controllers_run, fair=weak)
 
 
-def manifest_of(c: Cluster, d: DaemonSetId) -> objects.DaemonSet:
+def manifest_of(c: Cluster, d: DaemonSetId) -> api.DaemonSet:
     """The last applied manifest."""
     return c.scope.daemon_sets[d].manifests[c.daemon_sets[d].manifest]
 
@@ -85,7 +85,7 @@ def _plan(c: Cluster, d: DaemonSetId, n: NodeId) -> NodePlan:
     return decisions.pods_should_be_on_node(_views(c, d, n), run, go_on, surge)
 
 
-def _surge_of(manifest: objects.DaemonSet) -> objects.IntOrPercent:
+def _surge_of(manifest: api.DaemonSet) -> api.IntOrPercent:
     """maxSurge, which has no effect with strategy OnDelete."""
     return manifest.max_surge if manifest.strategy == "RollingUpdate" else 0
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 import attrs
 
 from clusterproof import Component, require, weak
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components import apiserver, rollout_progress
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.components.ownership import is_orphaned, is_owned, may_adopt, owned_replica_sets
@@ -35,7 +35,7 @@ from clusterproof.models.kubernetes.state.names import (
 controller = Component("deployment-controller", runs_when=controllers_run, fair=weak)
 
 
-def manifest_of(c: Cluster, d: DeploymentId) -> objects.Deployment:
+def manifest_of(c: Cluster, d: DeploymentId) -> api.Deployment:
     """The last applied manifest."""
     return c.scope.deployments[d][c.deployments[d].manifest]
 

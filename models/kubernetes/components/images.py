@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import REGISTRY, PodId, ReplicaSetId
 
@@ -26,7 +26,7 @@ def are_broken(c: Cluster) -> bool:
     return c.scope.images_may_fail and c.registries[REGISTRY].broken
 
 
-def can_start(c: Cluster, p: PodId, pod: Pod, containers: Iterable[objects.Container]) -> bool:
+def can_start(c: Cluster, p: PodId, pod: Pod, containers: Iterable[api.Container]) -> bool:
     """Whether these containers of a pod have a working image. imagePullPolicy Always also pulls for a restart."""
     if are_broken(c) and pod.phase is PodPhase.PENDING:
         return False

@@ -6,7 +6,7 @@ sidecar has succeeded, or starts at once if it has none. Source: computeInitCont
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.decisions.pod_actions import (
     RuntimeContainer,
@@ -23,22 +23,22 @@ from clusterproof.models.kubernetes.decisions.probes import first_success_second
 from clusterproof.models.kubernetes.state import Container, ContainerState, PodPhase
 
 
-def is_sidecar(container: objects.Container) -> bool:
+def is_sidecar(container: api.Container) -> bool:
     """Whether an init container keeps running. Source: podutil.IsRestartableInitContainer"""
     return container.restart_policy == "Always"
 
 
-def is_stage(container: objects.Container) -> bool:
+def is_stage(container: api.Container) -> bool:
     """Whether the next init container must wait for this one."""
     return not is_sidecar(container) or container.startup_probe is not None
 
 
-def stages(spec: PodSpec) -> tuple[objects.Container, ...]:
+def stages(spec: PodSpec) -> tuple[api.Container, ...]:
     """The init containers that the next one waits for, in order."""
     return tuple(filter(is_stage, spec.init_containers))
 
 
-def current(container: Container, spec: PodSpec) -> objects.Container:
+def current(container: Container, spec: PodSpec) -> api.Container:
     """The current init container."""
     return stages(spec)[container.initialized]
 
@@ -54,7 +54,7 @@ def seconds_until_next(container: Container, spec: PodSpec, startup_seconds: int
     return first_success_seconds([now.startup_probe], startup_seconds)
 
 
-def long_running(spec: PodSpec) -> tuple[objects.Container, ...]:
+def long_running(spec: PodSpec) -> tuple[api.Container, ...]:
     """Everything that runs after the init phase: the sidecars and the containers."""
     return (*filter(is_sidecar, spec.init_containers), *spec.containers)
 
@@ -90,7 +90,7 @@ def restarts_sidecars(container: Container, spec: PodSpec) -> bool:
     return bool(actions.init_containers_to_start)
 
 
-def started_last(container: Container, spec: PodSpec) -> tuple[objects.Container, ...]:
+def started_last(container: Container, spec: PodSpec) -> tuple[api.Container, ...]:
     """The containers that the last step started, including sidecars that nothing waits for."""
     positions = [number for number, each in enumerate(spec.init_containers) if is_stage(each)]
     first = positions[container.initialized - 1] + 1 if container.initialized else 0
@@ -100,7 +100,7 @@ def started_last(container: Container, spec: PodSpec) -> tuple[objects.Container
     return spec.containers if container.crashes else (*spec.init_containers[first:], *spec.containers)
 
 
-def running(container: Container, spec: PodSpec) -> tuple[objects.Container, ...]:
+def running(container: Container, spec: PodSpec) -> tuple[api.Container, ...]:
     """The containers of a pod that run or restart: during the init phase one, and the sidecars before it."""
     if is_over(container, spec):
         return long_running(spec)
@@ -143,7 +143,7 @@ def phase(container: Container, spec: PodSpec) -> PodPhase:
     )
 
 
-def _done(each: objects.Container) -> ContainerView:
+def _done(each: api.Container) -> ContainerView:
     """An init container that the next one no longer waits for."""
     if is_sidecar(each):
         return ContainerView(state=StatusState.RUNNING, started=True)

@@ -6,7 +6,7 @@ Source: staging/src/k8s.io/kubectl/pkg/cmd/apply
 from __future__ import annotations
 
 from clusterproof import fresh
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components import admission, apiserver, namespaces, rollout_progress, webhooks
 from clusterproof.models.kubernetes.decisions.three_way_merge import three_way_merge
 from clusterproof.models.kubernetes.state import Cluster
@@ -56,7 +56,7 @@ def refused_workload(c: Cluster, refused: Document) -> WorkloadId | None:
     return refused.workload if _is_namespace_active(c, refused) else None
 
 
-def _new_workload(c: Cluster, document: Document) -> objects.ObjectMeta | None:
+def _new_workload(c: Cluster, document: Document) -> api.ObjectMeta | None:
     """The metadata of a workload that does not exist yet; None for other objects."""
     name, version, scope = document.name, document.version, c.scope
     if document.kind == "Deployment" and name not in c.deployments:
@@ -71,7 +71,7 @@ def _new_workload(c: Cluster, document: Document) -> objects.ObjectMeta | None:
         return scope.cron_jobs[CronJobId(name)].manifests[version].metadata
     if document.kind == "ReplicaSet" and name not in c.replica_sets:
         made = scope.replica_sets[ReplicaSetId(name)]
-        return objects.ObjectMeta(name=name, namespace=made.namespace, labels=made.template.labels)
+        return api.ObjectMeta(name=name, namespace=made.namespace, labels=made.template.labels)
     return None
 
 
@@ -142,12 +142,12 @@ def _apply_deployment(c: Cluster, d: DeploymentId, version: int) -> None:
     change_spec(c, d, replicas=int(str(merged.get("replicas", 1))), template=str(merged["template"]))
 
 
-def _applied(manifest: objects.Deployment | objects.StatefulSet, template: str) -> dict[str, object]:
+def _applied(manifest: api.Deployment | api.StatefulSet, template: str) -> dict[str, object]:
     """The fields of a manifest that apply merges. Without `replicas`, the number of replicas stays unchanged."""
     return {"template": template, **_size(manifest)}
 
 
-def _size(manifest: objects.Deployment | objects.StatefulSet | objects.ReplicaSet) -> dict[str, object]:
+def _size(manifest: api.Deployment | api.StatefulSet | api.ReplicaSet) -> dict[str, object]:
     return {"replicas": manifest.replicas} if manifest.replicas_given else {}
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from clusterproof import Timer
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions import deployment_progress as decisions
 from clusterproof.models.kubernetes.decisions.deployment_progress import Condition, DeploymentCounts
 from clusterproof.models.kubernetes.state import Cluster
@@ -51,7 +51,7 @@ def _condition(progress: RolloutProgress) -> Condition | None:
 
 
 def awaited_report(
-    c: Cluster, d: DeploymentId, manifest: objects.Deployment, *, new_replica_set_exists: bool
+    c: Cluster, d: DeploymentId, manifest: api.Deployment, *, new_replica_set_exists: bool
 ) -> Report | None:
     """The condition that a sync has to write before anything else; None if there is none.
 
@@ -73,7 +73,7 @@ def awaited_report(
 
 
 def after_sync(
-    c: Cluster, d: DeploymentId, manifest: objects.Deployment, before: DeploymentCounts, after: DeploymentCounts
+    c: Cluster, d: DeploymentId, manifest: api.Deployment, before: DeploymentCounts, after: DeploymentCounts
 ) -> Report:
     """The condition after a sync of the rollout. Source: progress.go, syncRolloutStatus"""
     progress = c.rollout_progress[d]
@@ -92,7 +92,7 @@ def changes(c: Cluster, d: DeploymentId, report: Report) -> bool:
     return report.reason is not c.rollout_progress[d].reason or (report.renewed and report.reason not in _WITHOUT_TIMER)
 
 
-def write(c: Cluster, d: DeploymentId, manifest: objects.Deployment, report: Report) -> None:
+def write(c: Cluster, d: DeploymentId, manifest: api.Deployment, report: Report) -> None:
     """Write the condition; the caller writes the Deployment."""
     progress = c.rollout_progress[d]
     progress.reason = report.reason
@@ -102,13 +102,13 @@ def write(c: Cluster, d: DeploymentId, manifest: objects.Deployment, report: Rep
         progress.deadline = Timer(manifest.progress_deadline_seconds + 1)
 
 
-def begin(c: Cluster, d: DeploymentId, manifest: objects.Deployment) -> None:
+def begin(c: Cluster, d: DeploymentId, manifest: api.Deployment) -> None:
     """The controller has created the new ReplicaSet. With a deadline, the condition must report this next."""
     if d in c.rollout_progress and decisions.has_progress_deadline(manifest.progress_deadline_seconds):
         c.rollout_progress[d].created_at = c.deployments[d].resource_version
 
 
-def change_deadline(c: Cluster, d: DeploymentId, before: objects.Deployment, after: objects.Deployment) -> None:
+def change_deadline(c: Cluster, d: DeploymentId, before: api.Deployment, after: api.Deployment) -> None:
     """A new manifest changes the deadline, which still counts from the last progress."""
     if d not in c.rollout_progress:
         return

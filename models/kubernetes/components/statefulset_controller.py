@@ -8,7 +8,7 @@ Source: pkg/controller/statefulset/stateful_set_control.go
 from __future__ import annotations
 
 from clusterproof import Component, require, weak
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components import apiserver, controller_revisions
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.decisions import controller_revisions as revision_decisions
@@ -25,7 +25,7 @@ from clusterproof.models.kubernetes.state.names import ControllerRevisionId, Ord
 controller = Component("statefulset-controller", runs_when=controllers_run, fair=weak)
 
 
-def manifest_of(c: Cluster, s: StatefulSetId) -> objects.StatefulSet:
+def manifest_of(c: Cluster, s: StatefulSetId) -> api.StatefulSet:
     """The last applied manifest."""
     return c.scope.stateful_sets[s].manifests[c.stateful_sets[s].manifest]
 

@@ -9,7 +9,7 @@ from typing import Any, Literal
 import attrs
 
 from clusterproof import SpecError, System
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.custom import process
@@ -52,7 +52,7 @@ def controller_system(
     start: Literal["deployed", "apply"] = "apply",
     timing: Timing = "timed",
     most_creates: int | None = None,
-    topology: objects.Topology | None = None,
+    topology: api.Topology | None = None,
 ) -> System[Cluster]:
     """The Kubernetes model with custom controllers, by default on one control-plane node and one worker.
 
@@ -119,16 +119,16 @@ def _require_known(what: str, names: Iterable[str], of_clusters: Collection[str]
             raise SpecError(f"controller_system: there is no {what} {name!r}.\n  write one of {', '.join(known)}")
 
 
-def one_worker() -> objects.Topology:
+def one_worker() -> api.Topology:
     """One control-plane node and one worker."""
     default = default_topology()
     return attrs.evolve(default, nodes=default.nodes[:2])
 
 
 def _custom_parts(
-    controllers: Sequence[CustomController], applied: Sequence[objects.Manifests], most_creates: int | None
+    controllers: Sequence[CustomController], applied: Sequence[api.Manifests], most_creates: int | None
 ) -> CustomParts:
-    versions: dict[CustomObjectId, list[objects.CustomResource]] = {}
+    versions: dict[CustomObjectId, list[api.CustomResource]] = {}
     by_kind = {k.crd.kind: k for k in controllers}
     if len(by_kind) < len(controllers):
         raise SpecError("two controllers have objects of the same kind.\n  write one reconcile function for a kind")
@@ -136,7 +136,7 @@ def _custom_parts(
         for found in manifests.custom_resources:
             name = qualified(found.metadata.namespace or "default", found.metadata.name)
             versions.setdefault(CustomObjectId(f"{found.kind}/{name}"), []).append(found)
-    known: list[objects.Manifests] = []
+    known: list[api.Manifests] = []
     scopes: dict[CustomObjectId, CustomObjectScope] = {}
     for o, manifests_of_object in versions.items():
         controller = by_kind[manifests_of_object[0].kind]
@@ -148,13 +148,13 @@ def _custom_parts(
     return CustomParts(custom_objects=scopes, known=known, most_creates=most_creates)
 
 
-def _tail(applied: Sequence[objects.Manifests], known: Sequence[objects.Manifests]) -> tuple[Document, ...]:
+def _tail(applied: Sequence[api.Manifests], known: Sequence[api.Manifests]) -> tuple[Document, ...]:
     """The documents of the last manifests."""
     documents = documents_of([*applied, *known])
     return documents[len(documents) - document_count(known[-1]) :]
 
 
-def _folder(controller: CustomController, found: objects.CustomResource) -> objects.Manifests:
+def _folder(controller: CustomController, found: api.CustomResource) -> api.Manifests:
     """The manifests in the folder that an object's source names."""
     source = found.spec.get("source", {})
     url, path = source.get("repoURL", ""), source.get("path", "")
@@ -166,7 +166,7 @@ def _folder(controller: CustomController, found: objects.CustomResource) -> obje
 
 
 def _object_scope(
-    controller: CustomController, manifests: Sequence[objects.CustomResource], folders: tuple[tuple[Document, ...], ...]
+    controller: CustomController, manifests: Sequence[api.CustomResource], folders: tuple[tuple[Document, ...], ...]
 ) -> CustomObjectScope:
     metadata = manifests[0].metadata
     template = None if controller.pod_template is None else admitted(controller.pod_template)

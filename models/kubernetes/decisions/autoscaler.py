@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.autoscalers import ScalingRules
 from clusterproof.models.kubernetes.decisions.autoscaler_behavior import (
     DOWNSCALE_STABILIZATION_SECONDS,
@@ -72,7 +72,7 @@ def reconcile_autoscaler(
     ).replicas
 
 
-def calculate_pod_requests(spec: objects.PodSpec) -> int | None:
+def calculate_pod_requests(spec: api.PodSpec) -> int | None:
     """The CPU requests of a pod in millicores; None if a container requests none.
 
     Sidecars count. With pod-level resources, the containers need no requests.

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import traffic
 from clusterproof.models.kubernetes.api.traffic import (
     INJECT_AUTO_MODE_GATE,
@@ -42,13 +42,13 @@ NGINX_INGRESS = "nginx.ingress.kubernetes.io/"
 GKE = ("networking.gke.io/", "cloud.google.com/", "kubernetes.io/ingress.global-static-ip-name")
 
 
-def read_backends(manifests: objects.Manifests) -> tuple[Backend, ...]:
+def read_backends(manifests: api.Manifests) -> tuple[Backend, ...]:
     """Every address with each of its Services in the manifests. Raises ManifestError for an unknown sender."""
     gates = _Gates(manifests)
     return tuple(dict.fromkeys((*_route_backends(manifests, gates), *_load_balancer_backends(manifests, gates))))
 
 
-def _route_backends(manifests: objects.Manifests, gates: _Gates) -> Iterator[Backend]:
+def _route_backends(manifests: api.Manifests, gates: _Gates) -> Iterator[Backend]:
     services = {(each.metadata.namespace, each.metadata.name): each for each in manifests.services}
     proxies = Proxies(manifests)
     for route in routes(manifests.written):
@@ -74,7 +74,7 @@ def _route_backends(manifests: objects.Manifests, gates: _Gates) -> Iterator[Bac
         )
 
 
-def _load_balancer_backends(manifests: objects.Manifests, gates: _Gates) -> Iterator[Backend]:
+def _load_balancer_backends(manifests: api.Manifests, gates: _Gates) -> Iterator[Backend]:
     written = {_qualified(each.metadata): each for each in manifests.written if each.kind == "Service"}
     for service in manifests.services:
         if service.type == "LoadBalancer":
@@ -93,7 +93,7 @@ def _load_balancer_backends(manifests: objects.Manifests, gates: _Gates) -> Iter
             )
 
 
-def _qualified(metadata: objects.ObjectMeta) -> str:
+def _qualified(metadata: api.ObjectMeta) -> str:
     return metadata.name if metadata.namespace in ("", "default") else f"{metadata.namespace}/{metadata.name}"
 
 
@@ -119,11 +119,11 @@ def _named_sender(written: WrittenObject) -> Sender | None:
     return None if name is None else SENDERS[name]
 
 
-def _has_annotation(metadata: objects.ObjectMeta, prefix: str | tuple[str, ...]) -> bool:
+def _has_annotation(metadata: api.ObjectMeta, prefix: str | tuple[str, ...]) -> bool:
     return any(key.startswith(prefix) for key in metadata.annotations)
 
 
-def _cloud_sender(route: WrittenObject, route_class: RouteClass, service: objects.Service) -> Sender | None:
+def _cloud_sender(route: WrittenObject, route_class: RouteClass, service: api.Service) -> Sender | None:
     """The cloud load balancer that the class names. Annotations decide if the class has no known controller."""
     is_open = not route_class.controller and not any(route_class.matches(name) for name, _ in PRODUCTS.values())
     if route_class.matches(r"(^|[/-])alb($|-)") or (is_open and _has_annotation(route.metadata, AWS_INGRESS)):
@@ -147,7 +147,7 @@ def _proxy_sender(route: WrittenObject, route_class: RouteClass, proxy: Proxy | 
     return traffic.KUBE_PROXY if to_service else traffic.INGRESS_NGINX
 
 
-def _load_balancer(service: objects.Service, its_class: str) -> Sender:
+def _load_balancer(service: api.Service, its_class: str) -> Sender:
     annotations = service.metadata.annotations
     kind = annotations.get(f"{AWS_SERVICE}type")
     by_class = its_class in ("service.k8s.aws/nlb", "eks.amazonaws.com/nlb")
@@ -191,7 +191,7 @@ def _gate_label(controller: str) -> str:
 class _Gates:
     """Finds out which pods have a readiness gate. Source: aws-load-balancer-controller, pod_readiness_gate.md"""
 
-    def __init__(self, manifests: objects.Manifests) -> None:
+    def __init__(self, manifests: api.Manifests) -> None:
         self._labels = {each.metadata.name: each.metadata.labels for each in manifests.namespaces}
         self._with_own_gate = [
             each
@@ -199,7 +199,7 @@ class _Gates:
             if any("readinessGates" in key and "target-health." in v for key, v in each.template.spec.not_modelled)
         ]
 
-    def of(self, service: objects.Service, sender: Sender, label: str) -> Gate:
+    def of(self, service: api.Service, sender: Sender, label: str) -> Gate:
         """Whether the pods of a Service have the gate of a sender."""
         if sender.readiness_gate != "by label":
             return "yes" if sender.readiness_gate == "always" else "no"

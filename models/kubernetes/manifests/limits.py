@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
@@ -25,16 +25,7 @@ MAX_RULES = 100_000
 REPLACED_ONCE, REPLACED_TWICE = 2, 3
 """The pods for each replica: the current one, and one or two replaced pods that still exist."""
 
-Owner = (
-    objects.Deployment
-    | objects.ReplicaSet
-    | objects.StatefulSet
-    | objects.DaemonSet
-    | Job
-    | CronJob
-    | objects.Pod
-    | objects.CustomResource
-)
+Owner = api.Deployment | api.ReplicaSet | api.StatefulSet | api.DaemonSet | Job | CronJob | api.Pod | api.CustomResource
 
 
 class TooLargeError(ManifestError):
@@ -49,7 +40,7 @@ def pool_size(replicas: int, per_replica: int = REPLACED_ONCE) -> int:
     return max(REPLACED_ONCE * replicas, replicas + 2) + (per_replica - REPLACED_ONCE) * (replicas + 1)
 
 
-def refuse_many_objects(applied: Iterable[objects.Manifests]) -> None:
+def refuse_many_objects(applied: Iterable[api.Manifests]) -> None:
     """Raises ManifestError if there are too many objects."""
     found = [
         each
@@ -76,7 +67,7 @@ def refuse_many_objects(applied: Iterable[objects.Manifests]) -> None:
         raise _error(found[MAX_OBJECTS].source, "document", message)
 
 
-def refuse_many_replicas(applied: Iterable[objects.Manifests]) -> None:
+def refuse_many_replicas(applied: Iterable[api.Manifests]) -> None:
     """Raises ManifestError for an owner of too many pods: every pod and its replacement are part of the state."""
     for manifests in applied:
         for source, field, number in _sizes(manifests):
@@ -86,7 +77,7 @@ def refuse_many_replicas(applied: Iterable[objects.Manifests]) -> None:
                 raise _error(place, field, f"{message}, or use clusterproof drill")
 
 
-def _sizes(m: objects.Manifests) -> Iterator[tuple[objects.Source, str, int]]:
+def _sizes(m: api.Manifests) -> Iterator[tuple[api.Source, str, int]]:
     """(object, field, number) for each number of pods."""
     for owners in (m.deployments, m.replica_sets, m.stateful_sets):
         yield from ((each.source, "spec.replicas", each.replicas) for each in owners)
@@ -112,7 +103,7 @@ def refuse_many_pods(pools: Iterable[tuple[Owner, int]]) -> None:
             )
 
 
-def refuse_many_rules(nodes: int, pods_of_service: Sequence[tuple[objects.Service, int]]) -> None:
+def refuse_many_rules(nodes: int, pods_of_service: Sequence[tuple[api.Service, int]]) -> None:
     """Raises ManifestError if the proxies would have too many rules.
 
     pods_of_service: each Service with the number of pods that it may select.
@@ -125,5 +116,5 @@ def refuse_many_rules(nodes: int, pods_of_service: Sequence[tuple[objects.Servic
             raise _error(service.source, "spec.selector", f"{message} can be checked; check fewer objects")
 
 
-def _error(source: objects.Source, field: str, message: str) -> ManifestError:
+def _error(source: api.Source, field: str, message: str) -> ManifestError:
     return TooLargeError(source.file, source.line, field, message)

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.manifests.routes import Key, gateways_of
 from clusterproof.models.kubernetes.manifests.written import WrittenObject, at, items_of
 
@@ -37,7 +37,7 @@ GATEWAY_LABELS = ("gateway.networking.k8s.io/gateway-name", "gateway.envoyproxy.
 
 DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class"
 
-Workload = objects.Deployment | objects.DaemonSet | objects.StatefulSet
+Workload = api.Deployment | api.DaemonSet | api.StatefulSet
 
 
 @frozen(kw_only=True)
@@ -60,15 +60,15 @@ class Proxy:
 
     product: str
     """The key in PRODUCTS; empty for another product."""
-    service: objects.Service | None
+    service: api.Service | None
 
 
-def workloads_of(manifests: objects.Manifests) -> list[Workload]:
+def workloads_of(manifests: api.Manifests) -> list[Workload]:
     """The workloads of the kinds that serve requests."""
     return [*manifests.deployments, *manifests.daemon_sets, *manifests.stateful_sets]
 
 
-def selects(service: objects.Service, workload: Workload) -> bool:
+def selects(service: api.Service, workload: Workload) -> bool:
     """Whether a Service selects all pods of a workload."""
     same_namespace = service.metadata.namespace == workload.metadata.namespace
     return (
@@ -79,7 +79,7 @@ def selects(service: objects.Service, workload: Workload) -> bool:
 class Proxies:
     """The classes, Gateways and proxies of some manifests."""
 
-    def __init__(self, manifests: objects.Manifests) -> None:
+    def __init__(self, manifests: api.Manifests) -> None:
         self._manifests = manifests
         self._workloads = workloads_of(manifests)
         self._written = {each.key: each for each in manifests.written}
@@ -168,13 +168,13 @@ class Proxies:
                 if match := CLASS_FLAGS.fullmatch(str(word).lower()):
                     yield match[1]
 
-    def _service_of(self, workload: Workload) -> objects.Service | None:
+    def _service_of(self, workload: Workload) -> api.Service | None:
         """The Service through which requests from outside most likely reach a workload."""
         services = [each for each in self._manifests.services if selects(each, workload)]
         return max(services, key=_exposure, default=None)
 
 
-def _name(metadata: objects.ObjectMeta) -> tuple[str, str]:
+def _name(metadata: api.ObjectMeta) -> tuple[str, str]:
     return metadata.namespace, metadata.name
 
 
@@ -183,6 +183,6 @@ def _namespaces_of_gateway(workload: Workload) -> Iterable[str | None]:
     return workload.metadata.namespace, workload.template.labels.get("gateway.envoyproxy.io/owning-gateway-namespace")
 
 
-def _exposure(service: objects.Service) -> tuple[bool, bool, bool]:
+def _exposure(service: api.Service) -> tuple[bool, bool, bool]:
     ports = {port.port for port in service.ports}
     return service.type == "LoadBalancer", service.type == "NodePort", 80 in ports

@@ -13,7 +13,7 @@ from typing import Literal
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import LimitRangeItem
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, Difference, has
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
@@ -71,7 +71,7 @@ SchedulerChoice = Literal["any-feasible-node", "highest-score"]
 """The rule that picks one of the feasible nodes for a pod. `any-feasible-node` covers all possible scores."""
 
 
-def config_maps_read(spec: objects.PodSpec, namespace: str) -> tuple[ConfigMapId, ...]:
+def config_maps_read(spec: api.PodSpec, namespace: str) -> tuple[ConfigMapId, ...]:
     """The ConfigMaps that must exist before the containers of a pod start."""
     containers = (*spec.containers, *spec.init_containers)
     names = [ref.config_map for k in containers for ref in k.config_map_key_refs if not ref.optional]
@@ -83,14 +83,14 @@ def config_maps_read(spec: objects.PodSpec, namespace: str) -> tuple[ConfigMapId
 class ClusterScope:
     """Everything that stays constant during a check."""
 
-    nodes: Mapping[NodeId, objects.NodeSpec]
+    nodes: Mapping[NodeId, api.NodeSpec]
     control_planes: tuple[NodeId, ...]
     """The machines of the control plane; the first one is the oldest.
 
     If a provider runs the control plane, its machine is not a node.
     """
     zone_of: Mapping[NodeId, ZoneId]
-    deployments: Mapping[DeploymentId, tuple[objects.Deployment, ...]] = Factory(dict)
+    deployments: Mapping[DeploymentId, tuple[api.Deployment, ...]] = Factory(dict)
     """The manifests of each Deployment, in the order in which they may be applied."""
     templates: Mapping[DeploymentId, tuple[str, ...]] = Factory(dict)
     """The id of the pod template in each of these manifests."""
@@ -101,9 +101,9 @@ class ClusterScope:
     controller_revisions: Mapping[ControllerRevisionId, ControllerRevisionScope] = Factory(dict)
     jobs: Mapping[JobId, JobScope] = Factory(dict)
     cron_jobs: Mapping[CronJobId, CronJobScope] = Factory(dict)
-    bare_pods: Mapping[PodId, objects.Pod] = Factory(dict)
-    services: Mapping[ServiceId, objects.Service] = Factory(dict)
-    budgets: Mapping[BudgetId, objects.PodDisruptionBudget] = Factory(dict)
+    bare_pods: Mapping[PodId, api.Pod] = Factory(dict)
+    services: Mapping[ServiceId, api.Service] = Factory(dict)
+    budgets: Mapping[BudgetId, api.PodDisruptionBudget] = Factory(dict)
     autoscalers: Mapping[AutoscalerId, AutoscalerScope] = Factory(dict)
     quotas: Mapping[QuotaId, QuotaScope] = Factory(dict)
     limit_ranges: Mapping[str, tuple[LimitRangeItem, ...]] = Factory(dict)
@@ -113,7 +113,7 @@ class ClusterScope:
     """The namespaces that the user may delete, each with its possible pods."""
     webhooks_come_last: bool = False
     """Whether a webhook is applied only once it answers."""
-    config_maps: Mapping[ConfigMapId, tuple[objects.ConfigMap, ...]] = Factory(dict)
+    config_maps: Mapping[ConfigMapId, tuple[api.ConfigMap, ...]] = Factory(dict)
     claims: Mapping[ClaimId, ClaimScope] = Factory(dict)
     """The PersistentVolumeClaims that can prevent a pod from running somewhere."""
     volumes: Mapping[VolumeId, VolumeScope] = Factory(dict)
@@ -180,11 +180,11 @@ class ClusterScope:
     """The processes that may be killed, with their type, and their node or static pod."""
     user: UserScope = Factory(UserScope)
     custom_objects: Mapping[CustomObjectId, CustomObjectScope] = Factory(dict)
-    namespace_labels: Mapping[str, objects.Labels] = Factory(dict)
+    namespace_labels: Mapping[str, api.Labels] = Factory(dict)
     """The labels of every namespace with pods."""
     most_creates: int | None = None
     """The limit up to which pod creations are counted for each custom object; None if they are not counted."""
-    port_mappings: tuple[objects.PortMapping, ...] = ()
+    port_mappings: tuple[api.PortMapping, ...] = ()
     kubernetes_version: str = DEFAULT_VERSION
     grace_seconds: int = 50
     """The value of --node-monitor-grace-period."""
@@ -247,7 +247,7 @@ class ClusterScope:
                 found.setdefault(label, []).append(s)
         return found
 
-    def services_with_any_of(self, labels: objects.Labels) -> list[ServiceId]:
+    def services_with_any_of(self, labels: api.Labels) -> list[ServiceId]:
         """The Services that have one of these labels in their selector."""
         return list(dict.fromkeys(s for label in labels.items() for s in self._services_by_label.get(label, ())))
 
@@ -358,7 +358,7 @@ class ClusterScope:
     def _replica_sets_of(self) -> Mapping[DeploymentId, tuple[ReplicaSetId, ...]]:
         return {d: tuple(dict.fromkeys(self.replica_set_of[d, t] for t in each)) for d, each in self.templates.items()}
 
-    def template(self, pod: PodId, owner: OwnerId | None) -> objects.PodTemplate:
+    def template(self, pod: PodId, owner: OwnerId | None) -> api.PodTemplate:
         """The template of a pod."""
         if owner is not None:
             of = self.owner(owner)
@@ -367,7 +367,7 @@ class ClusterScope:
                 raise ValueError(f"{owner} has no pod template, and yet owns {pod}")
             return template
         bare = self.bare_pods[pod]
-        return objects.PodTemplate(labels=bare.metadata.labels, spec=bare.spec)
+        return api.PodTemplate(labels=bare.metadata.labels, spec=bare.spec)
 
     def owner(self, owner: OwnerId) -> ReplicaSetScope | ControllerRevisionScope | CustomObjectScope | JobScope:
         """The constant data about the controller of a pod."""
@@ -380,7 +380,7 @@ class ClusterScope:
         job = self.jobs.get(JobId(owner))
         return self.custom_objects[CustomObjectId(owner)] if job is None else job
 
-    def startup_seconds_of(self, spec: objects.PodSpec) -> int:
+    def startup_seconds_of(self, spec: api.PodSpec) -> int:
         """How long after their start the containers of a pod listen."""
         return self.startup_seconds if spec.startup_seconds is None else spec.startup_seconds
 
@@ -415,7 +415,7 @@ class ClusterScope:
         """The ConfigMaps that a pod's containers read when they start."""
         return config_maps_read(self.template(pod, owner).spec, self.namespace(pod, owner))
 
-    def contents(self, pod: PodId, owner: OwnerId | None, versions: Iterable[int]) -> tuple[objects.ConfigMap, ...]:
+    def contents(self, pod: PodId, owner: OwnerId | None, versions: Iterable[int]) -> tuple[api.ConfigMap, ...]:
         """The ConfigMaps of a pod, in the versions that its containers have read."""
         names = self.config_maps_of(pod, owner)
         return tuple(self.config_maps[m][version - 1] for m, version in zip(names, versions, strict=True))

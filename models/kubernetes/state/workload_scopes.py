@@ -9,7 +9,7 @@ from typing import Any, Literal
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.state.names import (
     ControllerId,
@@ -64,12 +64,12 @@ class ReplicaSetScope:
     """A possible ReplicaSet."""
 
     deployment: DeploymentId | None
-    template: objects.PodTemplate
-    selector: objects.LabelSelector
+    template: api.PodTemplate
+    selector: api.LabelSelector
     """The selector in the manifest of the ReplicaSet or of its Deployment, without pod-template-hash."""
     namespace: str = "default"
     pods: tuple[PodId, ...] = ()
-    manifests: tuple[objects.ReplicaSet, ...] = ()
+    manifests: tuple[api.ReplicaSet, ...] = ()
     """The versions of its manifest, if it has no Deployment."""
     min_ready_seconds: int = 0
 
@@ -81,11 +81,11 @@ class ControllerRevisionScope:
     kind: Literal["StatefulSet", "DaemonSet"]
     owner: str
     """The name of the StatefulSet or DaemonSet."""
-    written: objects.PodTemplate
+    written: api.PodTemplate
     """The template as it is in the manifest."""
-    template: objects.PodTemplate
+    template: api.PodTemplate
     """The template after admission; for a DaemonSet, with the tolerations that its controller adds."""
-    templates: Mapping[PodId, objects.PodTemplate] = Factory(dict)
+    templates: Mapping[PodId, api.PodTemplate] = Factory(dict)
     """The template of each pod: with its identity labels in a StatefulSet, with its node affinity in a DaemonSet."""
     namespace: str = "default"
     min_ready_seconds: int = 0
@@ -100,7 +100,7 @@ class ControllerRevisionScope:
 class StatefulSetScope:
     """A possible StatefulSet."""
 
-    manifests: tuple[objects.StatefulSet, ...]
+    manifests: tuple[api.StatefulSet, ...]
     revisions: tuple[ControllerRevisionId, ...]
     """The revision of each manifest."""
     pods: Mapping[Ordinal, tuple[PodId, ...]]
@@ -120,7 +120,7 @@ class StatefulSetScope:
 class DaemonSetScope:
     """A possible DaemonSet."""
 
-    manifests: tuple[objects.DaemonSet, ...]
+    manifests: tuple[api.DaemonSet, ...]
     revisions: tuple[ControllerRevisionId, ...]
     """The revision of each manifest."""
     pods: Mapping[NodeId, tuple[PodId, ...]]
@@ -139,7 +139,7 @@ class JobScope:
     """A possible Job."""
 
     manifests: tuple[Job, ...]
-    template: objects.PodTemplate
+    template: api.PodTemplate
     pools: Mapping[int | None, tuple[PodId, ...]]
     """The possible pods of each completion index. The key is None for a Job without indexes."""
     index_of: Mapping[PodId, int] = Factory(dict)
@@ -173,8 +173,8 @@ class CustomObjectScope:
     plural: str
     namespaced: bool
     controller: ControllerId
-    manifests: tuple[objects.CustomResource, ...]
-    template: objects.PodTemplate | None = None
+    manifests: tuple[api.CustomResource, ...]
+    template: api.PodTemplate | None = None
     namespace: str = "default"
     pods: tuple[PodId, ...] = ()
     owns: tuple[str, ...] = ()

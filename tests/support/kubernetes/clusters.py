@@ -9,7 +9,7 @@ import attrs
 
 from clusterproof import Action, Map, Property, System, Table, evolve
 from clusterproof.checker.search.shared.memo import remember
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.storage import StorageKind
 from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
@@ -278,7 +278,7 @@ def claim(spec: str = "", *, name: str = "data", modes: str = "ReadWriteOnce") -
     return f"{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {{name: {name}}}, spec: {written}}}"
 
 
-def manifests(*documents: str) -> objects.Manifests:
+def manifests(*documents: str) -> api.Manifests:
     """Return what `kubectl apply -f` would read from these documents."""
     return load_document_texts([("web.yaml", "\n---\n".join(documents))])
 
@@ -288,7 +288,7 @@ def manifests(*documents: str) -> objects.Manifests:
 
 def topology(
     workers: int = 1, *, pods: int = 110, mapped: bool = True, version: str = "1.35", control_planes: int = 1
-) -> objects.Topology:
+) -> api.Topology:
     """Return control planes and workers with room for this number of pods; the node port leads to the first worker."""
     default = default_topology()
     room = {**default.nodes[0].allocatable, "pods": pods}
@@ -299,9 +299,9 @@ def topology(
         others.append(attrs.evolve(others[0], name=name, labels=labels))
     more = [attrs.evolve(first, name=f"{first.name}{number + 1}") for number in range(1, control_planes)]
     nodes = (first, *more, *others)
-    mapping = objects.PortMapping(node=WORKER, container_port=NODE_PORT, host_port=NODE_PORT)
+    mapping = api.PortMapping(node=WORKER, container_port=NODE_PORT, host_port=NODE_PORT)
     port_mappings = (mapping,) if mapped else ()
-    return objects.Topology(name=default.name, nodes=nodes, port_mappings=port_mappings, kubernetes_version=version)
+    return api.Topology(name=default.name, nodes=nodes, port_mappings=port_mappings, kubernetes_version=version)
 
 
 def small_system(

@@ -14,7 +14,7 @@ from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application, applications
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.inputs.clusters.room import shortage
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
@@ -28,19 +28,19 @@ BY_ZONE = {"maxSkew": 1, "topologyKey": ZONE, "whenUnsatisfiable": "DoNotSchedul
 ANYWHERE = [{"operator": "Exists"}]
 
 
-def node(number: int) -> objects.NodeSpec:
+def node(number: int) -> api.NodeSpec:
     """Return a worker in one of three zones and ten pools. All pools but 0 are tainted, and 9 is only in zone c."""
     pool = str(number % 10)
     zone = "c" if pool == "9" else "abc"[number % 3]
-    return objects.NodeSpec(
+    return api.NodeSpec(
         name=f"node-{number}",
         labels={HOSTNAME: f"node-{number}", ZONE: zone, "example.com/pool": pool, "example.com/id": str(number)},
-        taints=() if pool == "0" else (objects.Taint(key="pool", value=pool, effect="NoSchedule"),),
+        taints=() if pool == "0" else (api.Taint(key="pool", value=pool, effect="NoSchedule"),),
         allocatable={"cpu": 4000, "memory": 8 * 2**30, "pods": 110},
     )
 
 
-CLUSTER = objects.Topology(name="large", nodes=tuple(map(node, range(500))), is_managed=True)
+CLUSTER = api.Topology(name="large", nodes=tuple(map(node, range(500))), is_managed=True)
 
 
 def workload(kind: str = "Deployment", more: Mapping[str, object] = {}, **pod: object) -> dict[str, object]:
@@ -55,7 +55,7 @@ def item(api_version: str, kind: str, name: str, **fields: object) -> dict[str, 
     return {"apiVersion": api_version, "kind": kind, "metadata": {"name": name}, **fields}
 
 
-def read(*items: object) -> objects.Manifests:
+def read(*items: object) -> api.Manifests:
     """Return the manifests of these objects."""
     return load_document_texts([("dump.json", json.dumps({"kind": "List", "items": items}))])
 
@@ -107,7 +107,7 @@ def test_an_application_beyond_the_limits_is_left_out():
     """A StatefulSet of a thousand pods is not simulated, and does not end the drill of other applications."""
     huge, small = (application(workload("StatefulSet", {"replicas": count})) for count in (1000, 3))
 
-    assert drilled_cluster(objects.Manifests(), [huge, small], CLUSTER).applications == (small,)
+    assert drilled_cluster(api.Manifests(), [huge, small], CLUSTER).applications == (small,)
 
 
 def test_an_application_gets_only_its_own_settings_and_volumes():

@@ -7,32 +7,32 @@ from textwrap import dedent
 import pytest
 
 from clusterproof.checker.inputs.clusters.room import shortage
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 GIBIBYTE = 2**30
 
 
-def deployment(name: str, replicas: int, gibibytes: int, priority: int = 0) -> objects.Deployment:
+def deployment(name: str, replicas: int, gibibytes: int, priority: int = 0) -> api.Deployment:
     """Return a Deployment whose pods request this memory."""
-    container = objects.Container(name="web", requests={"memory": gibibytes * GIBIBYTE})
-    return objects.Deployment(
-        metadata=objects.ObjectMeta(name=name),
+    container = api.Container(name="web", requests={"memory": gibibytes * GIBIBYTE})
+    return api.Deployment(
+        metadata=api.ObjectMeta(name=name),
         replicas=replicas,
-        template=objects.PodTemplate(spec=objects.PodSpec(containers=(container,), priority=priority)),
-        source=objects.Source("k8s.yaml", 1),
+        template=api.PodTemplate(spec=api.PodSpec(containers=(container,), priority=priority)),
+        source=api.Source("k8s.yaml", 1),
     )
 
 
-def web(replicas: int, gibibytes: int) -> objects.Manifests:
+def web(replicas: int, gibibytes: int) -> api.Manifests:
     """Return a single Deployment."""
-    return objects.Manifests(deployments=(deployment("web", replicas, gibibytes),))
+    return api.Manifests(deployments=(deployment("web", replicas, gibibytes),))
 
 
-def workers(*gibibytes: int) -> list[objects.NodeSpec]:
+def workers(*gibibytes: int) -> list[api.NodeSpec]:
     """Return workers with this memory each."""
     return [
-        objects.NodeSpec(name=f"worker-{n}", allocatable={"memory": size * GIBIBYTE, "cpu": 4000, "pods": 110})
+        api.NodeSpec(name=f"worker-{n}", allocatable={"memory": size * GIBIBYTE, "cpu": 4000, "pods": 110})
         for n, size in enumerate(gibibytes, 1)
     ]
 
@@ -62,7 +62,7 @@ def test_room_for_all(manifests, sizes, expected) -> None:
 )
 def test_who_has_to_wait(priority: int, expected: tuple[str, bool]) -> None:
     """Pods with the lowest priority lack room; with equal priorities it may be others, too."""
-    manifests = objects.Manifests(deployments=(deployment("large", 2, 4, priority), deployment("small", 2, 3)))
+    manifests = api.Manifests(deployments=(deployment("large", 2, 4, priority), deployment("small", 2, 3)))
 
     found = shortage(manifests, workers(8, 8))
 

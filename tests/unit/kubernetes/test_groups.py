@@ -7,7 +7,7 @@ import pytest
 from support.kubernetes.clusters import limit_range, quota, webhook
 from support.kubernetes.group_manifests import AWAY_FROM, autoscaler, budget, daemon_set, service, workload
 
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.manifests import load_manifests
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
@@ -26,7 +26,7 @@ CONFIGURED = "envFrom: [{configMapRef: {name: settings}}]"
 SETTINGS = "{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {a: b}}"
 
 
-def read(*documents: str) -> objects.Manifests:
+def read(*documents: str) -> api.Manifests:
     """Return manifests made of these documents."""
     return load_document_texts((f"{number}.yaml", text) for number, text in enumerate(documents))
 

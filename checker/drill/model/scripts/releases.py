@@ -7,7 +7,7 @@ https://argo-cd.readthedocs.io/en/stable/user-guide/sync-options/#force-sync
 from __future__ import annotations
 
 from clusterproof.checker.inputs.clusters.workloads import Workload
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import Job
 
 HELM_HOOK, ARGO_HOOK, SYNC_OPTIONS = "helm.sh/hook", "argocd.argoproj.io/hook", "argocd.argoproj.io/sync-options"
@@ -20,7 +20,7 @@ _HOOKS = {
 
 def recreated_by(workload: Workload) -> str:
     """The annotation that makes each release delete a workload; empty if there is none."""
-    if isinstance(workload, objects.Rollout | objects.ReplicaSet | objects.Pod):
+    if isinstance(workload, api.Rollout | api.ReplicaSet | api.Pod):
         return ""
     for key, (phases, policy) in _HOOKS.items():
         if _words(workload, key) & phases and policy in _words(workload, f"{key}-delete-policy", policy):

@@ -12,7 +12,7 @@ from clusterproof.checker.drill.model.scripts.releases import recreated_by
 from clusterproof.checker.drill.model.story import Happening
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components import faults, kubectl, kubectl_sets
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
@@ -41,9 +41,9 @@ def release(site: Site) -> Script:
 def deletion_of(workload: Workload) -> EventStep:
     """The step that deletes a Deployment, StatefulSet or DaemonSet."""
     name, tells = name_of(workload), Happening.RECREATED
-    if isinstance(workload, objects.Deployment):
+    if isinstance(workload, api.Deployment):
         return EventStep(action=kubectl.delete_deployment, arguments=(name, PropagationPolicy.BACKGROUND), tells=tells)
-    is_stateful = isinstance(workload, objects.StatefulSet)
+    is_stateful = isinstance(workload, api.StatefulSet)
     action = kubectl_sets.delete_stateful_set if is_stateful else kubectl_sets.delete_daemon_set
     return EventStep(action=action, arguments=(name,), tells=tells)
 
@@ -51,12 +51,12 @@ def deletion_of(workload: Workload) -> EventStep:
 def released_replicas(site: Site, workload: Workload) -> int | None:
     """The replicas in the manifest of an autoscaled Deployment, if they are fewer than its autoscaler keeps."""
     scaler = site.scalers.get(full_name(workload))
-    if scaler is None or not isinstance(workload, objects.Deployment) or isinstance(workload, objects.Rollout):
+    if scaler is None or not isinstance(workload, api.Deployment) or isinstance(workload, api.Rollout):
         return None
     return scaler.reset_to if scaler.reset_to and scaler.reset_to < workload.replicas else None
 
 
-def shrinking(site: Site) -> list[objects.Deployment]:
+def shrinking(site: Site) -> list[api.Deployment]:
     """The Deployments from which an autoscaler may remove pods."""
     return [
         each
@@ -80,7 +80,7 @@ def sizes(site: Site) -> Mapping[DeploymentId, tuple[int, ...]]:
     return {DeploymentId(name): each for name, each in found.items()}
 
 
-def _scaled(deployment: objects.Deployment, replicas: int, tells: Happening | None = None) -> EventStep:
+def _scaled(deployment: api.Deployment, replicas: int, tells: Happening | None = None) -> EventStep:
     return EventStep(action=kubectl.scale, arguments=(name_of(deployment), replicas), tells=tells, is_optional=True)
 
 
@@ -132,6 +132,6 @@ def restart_of_all(site: Site) -> Iterator[EventStep]:
     yield from (EventStep(action=faults.reboot_node, arguments=(n,), is_optional=True) for n in workers)
     lost = EventStep(action=kubectl.delete_pod, tells=Happening.POD_LOST)
     for each in site.workloads:
-        pods = () if isinstance(each, objects.Pod) else site.pods.get(full_name(each), ())
+        pods = () if isinstance(each, api.Pod) else site.pods.get(full_name(each), ())
         yield from (attrs.evolve(lost, arguments=(p,), is_optional=True) for p in pods)
     yield from (EventStep(action=faults.start_node, arguments=(n,), is_optional=True) for n in workers)

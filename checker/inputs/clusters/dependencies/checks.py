@@ -13,7 +13,7 @@ from clusterproof.checker.inputs.clusters.dependencies.modelled import needs_of,
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.targets.python_targets import checked_choice
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 
 SETTING = "dependencies"
 _MERGED_FIELDS = (
@@ -38,7 +38,7 @@ def with_dependencies(inputs: Inputs, request: Request) -> Inputs:
     parts: dict[str, Any] = {
         name: tuple(each for one in inputs.applied for each in getattr(one, name)) for name in _MERGED_FIELDS
     }
-    everything = objects.Manifests(**parts)
+    everything = api.Manifests(**parts)
     found = find_dependencies(everything, request, with_guesses=False)
     needs = needs_of(everything, found, {})
     if not is_on:

@@ -12,7 +12,7 @@ from clusterproof.checker.inputs.clusters.dependencies.configuration import Conf
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts, waits
 from clusterproof.checker.inputs.clusters.workloads import bare_name
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
 _PURPOSES = {"startupProbe": Purpose.START, "livenessProbe": Purpose.LIVENESS, "readinessProbe": Purpose.READINESS}
@@ -79,7 +79,7 @@ class _GuessCollector:
     def __init__(self, hosts: Hosts, own: Mapping[str, Collection[str]]) -> None:
         self._hosts, self._own = hosts, own
         self._found: list[tuple[Dependency, object]] = []
-        self._known: dict[tuple[str, str, str], list[objects.Service]] = {}
+        self._known: dict[tuple[str, str, str], list[api.Service]] = {}
         self._readers: defaultdict[object, set[str]] = defaultdict(set)
 
     def add(self, workload: str, namespace: str, configuration: Configuration) -> None:
@@ -100,7 +100,7 @@ class _GuessCollector:
                 )
                 self._found.append((guess, setting.store))
 
-    def _services(self, setting: Setting, namespace: str) -> Sequence[objects.Service]:
+    def _services(self, setting: Setting, namespace: str) -> Sequence[api.Service]:
         key = setting.name, setting.text, namespace
         if key not in self._known:
             self._known[key] = list(self._hosts.named(*key))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from enum import Enum
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.state.names import qualified
 
@@ -62,6 +62,6 @@ class Dependency:
         return f"{self.evidence}, {self.source}"
 
 
-def service_name(service: objects.Service) -> str:
+def service_name(service: api.Service) -> str:
     """Such as `Service/shop/db`, without the namespace where that is `default`."""
     return f"Service/{qualified(service.metadata.namespace, service.metadata.name)}"

@@ -22,7 +22,7 @@ from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, 
 from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
@@ -45,7 +45,7 @@ class Dependencies:
     """A line for each declaration that has no effect."""
 
 
-def find_dependencies(manifests: objects.Manifests, request: Request, *, with_guesses: bool = True) -> Dependencies:
+def find_dependencies(manifests: api.Manifests, request: Request, *, with_guesses: bool = True) -> Dependencies:
     """The dependencies in manifests and in the check file. Raises UsageError for a wrong declaration."""
     workloads = {full_name(each): each for each in workloads_of(manifests)}
     written = {name: each for each in manifests.written if (name := _name(each)) in workloads}
@@ -76,12 +76,12 @@ def _name(written: WrittenObject) -> str:
     return f"{written.kind}/{qualified(written.metadata.namespace, written.metadata.name)}"
 
 
-def _services_of(manifests: objects.Manifests) -> dict[str, list[str]]:
+def _services_of(manifests: api.Manifests) -> dict[str, list[str]]:
     index = WorkloadIndex(workloads_of(manifests))
     found: dict[str, list[str]] = {full_name(each): [] for each in index.workloads}
     for service in manifests.services:
         labels = service.selector if service.type != "ExternalName" else None
-        selector = objects.LabelSelector(match_labels=labels) if labels else None
+        selector = api.LabelSelector(match_labels=labels) if labels else None
         for workload in index.candidates(service.metadata.namespace, selector):
             if any(matches_labels(labels or {}, each) for each in labels_of_pods(workload)):
                 found[full_name(workload)].append(service_name(service))

@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterable, Iterator
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 
 _NAME = re.compile(r"(?<![\w.$-])[a-z0-9][a-z0-9.-]{0,252}(?![\w.-])", re.ASCII)
 _IN_URL = re.compile(r"(?:(?<!file:)//|dns:///|:\S*@|/dev/tcp/|tcp\()\Z")
@@ -52,7 +52,7 @@ _LOOP = re.compile(r"\b(?:until|while)\b|wait.?for|wait4x")
 class Call:
     """A connection from a script to a Service."""
 
-    service: objects.Service
+    service: api.Service
     is_certain: bool
     """Whether a known client program connects, and the script does not ignore its failure."""
 
@@ -60,17 +60,17 @@ class Call:
 class Hosts:
     """The Services of a cluster by their names in DNS."""
 
-    def __init__(self, services: Iterable[objects.Service]) -> None:
+    def __init__(self, services: Iterable[api.Service]) -> None:
         self._services = {(each.metadata.namespace, each.metadata.name): each for each in services}
 
-    def service(self, host: str, namespace: str) -> objects.Service | None:
+    def service(self, host: str, namespace: str) -> api.Service | None:
         """The Service that a host name means in a namespace, also through an ExternalName or the name of a pod."""
         found = self._resolved(host, namespace)
         if found is not None and found.type == "ExternalName":
             found = self._resolved(found.external_name, namespace) if ".svc" in found.external_name else None
         return found
 
-    def _resolved(self, host: str, namespace: str) -> objects.Service | None:
+    def _resolved(self, host: str, namespace: str) -> api.Service | None:
         labels = host.rstrip(".").split(".")
         if "svc" in labels[2:]:
             end = labels.index("svc", 2)
@@ -82,7 +82,7 @@ class Hosts:
                 return found
         return None
 
-    def named(self, key: str, text: str, namespace: str) -> Iterator[objects.Service]:
+    def named(self, key: str, text: str, namespace: str) -> Iterator[api.Service]:
         """The Services that appear as hosts in the value of a setting or in a file."""
         if _NOT_NEEDED.search(key) or "scrape_configs" in text:
             return
@@ -115,7 +115,7 @@ class Hosts:
             yield from (Call(service, is_certain=False) for service in named)
             return
         start = command.find(program) + len(program) if "/dev/tcp/" not in command else 0
-        hosts, words = list[objects.Service](), list[objects.Service]()
+        hosts, words = list[api.Service](), list[api.Service]()
         for match, service in self._matches(command, namespace):
             before = command[max(match.start() - _CONTEXT, 0) : match.start()]
             key = _KEY.search(before)
@@ -127,7 +127,7 @@ class Hosts:
         for service in hosts or (words if takes_a_word else ()):
             yield Call(service, is_certain=is_certain and (not is_lookup or service.cluster_ip == "None"))
 
-    def _matches(self, text: str, namespace: str) -> Iterator[tuple[re.Match[str], objects.Service]]:
+    def _matches(self, text: str, namespace: str) -> Iterator[tuple[re.Match[str], api.Service]]:
         for match in _NAME.finditer(text):
             service = self.service(match[0], namespace)
             if service is not None:
@@ -139,7 +139,7 @@ def waits(script: str) -> bool:
     return bool(_LOOP.search(script))
 
 
-def _is_host(match: re.Match[str], before: str, service: objects.Service) -> bool:
+def _is_host(match: re.Match[str], before: str, service: api.Service) -> bool:
     """Whether a name can only be a host: it has a domain, it is in a URL, or a port of the Service follows."""
     after = match.string[match.end() : match.end() + _CONTEXT]
     if re.match(r"://|(?::[^\s/@,]*)?@", after):  # the scheme or the user of a URL

@@ -10,7 +10,7 @@ from attrs import evolve
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts
 from clusterproof.checker.inputs.clusters.workloads import bare_name, full_name, template_of, workloads_of
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.manifests.routes import routes
 from clusterproof.models.kubernetes.manifests.written import WrittenObject
@@ -25,7 +25,7 @@ DNS_SERVICES = (
 )
 
 
-def dns_service(manifests: objects.Manifests) -> str:
+def dns_service(manifests: api.Manifests) -> str:
     """The Service of the cluster's DNS; empty if it is not in the manifests."""
     return next((name for name in map(service_name, manifests.services) if name in DNS_SERVICES), "")
 
@@ -63,7 +63,7 @@ def uses_cluster_dns(workload: WrittenObject) -> bool:
     )
 
 
-def needs_of_webhooks(manifests: objects.Manifests) -> Iterator[Dependency]:
+def needs_of_webhooks(manifests: api.Manifests) -> Iterator[Dependency]:
     """The dependencies on admission webhooks. A pod cannot be created while a required webhook is down."""
     services = {ServiceId(service_name(each).partition("/")[2]): each for each in manifests.services}
     for hook in build_webhooks([manifests], services, labels_of_namespaces([manifests])):
@@ -80,9 +80,9 @@ def needs_of_webhooks(manifests: objects.Manifests) -> Iterator[Dependency]:
                 )
 
 
-def needs_of_registries(manifests: objects.Manifests, hosts: Hosts) -> Iterator[Dependency]:
+def needs_of_registries(manifests: api.Manifests, hosts: Hosts) -> Iterator[Dependency]:
     """The dependencies on image registries in the cluster. They are guesses, because a node may have the image."""
-    service_of_host: dict[str, objects.Service] = {}
+    service_of_host: dict[str, api.Service] = {}
     for route in routes(manifests.written):
         host, _, path = route.address.partition("/")
         service = hosts.service(route.service, route.namespace)

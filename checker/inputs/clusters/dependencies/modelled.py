@@ -18,7 +18,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     with_template,
     workloads_of,
 )
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import Effect, Need
 
 _PROBE_EFFECTS: Mapping[Purpose, Effect] = {Purpose.READINESS: "readiness", Purpose.LIVENESS: "liveness"}
@@ -46,7 +46,7 @@ def effect_of(dependency: Dependency) -> Effect | None:
 
 def readiness_needs_quorum(workload: Workload, dependencies: Dependencies) -> bool:
     """Whether the pods of a StatefulSet are ready only while most of them run: declared, or by a known probe."""
-    if not isinstance(workload, objects.StatefulSet) or workload.replicas < 2:
+    if not isinstance(workload, api.StatefulSet) or workload.replicas < 2:
         return False
     probed = ((each.image.rpartition("/")[2], each.readiness_probe) for each in workload.template.spec.containers)
     is_known = any(probe and _QUORUM_PROBES.fullmatch(f"{image} {probe.path}") for image, probe in probed)
@@ -54,7 +54,7 @@ def readiness_needs_quorum(workload: Workload, dependencies: Dependencies) -> bo
 
 
 def needs_of(
-    manifests: objects.Manifests, dependencies: Dependencies, quorums: Mapping[str, int]
+    manifests: api.Manifests, dependencies: Dependencies, quorums: Mapping[str, int]
 ) -> Mapping[str, tuple[Need, ...]]:
     """The needs of each workload that has any. quorums: how many pods a workload or Service needs to answer."""
     found: defaultdict[str, list[Need]] = defaultdict(list)
@@ -63,14 +63,14 @@ def needs_of(
             pods = quorums.get(each.service, 1)
             found[each.workload].append(Need(target=each.service, effect=effect, pods=pods, container=each.container))
     for workload in workloads_of(manifests):
-        if isinstance(workload, objects.StatefulSet) and readiness_needs_quorum(workload, dependencies):
+        if isinstance(workload, api.StatefulSet) and readiness_needs_quorum(workload, dependencies):
             name = full_name(workload)
             pods = quorums.get(name, workload.replicas // 2 + 1)
             found[name].append(Need(target=name, effect="readiness", pods=pods))
     return {name: tuple(needs) for name, needs in found.items()}
 
 
-def with_needs(manifests: objects.Manifests, needs: Mapping[str, tuple[Need, ...]]) -> objects.Manifests:
+def with_needs(manifests: api.Manifests, needs: Mapping[str, tuple[Need, ...]]) -> api.Manifests:
     """Add the needs to the pod templates of their workloads."""
 
     def changed(workload: Workload) -> Workload:

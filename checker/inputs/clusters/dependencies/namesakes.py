@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.workloads import Workload
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 
 _DATA_STORE = re.compile(
     r"(.+)-(?:db|database|postgres(?:ql)?|mysql|mariadb|mongo(?:db)?|redis|valkey|cache|rabbitmq)(?:-master|-primary|-rw)?"
@@ -16,7 +16,7 @@ _ROLES = ("", "-web", "-api", "-app", "-server", "-backend", "-worker")
 
 
 def namesakes(
-    manifests: objects.Manifests, workloads: Mapping[str, Workload], needed: Collection[str]
+    manifests: api.Manifests, workloads: Mapping[str, Workload], needed: Collection[str]
 ) -> Iterator[Dependency]:
     """Guess that a workload uses the data store named after it. needed: the Services whose users are known."""
     by_name = {(each.metadata.namespace, each.metadata.name): name for name, each in workloads.items()}

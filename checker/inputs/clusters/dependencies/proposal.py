@@ -9,7 +9,7 @@ from clusterproof.checker.inputs.clusters.dependencies.dependency import Depende
 from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies, find_dependencies
 from clusterproof.checker.inputs.clusters.dependencies.service_graph import read_service_graph, traced_dependencies
 from clusterproof.checker.inputs.targets.request import DeclaredNeed, Request
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 
 HEADER = f"""\
@@ -23,7 +23,7 @@ _Entry = tuple[str, str, str, str]
 """A workload, a Service, the purposes, and a remark."""
 
 
-def proposal(manifests: objects.Manifests, request: Request, traces: str = "") -> list[str]:
+def proposal(manifests: api.Manifests, request: Request, traces: str = "") -> list[str]:
     """The lines of the file. traces: a file with a service graph, whose calls replace the guesses."""
     found = find_dependencies(manifests, request)
     guesses = [each for each in found.edges if not each.is_certain and each.origin not in _IMPLICIT]

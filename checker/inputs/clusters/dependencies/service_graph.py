@@ -16,7 +16,7 @@ from clusterproof.checker.inputs.clusters.dependencies.dependency import Depende
 from clusterproof.checker.inputs.clusters.workloads import Workload, bare_name, full_name, template_of, workloads_of
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.written import at, items_of
@@ -67,7 +67,7 @@ def _calls_in_metrics(text: str, file: str) -> Iterator[Call]:
 
 
 def traced_dependencies(
-    calls: Sequence[Call], manifests: objects.Manifests, services_of: Mapping[str, Sequence[str]]
+    calls: Sequence[Call], manifests: api.Manifests, services_of: Mapping[str, Sequence[str]]
 ) -> tuple[list[Dependency], list[str]]:
     """The dependencies that the calls show, and the names that are unknown or ambiguous."""
     named = _workloads_by_name(manifests, services_of)
@@ -94,7 +94,7 @@ def traced_dependencies(
     return list(found.values()), list(unknown)
 
 
-def _workloads_by_name(manifests: objects.Manifests, services_of: Mapping[str, Sequence[str]]) -> dict[str, list[str]]:
+def _workloads_by_name(manifests: api.Manifests, services_of: Mapping[str, Sequence[str]]) -> dict[str, list[str]]:
     """The workloads for each name. The most reliable source of a name wins; a name in two namespaces is dropped."""
     ranked: defaultdict[str, defaultdict[int, list[Workload]]] = defaultdict(lambda: defaultdict(list))
     for workload in workloads_of(manifests):

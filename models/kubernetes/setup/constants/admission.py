@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterproof import Map
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import Webhook
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.decisions.webhooks import namespace_labels, rule_matches
@@ -23,7 +23,7 @@ from clusterproof.models.kubernetes.state.names import (
 )
 
 
-def build_quotas(applied: Sequence[objects.Manifests], pods: Iterable[PossiblePod]) -> dict[QuotaId, QuotaScope]:
+def build_quotas(applied: Sequence[api.Manifests], pods: Iterable[PossiblePod]) -> dict[QuotaId, QuotaScope]:
     """The quotas that limit something in the model, each in its last version. Scoped quotas are left out."""
     manifests = {QuotaId(name_of(each)): each for m in applied for each in m.resource_quotas}
     there = pods_of_namespaces((each.metadata.namespace for each in manifests.values()), pods)
@@ -52,7 +52,7 @@ def initial_quotas(scopes: Mapping[QuotaId, QuotaScope]) -> Map[QuotaId, Resourc
     )
 
 
-def labels_of_namespaces(applied: Sequence[objects.Manifests]) -> dict[str, objects.Labels]:
+def labels_of_namespaces(applied: Sequence[api.Manifests]) -> dict[str, api.Labels]:
     """The labels of every namespace with pods. Without a manifest, a namespace has only its name as a label."""
     labels = {each.metadata.name: each.metadata.labels for m in applied for each in m.namespaces}
     there = dict.fromkeys(namespace for m in applied for namespace in _namespaces(m))
@@ -60,9 +60,9 @@ def labels_of_namespaces(applied: Sequence[objects.Manifests]) -> dict[str, obje
 
 
 def build_webhooks(
-    applied: Sequence[objects.Manifests],
-    services: Mapping[ServiceId, objects.Service],
-    namespaces: Mapping[str, objects.Labels],
+    applied: Sequence[api.Manifests],
+    services: Mapping[ServiceId, api.Service],
+    namespaces: Mapping[str, api.Labels],
 ) -> tuple[WebhookScope, ...]:
     """The webhooks that can block requests in the model, because the pods of their Service may be down.
 
@@ -83,7 +83,7 @@ def build_webhooks(
     )
 
 
-def _namespaces(manifests: objects.Manifests) -> Iterator[str]:
+def _namespaces(manifests: api.Manifests) -> Iterator[str]:
     """The namespaces that workloads and pods are in."""
     yield from (each.metadata.namespace for each in manifests.deployments)
     yield from (each.metadata.namespace for each in manifests.replica_sets)
@@ -99,7 +99,7 @@ def service_of(webhook: Webhook) -> ServiceId:
     return ServiceId("" if webhook.service is None else qualified(*webhook.service))
 
 
-def can_refuse(webhook: Webhook, services: Mapping[ServiceId, objects.Service]) -> bool:
+def can_refuse(webhook: Webhook, services: Mapping[ServiceId, api.Service]) -> bool:
     """Whether a webhook can block requests: its failurePolicy is Fail, and its Service is in the model."""
     service = services.get(service_of(webhook))
     known = service is not None and bool(service.selector)

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from fractions import Fraction
 
 from clusterproof import Map, Timer
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.autoscalers import CpuMetric
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler as Manifest
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
@@ -24,7 +24,7 @@ from clusterproof.models.kubernetes.state.autoscaler_state import (
 )
 from clusterproof.models.kubernetes.state.names import AutoscalerId, qualified
 
-Workload = objects.Deployment | objects.StatefulSet | objects.ReplicaSet
+Workload = api.Deployment | api.StatefulSet | api.ReplicaSet
 Target = tuple[str, str]
 """The kind and the name of a workload."""
 
@@ -32,7 +32,7 @@ _EMPTY: Mapping[Target, tuple[int, ...]] = {}
 
 
 def build_autoscalers(
-    applied: Sequence[objects.Manifests],
+    applied: Sequence[api.Manifests],
     demands: Mapping[Target, tuple[int, ...]] = _EMPTY,
     sizes: Mapping[Target, tuple[int, ...]] = _EMPTY,
 ) -> dict[AutoscalerId, AutoscalerScope]:
@@ -58,7 +58,7 @@ def target_of(manifest: Manifest) -> Target:
     return manifest.target_kind, qualified(manifest.metadata.namespace, manifest.target_name)
 
 
-def _workloads(applied: Sequence[objects.Manifests]) -> dict[Target, list[Workload]]:
+def _workloads(applied: Sequence[api.Manifests]) -> dict[Target, list[Workload]]:
     """The versions of every workload that has a scale subresource, by kind and name."""
     found: dict[Target, list[Workload]] = {}
     for manifests in applied:

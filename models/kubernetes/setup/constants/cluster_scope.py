@@ -10,7 +10,7 @@ import attrs
 from attrs import Factory
 
 from clusterproof.data_classes import define, frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components.initialization import is_sidecar, stages
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.decisions.node_lifecycle import node_monitor_grace_seconds, zone_key
@@ -101,7 +101,7 @@ class CustomParts:
     """The parts that custom controllers add to a scope."""
 
     custom_objects: Mapping[CustomObjectId, CustomObjectScope] = Factory(dict)
-    known: Sequence[objects.Manifests] = ()
+    known: Sequence[api.Manifests] = ()
     """The manifests that a controller may apply, but kubectl does not."""
     most_creates: int | None = None
     """The argument of `controller_system` with this name."""
@@ -114,12 +114,12 @@ _NO_CUSTOM_PARTS = CustomParts()
 class _Workloads:
     """The workloads of the manifests, while the scope is being built."""
 
-    deployments: dict[DeploymentId, list[objects.Deployment]] = Factory(dict)
+    deployments: dict[DeploymentId, list[api.Deployment]] = Factory(dict)
     templates: dict[DeploymentId, list[str]] = Factory(dict)
     replica_sets: dict[ReplicaSetId, ReplicaSetScope] = Factory(dict)
     replica_set_of: dict[tuple[DeploymentId, str], ReplicaSetId] = Factory(dict)
     pods_of_deployment: dict[DeploymentId, tuple[PodId, ...]] = Factory(dict)
-    bare_pods: dict[PodId, objects.Pod] = Factory(dict)
+    bare_pods: dict[PodId, api.Pod] = Factory(dict)
     sets: Sets = Factory(Sets)
     jobs: dict[JobId, JobScope] = Factory(dict)
     cron_jobs: dict[CronJobId, CronJobScope] = Factory(dict)
@@ -131,8 +131,8 @@ class _Workloads:
 
 
 def build_scope(
-    applied: Sequence[objects.Manifests],
-    topology: objects.Topology,
+    applied: Sequence[api.Manifests],
+    topology: api.Topology,
     actions: UserActions,
     custom: CustomParts = _NO_CUSTOM_PARTS,
     scheduler: SchedulerChoice = "any-feasible-node",
@@ -196,7 +196,7 @@ def build_scope(
     )
 
 
-def _refuse_too_large(everything: Sequence[objects.Manifests], pools: Iterable[tuple[Owner, int]]) -> None:
+def _refuse_too_large(everything: Sequence[api.Manifests], pools: Iterable[tuple[Owner, int]]) -> None:
     refuse_many_objects(everything)
     refuse_many_replicas(everything)
     refuse_many_pods(pools)
@@ -216,7 +216,7 @@ def _user_scope(actions: UserActions) -> UserScope:
     )
 
 
-def _accepted(known: Sequence[objects.Manifests], version: str) -> tuple[list[objects.Manifests], Ranges]:
+def _accepted(known: Sequence[api.Manifests], version: str) -> tuple[list[api.Manifests], Ranges]:
     """The manifests as the API server stores them, and their LimitRanges. Raises ManifestError for a refused update."""
     ranges = ranges_of(known)
     stored = (without_disabled_fields(manifests, version) for manifests in known)
@@ -225,7 +225,7 @@ def _accepted(known: Sequence[objects.Manifests], version: str) -> tuple[list[ob
     return everything, ranges
 
 
-def _node_fields(topology: objects.Topology, nodes: Mapping[NodeId, objects.NodeSpec]) -> dict[str, Any]:
+def _node_fields(topology: api.Topology, nodes: Mapping[NodeId, api.NodeSpec]) -> dict[str, Any]:
     """The fields of the scope that follow from the topology alone."""
     control_planes = _control_planes(topology)
     return {
@@ -239,7 +239,7 @@ def _node_fields(topology: objects.Topology, nodes: Mapping[NodeId, objects.Node
     }
 
 
-def _control_planes(topology: objects.Topology) -> tuple[NodeId, ...]:
+def _control_planes(topology: api.Topology) -> tuple[NodeId, ...]:
     """The machines of the control plane. If a provider runs it, this is one machine without a Node."""
     if topology.is_managed:
         return (MANAGED_CONTROL_PLANE,)
@@ -258,8 +258,8 @@ def _pods_by_template(possible_pods: Sequence[PossiblePod]) -> dict[str, Any]:
 
 
 def _endpoints(
-    everything: Sequence[objects.Manifests],
-    services: Mapping[ServiceId, objects.Service],
+    everything: Sequence[api.Manifests],
+    services: Mapping[ServiceId, api.Service],
     index: PodIndex,
     nodes: int,
 ) -> dict[str, Any]:
@@ -295,8 +295,8 @@ def _budgets_of_pods(
 
 
 def _services_and_budgets(
-    everything: Sequence[objects.Manifests],
-) -> tuple[dict[ServiceId, objects.Service], dict[BudgetId, objects.PodDisruptionBudget]]:
+    everything: Sequence[api.Manifests],
+) -> tuple[dict[ServiceId, api.Service], dict[BudgetId, api.PodDisruptionBudget]]:
     services = {ServiceId(name_of(s)): s for m in everything for s in m.services}
     budgets = {BudgetId(name_of(b)): b for m in everything for b in m.pod_disruption_budgets}
     return services, budgets
@@ -306,9 +306,9 @@ def _services_and_budgets(
 
 
 def _workloads(
-    applied: Sequence[objects.Manifests],
+    applied: Sequence[api.Manifests],
     actions: UserActions,
-    nodes: Mapping[NodeId, objects.NodeSpec],
+    nodes: Mapping[NodeId, api.NodeSpec],
     scaled: Mapping[Target, int],
     custom: CustomParts,
 ) -> _Workloads:
@@ -322,7 +322,7 @@ def _workloads(
         actions.stateful_set_rollouts,
         actions.daemon_set_rollouts,
     )
-    bare: dict[ReplicaSetId, list[objects.ReplicaSet]] = {}
+    bare: dict[ReplicaSetId, list[api.ReplicaSet]] = {}
     for manifests in applied:
         for deployment in manifests.deployments:
             found.deployments.setdefault(DeploymentId(name_of(deployment)), []).append(deployment)
@@ -352,7 +352,7 @@ def _user_sizes(actions: UserActions) -> dict[Target, tuple[int, ...]]:
 
 
 def _pools(
-    applied: Sequence[objects.Manifests], actions: UserActions, nodes: int, scaled: Mapping[Target, int]
+    applied: Sequence[api.Manifests], actions: UserActions, nodes: int, scaled: Mapping[Target, int]
 ) -> Iterator[tuple[Owner, int]]:
     """Every owner of pods with the size of its pool, the largest over all its versions."""
     largest: dict[tuple[str, str], tuple[Owner, int]] = {}
@@ -391,7 +391,7 @@ def _pools(
 
 def _bare_replica_set(
     r: ReplicaSetId,
-    versions: Sequence[objects.ReplicaSet],
+    versions: Sequence[api.ReplicaSet],
     scaled: Mapping[Target, int],
     per_replica: int,
     taken: Container[PodId],
@@ -411,7 +411,7 @@ def _bare_replica_set(
 def _add_deployment(
     found: _Workloads,
     d: DeploymentId,
-    versions: list[objects.Deployment],
+    versions: list[api.Deployment],
     actions: UserActions,
     scaled: Mapping[Target, int],
     taken: Container[PodId],
@@ -449,7 +449,7 @@ def _possible_pods(workloads: _Workloads, custom: CustomParts) -> list[PossibleP
     for o in custom.custom_objects.values():
         possible_pods += [(p, o.namespace, o.template) for p in o.pods if o.template is not None]
     for p, bare in workloads.bare_pods.items():
-        template = objects.PodTemplate(labels=bare.metadata.labels, spec=bare.spec)
+        template = api.PodTemplate(labels=bare.metadata.labels, spec=bare.spec)
         possible_pods.append((p, bare.metadata.namespace, template))
     return possible_pods
 

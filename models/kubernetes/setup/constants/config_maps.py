@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.selected_pods import PossiblePod
 from clusterproof.models.kubernetes.state.names import ConfigMapId
@@ -12,10 +12,10 @@ from clusterproof.models.kubernetes.state.scope import config_maps_read
 
 
 def build_config_maps(
-    applied: Sequence[objects.Manifests], possible_pods: Sequence[PossiblePod]
-) -> dict[ConfigMapId, tuple[objects.ConfigMap, ...]]:
+    applied: Sequence[api.Manifests], possible_pods: Sequence[PossiblePod]
+) -> dict[ConfigMapId, tuple[api.ConfigMap, ...]]:
     """The versions of each ConfigMap. One without a manifest is assumed to exist, with every key."""
-    found: dict[ConfigMapId, list[objects.ConfigMap]] = {}
+    found: dict[ConfigMapId, list[api.ConfigMap]] = {}
     for manifests in applied:
         for config_map in manifests.config_maps:
             versions = found.setdefault(ConfigMapId(name_of(config_map)), [])
@@ -27,5 +27,5 @@ def build_config_maps(
     return {m: tuple(versions) for m, versions in found.items()}
 
 
-def _assumed(m: ConfigMapId) -> objects.ConfigMap:
-    return objects.ConfigMap(metadata=objects.ObjectMeta(name=m), source=objects.Source(file="", line=0))
+def _assumed(m: ConfigMapId) -> api.ConfigMap:
+    return api.ConfigMap(metadata=api.ObjectMeta(name=m), source=api.Source(file="", line=0))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
@@ -12,31 +12,31 @@ from clusterproof.models.kubernetes.state.names import qualified
 from clusterproof.models.kubernetes.state.workload_scopes import Document, DocumentKind
 
 Named = (
-    objects.Deployment
-    | objects.ReplicaSet
-    | objects.StatefulSet
-    | objects.DaemonSet
+    api.Deployment
+    | api.ReplicaSet
+    | api.StatefulSet
+    | api.DaemonSet
     | Job
     | CronJob
-    | objects.Pod
-    | objects.Service
-    | objects.PodDisruptionBudget
+    | api.Pod
+    | api.Service
+    | api.PodDisruptionBudget
     | HorizontalPodAutoscaler
     | ResourceQuota
     | WebhookConfiguration
-    | objects.ConfigMap
-    | objects.CustomResource
+    | api.ConfigMap
+    | api.CustomResource
 )
 """An object of a kind in the model."""
 
 
-def documents_of(applied: Sequence[objects.Manifests]) -> tuple[Document, ...]:
+def documents_of(applied: Sequence[api.Manifests]) -> tuple[Document, ...]:
     """The documents of manifests that are applied one after the other, in order, each with its version."""
     documents: list[Document] = []
     seen: dict[tuple[str, str], int] = {}
     contents: dict[str, tuple[int, object]] = {}
     for manifests in applied:
-        listed: list[tuple[objects.Source, DocumentKind, str, object]] = []
+        listed: list[tuple[api.Source, DocumentKind, str, object]] = []
         for kind, found in _by_kind(manifests).items():
             for each in found:
                 listed.append((each.source, kind, name_of(each), _contents(each)))  # noqa: PERF401  (keeps the kind's type)
@@ -52,7 +52,7 @@ def documents_of(applied: Sequence[objects.Manifests]) -> tuple[Document, ...]:
 
 
 def deployed_order(
-    documents: Sequence[Document], batches: Sequence[int], applied: Sequence[objects.Manifests]
+    documents: Sequence[Document], batches: Sequence[int], applied: Sequence[api.Manifests]
 ) -> tuple[Document, ...]:
     """The documents, with the webhooks of each batch at its end, followed by its `late_documents`.
 
@@ -68,7 +68,7 @@ def deployed_order(
     return tuple(each for batch in ordered for each in batch)
 
 
-def late_documents(manifests: objects.Manifests) -> set[tuple[DocumentKind, str]]:
+def late_documents(manifests: api.Manifests) -> set[tuple[DocumentKind, str]]:
     """The kind and name of each Job, CronJob and pod that runs to completion. A check begins by applying them."""
     jobs: set[tuple[DocumentKind, str]] = {("Job", name_of(job)) for job in manifests.jobs}
     cron_jobs: set[tuple[DocumentKind, str]] = {("CronJob", name_of(cron_job)) for cron_job in manifests.cron_jobs}
@@ -77,7 +77,7 @@ def late_documents(manifests: objects.Manifests) -> set[tuple[DocumentKind, str]
     return jobs | cron_jobs | pods
 
 
-def _by_kind(manifests: objects.Manifests) -> dict[DocumentKind, Sequence[Named]]:
+def _by_kind(manifests: api.Manifests) -> dict[DocumentKind, Sequence[Named]]:
     return {
         "Deployment": manifests.deployments,
         "ReplicaSet": manifests.replica_sets,
@@ -98,10 +98,10 @@ def _by_kind(manifests: objects.Manifests) -> dict[DocumentKind, Sequence[Named]
 
 def _contents(found: Named) -> object:
     """The data of a ConfigMap, which gets a new version only if the data changes; None for other kinds."""
-    return dict(found.data) if isinstance(found, objects.ConfigMap) else None
+    return dict(found.data) if isinstance(found, api.ConfigMap) else None
 
 
-def document_count(manifests: objects.Manifests) -> int:
+def document_count(manifests: api.Manifests) -> int:
     """The number of documents that kubectl applies for these manifests."""
     return len(documents_of([manifests]))
 
@@ -111,4 +111,4 @@ def name_of(found: Named) -> str:
     if isinstance(found, WebhookConfiguration):
         return f"{found.kind}/{found.metadata.name}"
     name = qualified(found.metadata.namespace, found.metadata.name)
-    return f"{found.kind}/{name}" if isinstance(found, objects.CustomResource) else name
+    return f"{found.kind}/{name}" if isinstance(found, api.CustomResource) else name

@@ -7,7 +7,7 @@ from datetime import datetime
 
 import attrs
 
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.decisions.cron_schedule import next_time, parse_schedule
 from clusterproof.models.kubernetes.manifests.jobs import JOB_NAME_LABELS
@@ -19,7 +19,7 @@ from clusterproof.models.kubernetes.state.names import CronJobId, JobId, PodId
 from clusterproof.models.kubernetes.state.workload_scopes import CronJobScope, JobScope
 
 
-def build_jobs(applied: Sequence[objects.Manifests], taken: Collection[PodId]) -> dict[JobId, JobScope]:
+def build_jobs(applied: Sequence[api.Manifests], taken: Collection[PodId]) -> dict[JobId, JobScope]:
     """The Jobs of manifests that are applied one after the other. taken: the pod names of other workloads."""
     versions: dict[str, list[Job]] = {}
     for manifests in applied:
@@ -39,7 +39,7 @@ CRON_JOB_RUNS = 2
 
 
 def build_cron_jobs(
-    applied: Sequence[objects.Manifests], taken: Collection[PodId]
+    applied: Sequence[api.Manifests], taken: Collection[PodId]
 ) -> tuple[dict[CronJobId, CronJobScope], dict[JobId, JobScope]]:
     """The CronJobs of manifests that are applied one after the other, and the Jobs that they may create.
 

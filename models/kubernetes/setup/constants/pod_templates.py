@@ -7,7 +7,7 @@ from collections.abc import Container, Iterable
 
 import attrs
 
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.deployment import equal_ignore_hash
 from clusterproof.models.kubernetes.manifests.admission import default_toleration_seconds
 from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE, pool_size
@@ -16,13 +16,13 @@ from clusterproof.models.kubernetes.state.names import PodId
 RESTARTED_AT = "kubectl.kubernetes.io/restartedAt"
 
 
-def revisions_of(versions: Iterable[objects.PodTemplate], rollouts: int) -> tuple[list[objects.PodTemplate], list[int]]:
+def revisions_of(versions: Iterable[api.PodTemplate], rollouts: int) -> tuple[list[api.PodTemplate], list[int]]:
     """The distinct templates, and the index of the template for each manifest and each `kubectl rollout restart`.
 
     versions: the template of each manifest, in order.
     rollouts: the number of restarts after them.
     """
-    templates: list[objects.PodTemplate] = []
+    templates: list[api.PodTemplate] = []
     numbers: list[int] = []
     for version in versions:
         known = [n for n, template in enumerate(templates) if equal_ignore_hash(template, version)]
@@ -36,7 +36,7 @@ def revisions_of(versions: Iterable[objects.PodTemplate], rollouts: int) -> tupl
     return templates, numbers
 
 
-def admitted(template: objects.PodTemplate) -> objects.PodTemplate:
+def admitted(template: api.PodTemplate) -> api.PodTemplate:
     """The template, with everything that admission adds to its pods."""
     return attrs.evolve(template, spec=default_toleration_seconds(template.spec))
 

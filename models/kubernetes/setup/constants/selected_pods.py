@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from itertools import product
 
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
 from clusterproof.models.kubernetes.manifests.limits import refuse_many_rules
 from clusterproof.models.kubernetes.state.names import ConfigMapId, PodId, ServiceId
 from clusterproof.models.kubernetes.state.scope import config_maps_read
 
-PossiblePod = tuple[PodId, str, objects.PodTemplate]
+PossiblePod = tuple[PodId, str, api.PodTemplate]
 """A pod with one template that it may have: (pod, namespace, template)."""
 
 
@@ -30,22 +30,22 @@ class PodIndex:
             for label in pod[2].labels.items():
                 self._by_label.setdefault(label, []).append(pod)
 
-    def selected(self, namespace: str, selector: objects.LabelSelector | None) -> list[PossiblePod]:
+    def selected(self, namespace: str, selector: api.LabelSelector | None) -> list[PossiblePod]:
         """The possible pods of a namespace that a selector matches, in order."""
         labels = () if selector is None else selector.match_labels.items()
         among = min((self._by_label.get(label, []) for label in labels), key=len, default=self.possible_pods)
         return [pod for pod in among if pod[1] == namespace and matches(selector, pod[2].labels)]
 
 
-def served_by(service: objects.Service, index: PodIndex) -> list[PossiblePod]:
+def served_by(service: api.Service, index: PodIndex) -> list[PossiblePod]:
     """The possible pods that may become endpoints of a Service."""
     if not service.selector or service.type == "ExternalName":
         return []
-    return index.selected(service.metadata.namespace, objects.LabelSelector(match_labels=service.selector))
+    return index.selected(service.metadata.namespace, api.LabelSelector(match_labels=service.selector))
 
 
 def pods_of_services(
-    services: Mapping[ServiceId, objects.Service], served: Served, nodes: int
+    services: Mapping[ServiceId, api.Service], served: Served, nodes: int
 ) -> dict[ServiceId, tuple[PodId, ...]]:
     """The pods that each Service may select. Raises ManifestError if the nodes would have too many rules for them."""
     found = {s: tuple(dict.fromkeys(p for p, _, _ in served[s])) for s in services}
@@ -54,18 +54,18 @@ def pods_of_services(
 
 
 def found_at(
-    services: Mapping[ServiceId, objects.Service],
+    services: Mapping[ServiceId, api.Service],
     served: Served,
-    config_maps: Mapping[ConfigMapId, tuple[objects.ConfigMap, ...]],
+    config_maps: Mapping[ConfigMapId, tuple[api.ConfigMap, ...]],
 ) -> dict[ServiceId, dict[PodId, tuple[Target, ...] | None]]:
     """The result of a connection to each port of each Service, by pod; None if it depends on the pod's version."""
     return {s: _found_at(service, served[s], config_maps) for s, service in services.items()}
 
 
 def _found_at(
-    service: objects.Service,
+    service: api.Service,
     possible_pods: Sequence[PossiblePod],
-    config_maps: Mapping[ConfigMapId, tuple[objects.ConfigMap, ...]],
+    config_maps: Mapping[ConfigMapId, tuple[api.ConfigMap, ...]],
 ) -> dict[PodId, tuple[Target, ...] | None]:
     by_template: dict[int, set[tuple[Target, ...]]] = {}
     found: dict[PodId, set[tuple[Target, ...]]] = {}
@@ -77,7 +77,7 @@ def _found_at(
     return {p: next(iter(variants)) if len(variants) == 1 else None for p, variants in found.items()}
 
 
-def starting_pods(services: Mapping[ServiceId, objects.Service], served: Served) -> tuple[PodId, ...]:
+def starting_pods(services: Mapping[ServiceId, api.Service], served: Served) -> tuple[PodId, ...]:
     """The pods to which a Service may send connections before a probe has seen that they listen.
 
     One startup or readiness probe of any application container is enough, because all of them start together.
@@ -92,10 +92,10 @@ def starting_pods(services: Mapping[ServiceId, objects.Service], served: Served)
     )
 
 
-def _is_waited_for(container: objects.Container) -> bool:
+def _is_waited_for(container: api.Container) -> bool:
     return container.startup_probe is not None or container.readiness_probe is not None
 
 
-def covered(budget: objects.PodDisruptionBudget, index: PodIndex) -> tuple[PodId, ...]:
+def covered(budget: api.PodDisruptionBudget, index: PodIndex) -> tuple[PodId, ...]:
     """The pods that a budget may cover, once for each template."""
     return tuple(p for p, _, _ in index.selected(budget.metadata.namespace, budget.selector))

@@ -9,7 +9,7 @@ import attrs
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
 from clusterproof.models.kubernetes.decisions.daemonset import (
     add_or_update_daemon_pod_tolerations,
@@ -39,7 +39,7 @@ POD_NAME = "statefulset.kubernetes.io/pod-name"
 PODS_PER_ORDINAL = 2
 """The number of pod ids for each ordinal: one for the current pod, and one for a deleted pod that is referenced."""
 
-_Set = TypeVar("_Set", objects.StatefulSet, objects.DaemonSet)
+_Set = TypeVar("_Set", api.StatefulSet, api.DaemonSet)
 
 
 @frozen(kw_only=True)
@@ -57,8 +57,8 @@ class Sets:
 
 
 def build_sets(
-    applied: Sequence[objects.Manifests],
-    nodes: Mapping[NodeId, objects.NodeSpec],
+    applied: Sequence[api.Manifests],
+    nodes: Mapping[NodeId, api.NodeSpec],
     sizes: Mapping[StatefulSetId, tuple[int, ...]],
     scaled: Mapping[tuple[str, str], int],
     rollouts: Mapping[StatefulSetId, int],
@@ -114,7 +114,7 @@ def _versions(found: Iterable[_Set]) -> dict[str, list[_Set]]:
 # ---------------------------------------------------------------- StatefulSets
 
 
-def ordinals_of(versions: Iterable[objects.StatefulSet], sizes: Iterable[int]) -> tuple[Ordinal, ...]:
+def ordinals_of(versions: Iterable[api.StatefulSet], sizes: Iterable[int]) -> tuple[Ordinal, ...]:
     """All ordinals that a StatefulSet may have, for all its versions and sizes."""
     largest = max(sizes, default=0)
     found = {n for v in versions for n in range(v.start, v.start + max(v.replicas, largest))}
@@ -122,7 +122,7 @@ def ordinals_of(versions: Iterable[objects.StatefulSet], sizes: Iterable[int]) -
 
 
 def _pods_of_ordinals(
-    s: StatefulSetId, versions: Sequence[objects.StatefulSet], sizes: Iterable[int]
+    s: StatefulSetId, versions: Sequence[api.StatefulSet], sizes: Iterable[int]
 ) -> dict[Ordinal, tuple[PodId, ...]]:
     again = [""] + [f"#{number}" for number in range(2, PODS_PER_ORDINAL + 1)]
     return {n: tuple(PodId(f"{s}-{n}{suffix}") for suffix in again) for n in ordinals_of(versions, sizes)}
@@ -133,7 +133,7 @@ def claims_of_pod(templates: Iterable[PersistentVolumeClaim], pod: str) -> tuple
     return tuple(f"{template.metadata.name}-{pod}" for template in templates)
 
 
-def identity_labels(stateful_set: str, ordinal: int) -> objects.Labels:
+def identity_labels(stateful_set: str, ordinal: int) -> api.Labels:
     """The labels that identify a pod of a StatefulSet.
 
     Source: stateful_set_utils.go, initIdentity (pod-name) and newStatefulSetPod (pod-index)
@@ -146,11 +146,11 @@ def identity_labels(stateful_set: str, ordinal: int) -> objects.Labels:
 
 def _stateful_revision(
     s: StatefulSetId,
-    versions: Sequence[objects.StatefulSet],
-    template: objects.PodTemplate,
+    versions: Sequence[api.StatefulSet],
+    template: api.PodTemplate,
     pods: Mapping[Ordinal, tuple[PodId, ...]],
 ) -> ControllerRevisionScope:
-    made: dict[PodId, objects.PodTemplate] = {}
+    made: dict[PodId, api.PodTemplate] = {}
     for ordinal, pool in pods.items():
         name = f"{versions[0].metadata.name}-{ordinal}"
         claims = claims_of_pod(versions[0].volume_claim_templates, name)
@@ -171,17 +171,17 @@ def _stateful_revision(
 # ---------------------------------------------------------------- DaemonSets
 
 
-def pods_per_node(daemon_set: objects.DaemonSet) -> int:
+def pods_per_node(daemon_set: api.DaemonSet) -> int:
     """How many names a DaemonSet has for its pods on one node: twice as many as there may be at a time."""
     return 4 if allows_surge(daemon_set.max_surge) else 2
 
 
-def _daemon_template(template: objects.PodTemplate) -> objects.PodTemplate:
+def _daemon_template(template: api.PodTemplate) -> api.PodTemplate:
     return admitted(attrs.evolve(template, spec=add_or_update_daemon_pod_tolerations(template.spec)))
 
 
 def _pods_of_nodes(
-    d: DaemonSetId, versions: Sequence[objects.DaemonSet], nodes: Mapping[NodeId, objects.NodeSpec]
+    d: DaemonSetId, versions: Sequence[api.DaemonSet], nodes: Mapping[NodeId, api.NodeSpec]
 ) -> dict[NodeId, tuple[PodId, ...]]:
     """The pods for each node on which some version may run."""
     specs = [_daemon_template(v.template).spec for v in versions]
@@ -195,12 +195,12 @@ def _pods_of_nodes(
 
 def _daemon_revision(
     d: DaemonSetId,
-    versions: Sequence[objects.DaemonSet],
-    template: objects.PodTemplate,
+    versions: Sequence[api.DaemonSet],
+    template: api.PodTemplate,
     pods: Mapping[NodeId, tuple[PodId, ...]],
 ) -> ControllerRevisionScope:
     tolerant = _daemon_template(template)
-    made: dict[PodId, objects.PodTemplate] = {}
+    made: dict[PodId, api.PodTemplate] = {}
     for n, pool in pods.items():
         pinned = replace_daemon_set_pod_node_name_node_affinity(tolerant.spec, n)
         made |= dict.fromkeys(pool, attrs.evolve(tolerant, spec=pinned))

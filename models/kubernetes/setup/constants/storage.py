@@ -9,7 +9,7 @@ from attrs import Factory
 
 from clusterproof import Map
 from clusterproof.data_classes import define
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
 from clusterproof.models.kubernetes.api.topology import ZONE
@@ -57,7 +57,7 @@ class Storage(NamedTuple):
 
 
 def build_storage(
-    applied: Sequence[objects.Manifests], topology: objects.Topology, possible_pods: Iterable[PossiblePod]
+    applied: Sequence[api.Manifests], topology: api.Topology, possible_pods: Iterable[PossiblePod]
 ) -> Storage:
     """The storage of manifests that are applied one after the other."""
     users: dict[ClaimId, dict[PodId, None]] = {}
@@ -72,9 +72,7 @@ def build_storage(
     return Storage(restricting, {v: scope for v, scope in builder.volumes.items() if v in used})
 
 
-def claims_given(
-    applied: Sequence[objects.Manifests], claims: Iterable[ClaimId]
-) -> dict[ClaimId, PersistentVolumeClaim]:
+def claims_given(applied: Sequence[api.Manifests], claims: Iterable[ClaimId]) -> dict[ClaimId, PersistentVolumeClaim]:
     """The claims that are in manifests, or that StatefulSets create for their pods."""
     found = {qualified(each.metadata.namespace, each.metadata.name): each for each in _written(applied)}
     made = {
@@ -87,14 +85,14 @@ def claims_given(
     return {claim: given for claim, given in either.items() if given is not None}
 
 
-def _written(applied: Iterable[objects.Manifests]) -> Iterator[PersistentVolumeClaim]:
+def _written(applied: Iterable[api.Manifests]) -> Iterator[PersistentVolumeClaim]:
     return (claim for manifests in applied for claim in manifests.persistent_volume_claims)
 
 
 def assumed_claim(claim: ClaimId) -> PersistentVolumeClaim:
     """The assumed claim, if pods use one that is in no manifest."""
-    source = objects.Source(file="", line=0)
-    return PersistentVolumeClaim(metadata=objects.ObjectMeta(name=claim), source=source)
+    source = api.Source(file="", line=0)
+    return PersistentVolumeClaim(metadata=api.ObjectMeta(name=claim), source=source)
 
 
 def initial_claims(scopes: Mapping[ClaimId, ClaimScope]) -> Map[ClaimId, Claim]:
@@ -104,8 +102,8 @@ def initial_claims(scopes: Mapping[ClaimId, ClaimScope]) -> Map[ClaimId, Claim]:
 
 @define
 class _Builder:
-    applied: Sequence[objects.Manifests]
-    topology: objects.Topology
+    applied: Sequence[api.Manifests]
+    topology: api.Topology
     volumes: dict[VolumeId, VolumeScope] = Factory(dict)
 
     def claim(self, c: ClaimId, given: PersistentVolumeClaim, pods: tuple[PodId, ...]) -> ClaimScope:
@@ -188,7 +186,7 @@ class _Builder:
             kind = "shared file system"
         return [] if many and kind == "local disk" else self._made_by(name, kind, storage_class.allowed_nodes)
 
-    def _made_by(self, name: str, kind: str, allowed: tuple[objects.NodeSelectorTerm, ...] | None) -> list[VolumeId]:
+    def _made_by(self, name: str, kind: str, allowed: tuple[api.NodeSelectorTerm, ...] | None) -> list[VolumeId]:
         v = VolumeId(f"{kind} of {name}" if name else kind)
         zones = len({spec.labels.get(ZONE) for spec in self.topology.nodes})
         self.volumes[v] = VolumeScope(
@@ -198,7 +196,7 @@ class _Builder:
         )
         return [v]
 
-    def _nodes(self, terms: tuple[objects.NodeSelectorTerm, ...] | None) -> tuple[NodeId, ...]:
+    def _nodes(self, terms: tuple[api.NodeSelectorTerm, ...] | None) -> tuple[NodeId, ...]:
         nodes = self.topology.nodes
         fitting = (spec for spec in nodes if terms is None or any(term_matches(term, spec) for term in terms))
         return tuple(NodeId(spec.name) for spec in fitting)

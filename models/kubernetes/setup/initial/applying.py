@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 import attrs
 
 from clusterproof import Map, System, evolve
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components import kube_proxy, kubectl
 from clusterproof.models.kubernetes.setup.constants.documents import document_count, late_documents
 from clusterproof.models.kubernetes.setup.initial.deployed import StableStates
@@ -32,7 +32,7 @@ def without_assumed_needs(c: Cluster) -> Cluster:
 
 
 def states_after_apply(
-    empty: Cluster, applied: Sequence[objects.Manifests], find: FindStable, *, first_only: bool
+    empty: Cluster, applied: Sequence[api.Manifests], find: FindStable, *, first_only: bool
 ) -> tuple[Sequence[Cluster], StableStates | None]:
     """The states in which a check begins, and the result of the last search for them.
 
@@ -58,7 +58,7 @@ def states_after_apply(
 
 def any_state_after_apply(
     empty: Cluster,
-    applied: Sequence[objects.Manifests],
+    applied: Sequence[api.Manifests],
     without_faults: Callable[[Sequence[Cluster]], System[Cluster]],
     come_to_rest: RunToQuiescence[Cluster],
 ) -> Cluster | None:

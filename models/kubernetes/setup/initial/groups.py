@@ -18,7 +18,7 @@ import attrs
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes import api as objects
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, is_constrained_by, may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import pod_requests, room_of
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
@@ -121,8 +121,8 @@ class _Workload:
 
 
 def independent_groups(
-    applied: Sequence[objects.Manifests],
-    topology: objects.Topology,
+    applied: Sequence[api.Manifests],
+    topology: api.Topology,
     actions: UserActions,
     scheduler: SchedulerChoice = "any-feasible-node",
     *,
@@ -157,7 +157,7 @@ def independent_groups(
 
 
 def _with_own_pod_names(
-    group: Group, applied: Sequence[objects.Manifests], topology: objects.Topology, actions: UserActions
+    group: Group, applied: Sequence[api.Manifests], topology: api.Topology, actions: UserActions
 ) -> Group:
     """The group with shares that name the pods as its own scope does.
 
@@ -176,7 +176,7 @@ def without_services(group: Group) -> Group:
     return attrs.evolve(group, objects=frozenset(name for name in group.objects if not name.startswith(SERVICE)))
 
 
-def restricted(manifests: objects.Manifests, group: Iterable[ObjectName]) -> objects.Manifests:
+def restricted(manifests: api.Manifests, group: Iterable[ObjectName]) -> api.Manifests:
     """The part of the manifests about a group, and everything that influences no group."""
     kept: dict[str, Any] = {}
     for field, kind in KINDS.items():
@@ -184,7 +184,7 @@ def restricted(manifests: objects.Manifests, group: Iterable[ObjectName]) -> obj
     return attrs.evolve(manifests, **kept)
 
 
-def restricted_actions(actions: UserActions, manifests: Sequence[objects.Manifests]) -> UserActions:
+def restricted_actions(actions: UserActions, manifests: Sequence[api.Manifests]) -> UserActions:
     """The user's actions on the objects of these manifests."""
 
     def among(field: str, limited: Mapping[Any, Any]) -> dict[Any, Any]:
@@ -204,13 +204,13 @@ def restricted_actions(actions: UserActions, manifests: Sequence[objects.Manifes
     )
 
 
-def names_in(applied: Sequence[objects.Manifests]) -> frozenset[ObjectName]:
+def names_in(applied: Sequence[api.Manifests]) -> frozenset[ObjectName]:
     """The names of all objects in manifests."""
     fields = [(kind, getattr(manifests, field)) for manifests in applied for field, kind in KINDS.items()]
     return frozenset(_name(kind, each) for kind, found in fields for each in found)
 
 
-def possible_specs(scope: ClusterScope) -> list[objects.PodSpec]:
+def possible_specs(scope: ClusterScope) -> list[api.PodSpec]:
     """The specs that pods may have."""
     return [template.spec for each in _workloads(scope) for template in each.templates]
 
@@ -288,7 +288,7 @@ def _at_rest(scope: ClusterScope, name: ObjectName) -> int:
 
 
 def _shares(
-    workloads: Sequence[_Workload], nodes: Sequence[objects.NodeSpec], parts: Sequence[float]
+    workloads: Sequence[_Workload], nodes: Sequence[api.NodeSpec], parts: Sequence[float]
 ) -> dict[ObjectName, Share] | None:
     """The largest shares that fit on every node together: empty if all pods fit, None if no shares do."""
     specs = [template.spec for each in workloads for template in each.templates]
@@ -307,7 +307,7 @@ def _shares(
 # ---------------------------------------------------------------- influences between workloads
 
 
-def _is_separable(applied: Sequence[objects.Manifests], scope: ClusterScope) -> bool:
+def _is_separable(applied: Sequence[api.Manifests], scope: ClusterScope) -> bool:
     """Whether the manifests contain only objects whose influence is known.
 
     Quotas and webhooks influence every pod that they cover, unless they can refuse nothing. A Service influences the
@@ -315,7 +315,7 @@ def _is_separable(applied: Sequence[objects.Manifests], scope: ClusterScope) -> 
     """
     if scope.needed:
         return False
-    fields = {field.name for field in attrs.fields(objects.Manifests)} - KINDS.keys() - set(WITHOUT_EFFECT)
+    fields = {field.name for field in attrs.fields(api.Manifests)} - KINDS.keys() - set(WITHOUT_EFFECT)
     fields -= set() if scope.quotas else {"resource_quotas"}
     fields -= set() if scope.webhooks else {"webhook_configurations"}
     return not any(getattr(manifests, field) for manifests in applied for field in fields)
@@ -360,7 +360,7 @@ class _DisjointSets:
 
 
 def _groups(
-    applied: Sequence[objects.Manifests],
+    applied: Sequence[api.Manifests],
     selecting: Mapping[ObjectName, frozenset[ObjectName]],
     workloads: Sequence[_Workload],
     together: _DisjointSets,
