@@ -186,7 +186,7 @@ def _limits(found: ChangeResult) -> Iterator[str]:
     if known or fixed:
         yield f"Older findings: {', '.join(f'{n} {word}' for word, n in (('remain', known), ('fixed', fixed)) if n)}."
     if found.untouched and result.drilled:
-        yield f"It cannot reach {counted(found.untouched, 'other application')}."
+        yield f"Not affected: {counted(found.untouched, 'other application')}."
 
 
 def _unanswered(result: DrillResult) -> list[str]:
