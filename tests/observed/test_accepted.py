@@ -64,7 +64,7 @@ def read_text(text: str) -> Reading:
     if isinstance(read, Pod):
         read = attrs.evolve(read, spec=without_default_tolerations(read.spec))
     meaning = attrs.asdict(read, filter=lambda field, _: field.name not in NOT_COMPARED)
-    return Reading(meaning, tuple(document.warnings()))
+    return Reading(meaning, tuple(each.text for each in document.remarks(("", "", ""))))
 
 
 def read(manifest: Json) -> Reading:

@@ -91,9 +91,10 @@ def _rendered(request: Request, typed: Sequence[str]) -> Request:
     from clusterproof.checker.inputs.repository.workspace import Settings
 
     settings = request.rendering or Settings(programs=True)
-    settings = attrs.evolve(settings, namespace=request.namespace, kube_version=cache(partial(given_version, request)))
+    settings = attrs.evolve(settings, namespace=request.namespace, kube_version=partial(given_version, request))
     declared = [each for each in request.declarations if each.sources]
-    rendered = render(typed, declared, settings)
+    # The cache stays out of the request, which has to be pickled for other processes.
+    rendered = render(typed, declared, attrs.evolve(settings, kube_version=cache(settings.kube_version)))
     refuse_unused_options(rendered, request.declarations, settings)
     return attrs.evolve(
         request,
