@@ -38,7 +38,8 @@ def states_after_apply(
 
     Jobs and other pods that run to completion are not applied yet, unless one state is enough (first_only).
     """
-    constants, found, late = empty.scope, None, 0
+    constants, late = empty.scope, 0
+    found: StableStates | None = None
     if why_in_any_placement(constants, len(applied)):  # otherwise scores would hide some placements
         empty = evolve(empty, scope=attrs.evolve(constants, scheduler="any-feasible-node"))
     states: Sequence[Cluster] = [empty]
