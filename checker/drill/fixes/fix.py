@@ -24,8 +24,6 @@ class Fix:
     """The part of the patches that the report shows. It is the same for similar workloads."""
     can_be_written: bool = True
     """Whether kustomize can apply the patches. Otherwise they serve only for the trial."""
-    is_of_an_operator: bool = False
-    """Whether it patches the custom object from which an operator makes the workload."""
     cause: str = ""
     """Replaces the cause of the FixRule, unless it is empty."""
     what_to_do: str = ""

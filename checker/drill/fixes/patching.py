@@ -16,7 +16,7 @@ from clusterproof.checker.drill.plan.addresses import Address
 from clusterproof.checker.drill.plan.documents import key_of
 from clusterproof.checker.drill.plan.grouping import Application, with_min_replicas
 from clusterproof.checker.drill.plan.scalers import scalers
-from clusterproof.checker.inputs.clusters.workloads import FIELDS, Workload, template_of
+from clusterproof.checker.inputs.clusters.workloads import FIELDS, Workload, full_name, template_of
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.traffic import Backend
@@ -27,7 +27,7 @@ def patched(application: Application, workload: Workload, fix: Fix) -> Applicati
     """The application after a fix for one of its workloads. Raises ManifestError if Kubernetes would refuse it."""
     patches = (*fix.patches, *fix.resources)
     keys = [*map(key_of, patches)]
-    if not fix.is_of_an_operator:  # the patch of an autoscaler changes the replicas of the workload
+    if full_name(workload) not in application.makers:  # the patch of an autoscaler changes the replicas of the workload
         keys.append(key_of(head_of_workload(workload)))
     documents = application.documents.patched(patches, workload.source)
     read = (each.read(keys) for each in (application.documents, documents))

@@ -57,4 +57,4 @@ def more_instances(application: Application, workload: Workload) -> Fix | None:
     for name in reversed(maker.replicas_field.split(".")):
         fields = {name: fields}
     head = head_of(maker.api_version, maker.kind, maker.metadata.name, maker.metadata.namespace)
-    return attrs.evolve(object_fix({**head, **fields}), is_of_an_operator=True)
+    return object_fix({**head, **fields})

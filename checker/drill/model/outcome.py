@@ -34,9 +34,6 @@ class Grade(Enum):
     NO_ANSWER = "no answer"
 
 
-DOWN_GRADES = (Grade.DOWN, Grade.NEVER)
-
-
 @frozen
 class Origin:
     """The run that an outcome comes from, so that it can be played again."""
