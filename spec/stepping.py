@@ -16,7 +16,7 @@ from clusterproof.refusals import Refusal, refusal_of
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.runtime.machine_states import State, ValueTables
-from clusterproof.runtime.outcomes import Outcome
+from clusterproof.runtime.outcomes import ActionOutcome
 from clusterproof.system import BrokenClaim, System
 
 __all__ = ["BrokenClaim", "Call", "Machine", "Refusal", "State", "Step"]
@@ -250,7 +250,7 @@ class Machine(Generic[S]):
         for outcome in self._compiled.evaluate(state.row, instance).outcomes:
             yield self._step(state, call, instance, outcome)
 
-    def _step(self, state: State[S], call: Call, instance: Instance, outcome: Outcome) -> Step[S]:
+    def _step(self, state: State[S], call: Call, instance: Instance, outcome: ActionOutcome) -> Step[S]:
         made = self._compiled.step(state.row, instance, outcome)
         after = state if made is None else State(self._tables, made.row)
         raw = after if made is None or made.raw == made.row else State(self._tables, made.raw)

@@ -18,7 +18,7 @@ from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.replay import START_SEED
-from clusterproof.checker.search.shared.answers import Answer, Counterexample, located
+from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, located
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.shared.options import Options
@@ -231,7 +231,7 @@ class _Runs:
         drawn = {} if row in compiled.initial_rows() else {START_SEED: self.seeds[row]}
         compiled.starts = [row] if drawn else compiled.starts
         shown, reason = (attrs.evolve(found, shortest=False),), found.says + f"; {REPORT_IT}" * self.is_audit
-        answer = Answer(instance=found.instance, verdict=Verdict.REFUTED, reason=reason, counterexamples=shown)
+        answer = EngineAnswer(instance=found.instance, verdict=Verdict.REFUTED, reason=reason, counterexamples=shown)
         result = with_traces(compiled, answer, len(context.visited.rows))
         notes = (REPORT_IT,) * self.is_audit
         return attrs.evolve(result, traces=tuple(_marked(trace, drawn, notes) for trace in result.traces))

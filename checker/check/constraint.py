@@ -13,7 +13,7 @@ import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.shared.answers import Answer, EngineRun
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.claims import Claims, Property, claim
 from clusterproof.errors import SpecError, UserCodeError
@@ -56,7 +56,7 @@ def without_leaving(run: EngineRun) -> EngineRun:
     return attrs.evolve(run, answers=tuple(answers), earlier=tuple(map(without_leaving, run.earlier)))
 
 
-def _unless_left(answer: Answer) -> Answer:
+def _unless_left(answer: EngineAnswer) -> EngineAnswer:
     if answer.verdict is not Verdict.PROVED or answer.instance.prop.kind not in LIVENESS:
         return answer
     return attrs.evolve(answer, verdict=Verdict.UNDETERMINED, reason=ALL_LEAVE)

@@ -43,7 +43,7 @@ from clusterproof.checker.results.stop_reason import (
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.choice import Engine, engine_named
 from clusterproof.checker.search.engines.verification import Verification, verify_engine
-from clusterproof.checker.search.shared.answers import Answer, EngineRun
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.checkpoints import CheckpointDirectory, Checkpoints
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.time_left import TimeLeft
@@ -216,11 +216,11 @@ class Run:
         report_refuted(results.values(), self.on_refuted)
         return run, results
 
-    def _with_traces(self, answer: Answer, states_seen: int) -> PropertyResult:
+    def _with_traces(self, answer: EngineAnswer, states_seen: int) -> PropertyResult:
         return with_traces(self.whole, answer, states_seen, fewer_faults=self.fewer_faults)
 
     def _report_early(
-        self, property_instances: Collection[PropertyInstance], refuted: Sequence[Answer], states: int
+        self, property_instances: Collection[PropertyInstance], refuted: Sequence[EngineAnswer], states: int
     ) -> None:
         """Report the refutations of one search before the engine has finished."""
         wanted = [answer for answer in refuted if answer.instance in property_instances]

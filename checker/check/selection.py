@@ -15,7 +15,7 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.building import build_trace
 from clusterproof.checker.search.replay.replay import ReplayError
-from clusterproof.checker.search.shared.answers import Answer, Counterexample, alternatives, plain
+from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, alternatives, plain
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.claims import Property
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
@@ -88,7 +88,9 @@ def result_for(instance: PropertyInstance, verdict: Verdict | None, reason: str)
     )
 
 
-def with_traces(part: Compiled, answer: Answer, states_seen: int, *, fewer_faults: bool = False) -> PropertyResult:
+def with_traces(
+    part: Compiled, answer: EngineAnswer, states_seen: int, *, fewer_faults: bool = False
+) -> PropertyResult:
     """The result for an answer, with its traces. It is an ERROR if a counterexample does not replay.
 
     fewer_faults: remove the faults that only make a trace shorter.

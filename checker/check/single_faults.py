@@ -14,7 +14,7 @@ from attrs import field
 
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.shared.answers import Answer, Counterexample, EngineRun, plain
+from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, EngineRun, plain
 from clusterproof.checker.search.shared.fixed_claims import may_claim_more
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
@@ -68,13 +68,13 @@ class SingleFaults:
 
     def search(
         self, property_instances: Collection[PropertyInstance], search: SearchFor
-    ) -> tuple[dict[PropertyInstance, Answer], dict[PropertyInstance, str]]:
+    ) -> tuple[dict[PropertyInstance, EngineAnswer], dict[PropertyInstance, str]]:
         """Search with each fault alone.
 
         Returns the answers that also hold with all faults. For the other properties, it returns a sentence that names
         the faults which do not break them.
         """
-        decided: dict[PropertyInstance, Answer] = {}
+        decided: dict[PropertyInstance, EngineAnswer] = {}
         harmless: dict[PropertyInstance, list[str]] = {}
         proved: set[str] = set()
         for number, fault in enumerate(self._slots, start=1):
@@ -113,7 +113,7 @@ class SingleFaults:
         part.starts = tuple(dict.fromkeys(patch(row, used_up) for row in self.whole.initial_rows()))
         return part
 
-    def with_all_budgets(self, answer: Answer, faults: Collection[str]) -> Answer:
+    def with_all_budgets(self, answer: EngineAnswer, faults: Collection[str]) -> EngineAnswer:
         """The same executions in the whole system, where the other faults could happen but do not."""
         first = self.whole.initial_rows()[0]
         unused = tuple((slot, first[slot]) for slot in self._others(faults))
@@ -125,7 +125,7 @@ class SingleFaults:
         return attrs.evolve(answer, counterexamples=tuple(map(whole, answer.counterexamples)))
 
 
-def decides(answer: Answer) -> bool:
+def decides(answer: EngineAnswer) -> bool:
     """Whether an answer for some faults also holds with all faults, because a single execution shows it.
 
     A `reachable` property may make more claims after several faults than after one.

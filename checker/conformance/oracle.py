@@ -10,7 +10,7 @@ from attrs import field
 from clusterproof.checker.conformance.comparison import Comparison, FreshIds, IdPair, real_id, without_id, without_none
 from clusterproof.checker.conformance.driver import DriverError
 from clusterproof.checker.conformance.moves import Move
-from clusterproof.checker.conformance.session import Answer
+from clusterproof.checker.conformance.session import CallResult
 from clusterproof.components import Action
 from clusterproof.data_classes import define, frozen
 from clusterproof.stepping import Call, Machine, State, Step
@@ -30,7 +30,7 @@ Explanations = tuple[Explanation, ...]
 
 
 @frozen
-class Outcome:
+class OracleResult:
     """The result of checking an answer or an observation."""
 
     after: Explanations
@@ -102,18 +102,20 @@ class Oracle:
         return min(jumps, default=0)
 
     # ---------------------------------------------------------------- what answers mean
-    def check_answer(self, now: Explanations, move: Move, answer: Answer) -> Outcome:
+    def check_answer(self, now: Explanations, move: Move, answer: CallResult) -> OracleResult:
         """Check an answer against the explanations before the call."""
         call = move.call
         if answer.kind not in ("returned", "refused"):
-            return Outcome(())
+            return OracleResult(())
         if call is None or call.action is None:
             if isinstance(answer.value, BaseException):  # only the results of these methods do not count
-                return Outcome(())
-            return Outcome(self._later(now, move.seconds) if move.seconds else now)
+                return OracleResult(())
+            return OracleResult(self._later(now, move.seconds) if move.seconds else now)
         if answer.kind == "refused":
             free = call.action in self.may_refuse
-            return Outcome(self._with_hidden(each for each in now if free or not self.machine.take(each.state, call)))
+            return OracleResult(
+                self._with_hidden(each for each in now if free or not self.machine.take(each.state, call))
+            )
         fitting: list[tuple[Explanation, Step[Any]]] = []
         differences: list[str] = []
         for each in now:
@@ -125,9 +127,9 @@ class Oracle:
                 if not found:
                     fitting.append((Explanation(step.after, comparison.pairs), step))
         after = self._with_hidden(explanation for explanation, _ in fitting)
-        return Outcome(after, tuple(step for _, step in fitting), tuple(dict.fromkeys(differences)))
+        return OracleResult(after, tuple(step for _, step in fitting), tuple(dict.fromkeys(differences)))
 
-    def check_state(self, now: Explanations, fields: Any) -> Outcome:
+    def check_state(self, now: Explanations, fields: Any) -> OracleResult:
         """The explanations that have the fields which the driver has observed."""
         if not isinstance(fields, (dict, type(self.machine.system.initial_states[0]))):
             raise DriverError(f"observe() returned {fields!r}.\n  return a dict with some fields of the state")
@@ -138,7 +140,7 @@ class Oracle:
                 differences.append(found)
             else:
                 fitting.append(Explanation(each.state, comparison.pairs))
-        return Outcome(self._with_hidden(fitting), (), tuple(dict.fromkeys(differences)))
+        return OracleResult(self._with_hidden(fitting), (), tuple(dict.fromkeys(differences)))
 
     def _with_hidden(self, explanations: Iterable[Explanation]) -> Explanations:
         """The explanations, and all that are reachable from them by hidden steps."""

@@ -13,7 +13,7 @@ from clusterproof.checker.conformance.moves import Move
 from clusterproof.checker.conformance.oracle import Explanations, Oracle
 from clusterproof.checker.conformance.reports import Failure, raised_rows, state_rows
 from clusterproof.checker.conformance.runs import Run, Tester
-from clusterproof.checker.conformance.session import Answer
+from clusterproof.checker.conformance.session import CallResult
 from clusterproof.checker.conformance.simultaneous import Attempt, make_at_once
 from clusterproof.checker.logs.events import Event
 from clusterproof.checker.logs.orders import first_position
@@ -110,7 +110,7 @@ def _take_at_once(run: Run, moves: Sequence[Move], rng: random.Random) -> None:
 
 
 def _explanations(
-    oracle: Oracle, now: Explanations, moves: Sequence[Move], attempts: Sequence[Attempt], answers: Sequence[Answer]
+    oracle: Oracle, now: Explanations, moves: Sequence[Move], attempts: Sequence[Attempt], answers: Sequence[CallResult]
 ) -> Explanations | None:
     """The explanations after the answers, in any order that the times allow; None if an id's meaning has changed."""
     events = [Event(line=number, start=each.start, end=each.end) for number, each in enumerate(attempts)]

@@ -10,8 +10,8 @@ from attrs import Factory
 
 from clusterproof.checker.conformance.comparison import without_none
 from clusterproof.checker.conformance.moves import Move
-from clusterproof.checker.conformance.oracle import Explanations, Oracle, Outcome
-from clusterproof.checker.conformance.session import Answer, own_line
+from clusterproof.checker.conformance.oracle import Explanations, Oracle, OracleResult
+from clusterproof.checker.conformance.session import CallResult, own_line
 from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import counted
@@ -44,7 +44,7 @@ class Failure:
     """Each call with its answer."""
     rows: tuple[Row, ...] = ()
     """The details, with headings."""
-    answer: Answer | None = None
+    answer: CallResult | None = None
 
     @property
     def hung(self) -> bool:
@@ -61,7 +61,7 @@ class Failure:
         return error
 
 
-def answered(move: Move, answer: Answer) -> str:
+def answered(move: Move, answer: CallResult) -> str:
     """A call with its answer."""
     has_result = move.call is not None and move.call.action is not None and move.call.action.has_result
     if answer.kind == "returned" and not has_result:
@@ -70,7 +70,7 @@ def answered(move: Move, answer: Answer) -> str:
 
 
 def why_wrong(
-    oracle: Oracle, now: Explanations, move: Move, answer: Answer, outcome: Outcome
+    oracle: Oracle, now: Explanations, move: Move, answer: CallResult, outcome: OracleResult
 ) -> tuple[str, tuple[Row, ...]]:
     """The headline and the details for a wrong answer."""
     machine, call = oracle.machine, move.call
@@ -96,7 +96,7 @@ def why_wrong(
     return says, (*rows, *state_rows(oracle, "before it", now))
 
 
-def raised_rows(answer: Answer) -> tuple[str, list[Row]]:
+def raised_rows(answer: CallResult) -> tuple[str, list[Row]]:
     """The headline and the details for an exception or a hang."""
     if answer.kind == "raised":
         return "the code raised an exception", [("raised at", own_line(answer.value))]

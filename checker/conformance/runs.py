@@ -9,9 +9,9 @@ from attrs import Factory, field
 
 from clusterproof.checker.conformance.driver import Driver, DriverError
 from clusterproof.checker.conformance.moves import WAIT, Move
-from clusterproof.checker.conformance.oracle import Explanations, Oracle, Outcome
+from clusterproof.checker.conformance.oracle import Explanations, Oracle, OracleResult
 from clusterproof.checker.conformance.reports import Failure, Reached, Row, answered, listed, state_rows, why_wrong
-from clusterproof.checker.conformance.session import Answer, Session
+from clusterproof.checker.conformance.session import CallResult, Session
 from clusterproof.data_classes import define
 from clusterproof.runtime.instances import text_of
 
@@ -90,7 +90,7 @@ class Run:
         if self.failure is None:
             self._check_properties(outcome)
 
-    def note(self, move: Move, answer: Answer, prefix: str = "") -> None:
+    def note(self, move: Move, answer: CallResult, prefix: str = "") -> None:
         """Count a call, and keep it for the report."""
         reached = self.tester.reached
         reached.calls += 1
@@ -107,12 +107,12 @@ class Run:
                 self.fail("the code is in a state that the specification does not allow", rows)
             self.now = outcome.after
 
-    def fail(self, says: str, rows: Sequence[Row], answer: Answer | None = None) -> None:
+    def fail(self, says: str, rows: Sequence[Row], answer: CallResult | None = None) -> None:
         """End the run."""
         moves, lines = tuple(self.moves), tuple(self.lines)
         self.failure = Failure(says=says, moves=moves, lines=lines, rows=tuple(rows), answer=answer)
 
-    def _check_properties(self, outcome: Outcome) -> None:
+    def _check_properties(self, outcome: OracleResult) -> None:
         """Fail if every explanation of the run violates a property. Runs can be longer than those of a check."""
         machine = self.tester.oracle.machine
         for broken in ([*map(machine.broken_by, outcome.steps)], [machine.broken(each.state) for each in self.now]):

@@ -29,7 +29,7 @@ class Hang(BaseException):
 
 
 @frozen(eq=False)
-class Answer:
+class CallResult:
     """The outcome of a call."""
 
     kind: Literal["returned", "refused", "raised", "hung"]
@@ -74,7 +74,7 @@ class Session:
         method = getattr(self.driver, name, None)
         return method and self._must(f"{type(self.driver).__name__}.{name}()", method)
 
-    def answer(self, method: str, arguments: Sequence[Any]) -> Answer:
+    def answer(self, method: str, arguments: Sequence[Any]) -> CallResult:
         """Call a method."""
         try:
             value = self.finished(lambda: getattr(self.driver, method)(*arguments))
@@ -82,22 +82,22 @@ class Session:
             return self.raised(error)
         return self.returned(value)
 
-    def returned(self, value: Any) -> Answer:
+    def returned(self, value: Any) -> CallResult:
         """The answer for a result."""
         declared = inspect.getattr_static(self.driver, "refused")
         is_plain = inspect.isfunction(declared) and declared.__code__.co_argcount == 1  # written without `self`
         recognises = declared if is_plain else self.driver.refused
         if not self._refusals() and recognises != () and self._must("refused()", lambda: recognises(value)):
-            return Answer("refused", value, f"refused ({_SHORT.repr(value)})")
-        return Answer("returned", value, _SHORT.repr(value))
+            return CallResult("refused", value, f"refused ({_SHORT.repr(value)})")
+        return CallResult("returned", value, _SHORT.repr(value))
 
-    def raised(self, error: BaseException) -> Answer:
+    def raised(self, error: BaseException) -> CallResult:
         """The answer for an exception."""
         if isinstance(error, Hang):
-            return Answer("hung", error, f"no answer within {self.timeout:g} s")
+            return CallResult("hung", error, f"no answer within {self.timeout:g} s")
         if isinstance(error, self._refusals()):
-            return Answer("refused", error, f"refused ({type(error).__name__})")
-        return Answer("raised", error, f"raised {_SHORT.repr(error)}")
+            return CallResult("refused", error, f"refused ({type(error).__name__})")
+        return CallResult("raised", error, f"raised {_SHORT.repr(error)}")
 
     def finished(self, function: Callable[[], Any]) -> Any:
         """Call a function, await its result if necessary, and return it. Raises Hang."""

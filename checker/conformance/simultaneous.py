@@ -16,7 +16,7 @@ from typing import Any
 
 from attrs import Factory
 
-from clusterproof.checker.conformance.session import Answer, Hang, Session
+from clusterproof.checker.conformance.session import CallResult, Hang, Session
 from clusterproof.data_classes import define
 
 MAX_SWITCHES = 100
@@ -37,7 +37,7 @@ class Attempt:
     error: BaseException | None = Factory(Hang)
     """The exception of the call; a Hang until it has ended."""
 
-    def answer(self, session: Session) -> Answer:
+    def answer(self, session: Session) -> CallResult:
         """The outcome of the call."""
         return session.returned(self.value) if self.error is None else session.raised(self.error)
 

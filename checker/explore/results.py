@@ -24,7 +24,7 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.building import build_run
 from clusterproof.checker.search.replay.replay import ReplayError, steps_named
-from clusterproof.checker.search.shared.answers import Answer, Counterexample
+from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.fixed_claims import MAY_CLAIM_MORE, may_claim_more
 from clusterproof.checker.search.shared.memory import peak_mib
@@ -135,7 +135,7 @@ def _with_traces(
     result = result_for(instance, verdict, found[0].example.says if verdict is Verdict.REFUTED else "")
     traces: list[Trace] = []
     for finding in found:
-        answer = Answer(instance=finding.example.instance, verdict=verdict, counterexamples=(finding.example,))
+        answer = EngineAnswer(instance=finding.example.instance, verdict=verdict, counterexamples=(finding.example,))
         built = with_traces(finding.context.compiled, answer, exploration.seen)
         if built.verdict is Verdict.ERROR:
             return attrs.evolve(result, verdict=Verdict.ERROR, reason=built.reason)

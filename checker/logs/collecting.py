@@ -10,7 +10,7 @@ from clusterproof.checker.logs.orders import Order
 from clusterproof.checker.logs.reading import plain
 from clusterproof.checker.logs.report import plain_text
 from clusterproof.checker.logs.search import Limits
-from clusterproof.checker.logs.validation import Answer
+from clusterproof.checker.logs.validation import LogVerdict
 from clusterproof.checker.logs.whole_log import LogResult, Options, validate_log
 from clusterproof.components import Action
 from clusterproof.system import System
@@ -48,7 +48,7 @@ class EventLog(logging.Handler):
         __tracebackhide__ = True
         options = Options(hidden=hidden, order=order, split_by=split_by, limits=Limits(states=states, steps=steps))
         result = validate_log(system, "log", self._events(parse), options)
-        if result.answer is not Answer.EXPLAINED:
+        if result.answer is not LogVerdict.EXPLAINED:
             lines = [found.event.line for _, found in result.failures if found.event]
             records = (self._records[line - 1][0] for line in lines)
             places = [

@@ -8,7 +8,7 @@ from typing import Any
 from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.logs.nodes import Guesses
 from clusterproof.checker.logs.reasons import Nearest
-from clusterproof.checker.logs.validation import Answer, Validation
+from clusterproof.checker.logs.validation import LogVerdict, Validation
 from clusterproof.checker.logs.whole_log import LogResult
 from clusterproof.checker.render.escape import printable
 from clusterproof.runtime.instances import text_of
@@ -48,7 +48,7 @@ def _guessed(guesses: Guesses) -> str:
 def _failure(result: LogResult, part: str | None, found: Validation) -> Iterator[Row]:
     where = f"{result.log}:{found.event.line}: {found.event}" if found.event else f"{result.log}: the initial state"
     yield found.answer.name, where + (f" ({result.options.split_by} {part})" if part is not None else "")
-    if found.answer is Answer.REFUTED:
+    if found.answer is LogVerdict.REFUTED:
         whose = "every execution that explains the log breaks"
         if found.is_any_of:
             yield "because", f"{whose} one of these properties"
@@ -56,11 +56,11 @@ def _failure(result: LogResult, part: str | None, found: Validation) -> Iterator
             about = f" ({', '.join(map(text_of, claim.about))})" if claim.about else ""
             yield "" if found.is_any_of else "because", f"{f'{whose} ' * (not found.is_any_of)}{claim.property_name}"
             yield "expected", claim.says + about
-    elif found.answer is Answer.UNDETERMINED:
+    elif found.answer is LogVerdict.UNDETERMINED:
         yield "because", f"no explanation was found beyond this line, but {found.reason}"
-    for number, nearest in enumerate(found.nearest[: None if found.answer is Answer.UNEXPLAINED else 1]):
-        if found.answer is not Answer.REFUTED:
-            heading = "there" if found.answer is Answer.UNDETERMINED else "or" if number else "because"
+    for number, nearest in enumerate(found.nearest[: None if found.answer is LogVerdict.UNEXPLAINED else 1]):
+        if found.answer is not LogVerdict.REFUTED:
+            heading = "there" if found.answer is LogVerdict.UNDETERMINED else "or" if number else "because"
             yield from (("" if place else heading, reason) for place, reason in enumerate(nearest.reasons))
         yield "in state", _state(nearest, found.nearest[0] if number else None)
     if steps := _last_steps(found):
@@ -92,7 +92,7 @@ def _last_steps(found: Validation) -> list[str]:
 
 def _circumstances(result: LogResult) -> Iterator[Row]:
     if result.options.split_by:
-        counts = ", ".join(f"{result.parts[each]:,} {each.name}" for each in Answer if result.parts[each])
+        counts = ", ".join(f"{result.parts[each]:,} {each.name}" for each in LogVerdict if result.parts[each])
         yield "parts", f"by {result.options.split_by}: {counts}"
     unanswered = f", {result.unanswered:,} without an answer" * bool(result.unanswered)
     events = f"{_counted(result.events, 'event')}{unanswered}, ordered {_ORDERS[result.order]}"
@@ -125,7 +125,7 @@ def to_json(result: LogResult) -> dict[str, Any]:
         "states": result.visited,
         "guessed": result.guesses._asdict(),
         "properties": list(result.properties),
-        "parts": {each.name: result.parts[each] for each in Answer},
+        "parts": {each.name: result.parts[each] for each in LogVerdict},
         "ignored_keys": list(result.ignored),
         "ignored_results": list(result.not_compared),
         "failures": [_failure_json(part, found) for part, found in result.failures],

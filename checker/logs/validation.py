@@ -25,8 +25,8 @@ FEW_STEPS = 8
 """The first search's limit on hidden steps between two lines, because hidden steps may never end."""
 
 
-class Answer(enum.Enum):
-    """The answers, from the best to the worst."""
+class LogVerdict(enum.Enum):
+    """The verdicts on a log, from the best to the worst."""
 
     EXPLAINED = enum.auto()
     UNDETERMINED = enum.auto()
@@ -37,14 +37,18 @@ class Answer(enum.Enum):
     @property
     def exit_code(self) -> int:
         """The exit code, as for the verdicts of a check."""
-        return {Answer.EXPLAINED: 0, Answer.UNDETERMINED: 3}.get(self, 1)
+        return {LogVerdict.EXPLAINED: 0, LogVerdict.UNDETERMINED: 3}.get(self, 1)
+
+
+Answer = LogVerdict
+"""The released name, which programs may import."""
 
 
 @frozen(kw_only=True)
 class Validation:
     """The answer for a sequence of events, with its evidence."""
 
-    answer: Answer
+    answer: LogVerdict
     explained: int = 0
     """The number of answered calls that one execution explains."""
     end: Node | None = None
@@ -112,7 +116,7 @@ def validate_stream(successors: Successors, events: Iterable[Event], order: Orde
     always = {name: each for name, each in alone.items() if each.found is None and not each.cut}
     claims = [each.broken[name][1] for name, each in (always or dict.fromkeys(alone, strict)).items()]
     stopped = searches.answer(next(iter(always.values()), strict))
-    return evolve(stopped, answer=Answer.REFUTED, broken=tuple(claims), is_any_of=not always)
+    return evolve(stopped, answer=LogVerdict.REFUTED, broken=tuple(claims), is_any_of=not always)
 
 
 @frozen
@@ -155,13 +159,13 @@ class _Searches:
         visited = sum(self.visits)
         if (end := search.found) is not None:
             return Validation(
-                answer=Answer.EXPLAINED, explained=end.lines, end=end, guesses=end.guesses, visited=visited
+                answer=LogVerdict.EXPLAINED, explained=end.lines, end=end, guesses=end.guesses, visited=visited
             )
         nearest = nearest_states(self.successors, search.nearest)
         end = nearest[0].node if nearest else None
         calls = [entry.event for entry in end.position.calls] if end else []
         return Validation(
-            answer=Answer.UNDETERMINED if search.cut else Answer.UNEXPLAINED,
+            answer=LogVerdict.UNDETERMINED if search.cut else LogVerdict.UNEXPLAINED,
             explained=end.lines if end else 0,
             end=end,
             guesses=end.guesses if end else Guesses(),

@@ -17,7 +17,7 @@ from clusterproof.checker.logs.reading import KEYS, Reader
 from clusterproof.checker.logs.search import Limits
 from clusterproof.checker.logs.store import Store
 from clusterproof.checker.logs.successors import Successors
-from clusterproof.checker.logs.validation import Answer, Validation, checked_properties, validate_stream
+from clusterproof.checker.logs.validation import LogVerdict, Validation, checked_properties, validate_stream
 from clusterproof.components import Action
 from clusterproof.data_classes import frozen
 from clusterproof.stepping import Machine
@@ -45,7 +45,7 @@ class LogResult:
     order: Order
     events: int
     unanswered: int
-    parts: Counter[Answer]
+    parts: Counter[LogVerdict]
     """The number of parts with each answer. Without `split_by` there is one part."""
     failures: tuple[tuple[str | None, Validation], ...]
     """The worst few parts, each with its name."""
@@ -62,7 +62,7 @@ class LogResult:
     """Whether the timers were compared with the times of a real clock."""
 
     @property
-    def answer(self) -> Answer:
+    def answer(self) -> LogVerdict:
         """The worst answer of any part."""
         return max(self.parts, key=lambda each: each.value)
 
@@ -76,7 +76,7 @@ def validate_log(system: System[Any], log: str, records: Iterable[tuple[int, Any
     names = Names(machine)
     hidden = [call for action in options.hidden for call in names.of_action(action, "--hidden")]
     reader = Reader(names, log, options.split_by)
-    parts, guesses, visited, is_inexact = Counter[Answer](), Guesses(), 0, False
+    parts, guesses, visited, is_inexact = Counter[LogVerdict](), Guesses(), 0, False
     failures: list[tuple[str | None, Validation]] = []
     with closing(Store(_events(reader, records))) as store:
         order = options.order or _order_of(store, log)
@@ -86,7 +86,7 @@ def validate_log(system: System[Any], log: str, records: Iterable[tuple[int, Any
             found = validate_stream(Successors(machine, names, clock, hidden), events, order, options.limits)
             parts[found.answer] += 1
             visited, is_inexact = visited + found.visited, is_inexact or clock.is_inexact
-            if found.answer is Answer.EXPLAINED:
+            if found.answer is LogVerdict.EXPLAINED:
                 guesses = guesses.plus(found.guesses)
             else:
                 failures = sorted([*failures, (part, found)], key=_worst_first)[:MAX_FAILURES]

@@ -19,8 +19,8 @@ from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
 from clusterproof.checker.reports.expected import ExpectedFindings
 from clusterproof.checker.reports.first_screen import first_screen
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
-from clusterproof.checker.reports.outcome import Outcome
 from clusterproof.checker.reports.output import NOT_WRITTEN
+from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.shared_traces import as_file
 from clusterproof.checker.reports.terminal import Terminal
@@ -44,7 +44,7 @@ def check_report(
     """The report for a result, after the files of `--out` are written.
 
     expected: the findings that do not fail the command.
-    command, more: as in `Outcome`.
+    command, more: as in `ReportData`.
     """
     cuts = (subject.incomplete, *(one.cut for one in result.explorations), *(one.reason for one in result.properties))
     cuts += tuple(each.cut for each in (result.audit, result.second_opinion) if each is not None)
@@ -54,7 +54,7 @@ def check_report(
     pairs = zip(result.properties, answers, strict=True)
     inputs = inputs_of(subject.request)
     others = [*inputs, *map(Path, [*options.baseline, *destinations_of(options).values()])]
-    outcome = Outcome(
+    outcome = ReportData(
         subject=subject,
         result=result,
         evidence=write_evidence(result, Path(options.out), others) if options.out else Evidence(),
@@ -88,7 +88,7 @@ def check_report(
     )
 
 
-def _gaps(outcome: Outcome, is_interrupted: bool) -> Iterator[Gap]:
+def _gaps(outcome: ReportData, is_interrupted: bool) -> Iterator[Gap]:
     """The reasons why the verdicts do not cover the whole request."""
     if is_interrupted:
         yield Gap(kind="interrupted", text="The search was interrupted.")
@@ -100,7 +100,7 @@ def _gaps(outcome: Outcome, is_interrupted: bool) -> Iterator[Gap]:
     yield from omission_gaps(outcome.subject.omitted, is_strict=outcome.strict)
 
 
-def _json(outcome: Outcome, directory: Path) -> dict[str, Any]:
+def _json(outcome: ReportData, directory: Path) -> dict[str, Any]:
     """The result as plain values. directory: the folder of the file; traces name their inputs relative to it."""
     from clusterproof.checker.render.itf import to_json
 

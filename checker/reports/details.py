@@ -12,8 +12,8 @@ from clusterproof.checker.reports.advice import next_steps
 from clusterproof.checker.reports.coverage_rows import coverage_rows
 from clusterproof.checker.reports.evidence_files import Evidence
 from clusterproof.checker.reports.findings import listed
-from clusterproof.checker.reports.outcome import Outcome
 from clusterproof.checker.reports.proof_basis import audit_lines, rests_on
+from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import counted, in_files
 from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
@@ -30,14 +30,14 @@ MAX_LEFT_OUT = 2
 MAX_UNMERGED = 8
 
 
-def details(outcome: Outcome) -> str:
+def details(outcome: ReportData) -> str:
     """The full report, for `--verbose`."""
     return _Details(outcome).text()
 
 
 @frozen
 class _Details:
-    outcome: Outcome
+    outcome: ReportData
 
     def text(self) -> str:
         """All sections; refuted properties come first, as on the first screen."""

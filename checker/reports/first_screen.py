@@ -13,8 +13,8 @@ from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.advice import next_steps
 from clusterproof.checker.reports.coverage_rows import frequency_rows
 from clusterproof.checker.reports.findings import COLUMN, finding_sections, findings, headline, listed
-from clusterproof.checker.reports.outcome import Outcome, rows
 from clusterproof.checker.reports.proof_basis import audit_lines, limits_of_proofs, rests_on
+from clusterproof.checker.reports.report_data import ReportData, rows
 from clusterproof.checker.reports.words import counted, in_files
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.result import PropertyResult
@@ -29,7 +29,7 @@ MAX_NEXT_STEPS = 2
 _STATES_SEEN = re.compile(r"; [0-9,]+ states seen")
 
 
-def first_screen(outcome: Outcome) -> str:
+def first_screen(outcome: ReportData) -> str:
     """The short report; `details` has everything."""
     if outcome.subject.part and outcome.subject.is_idle:
         return f"part {outcome.subject.part.description}\n\n{outcome.exit_line()}\n"
@@ -46,7 +46,7 @@ def first_screen(outcome: Outcome) -> str:
     return "\n\n".join("\n".join(line.rstrip() for line in lines) for lines in sections if lines) + "\n"
 
 
-def _by_reason(outcome: Outcome, verdict: Verdict | None) -> dict[str, list[PropertyResult]]:
+def _by_reason(outcome: ReportData, verdict: Verdict | None) -> dict[str, list[PropertyResult]]:
     """The properties with a verdict, by reason. The number of states in a reason is ignored."""
     groups: dict[str, list[PropertyResult]] = {}
     for one in outcome.result.properties:
@@ -56,13 +56,13 @@ def _by_reason(outcome: Outcome, verdict: Verdict | None) -> dict[str, list[Prop
     return groups
 
 
-def _errors(outcome: Outcome) -> Iterator[list[str]]:
+def _errors(outcome: ReportData) -> Iterator[list[str]]:
     for reason, found in _by_reason(outcome, Verdict.ERROR).items():
         names = listed(dict.fromkeys(one.name for one in found), MAX_NAMES)
         yield _with_reason(outcome, Verdict.ERROR, names, reason)
 
 
-def _undetermined(outcome: Outcome) -> Iterator[list[str]]:
+def _undetermined(outcome: ReportData) -> Iterator[list[str]]:
     """The undecided properties, by reason. Those of a random search are left out, because it proves nothing.
 
     A property has several verdicts if it is about several objects. It is listed once, and not if one is REFUTED.
@@ -82,12 +82,12 @@ def _undetermined(outcome: Outcome) -> Iterator[list[str]]:
         yield [*headline(outcome.terminal, Verdict.UNDETERMINED, text, [])]
 
 
-def _with_reason(outcome: Outcome, verdict: Verdict, names: str, reason: str) -> list[str]:
+def _with_reason(outcome: ReportData, verdict: Verdict, names: str, reason: str) -> list[str]:
     parts = [("reason", [*map(printable, reason.split("\n"))])]
     return [*headline(outcome.terminal, verdict, names, []), *rows(outcome.terminal, COLUMN, parts)]
 
 
-def _others(outcome: Outcome) -> Iterator[str]:
+def _others(outcome: ReportData) -> Iterator[str]:
     """The properties that hold: a number beside findings, otherwise the names."""
     verdicts = outcome.verdicts_by_property
     proved = [name for name, found in verdicts.items() if found == {Verdict.PROVED}]
@@ -104,7 +104,7 @@ def _others(outcome: Outcome) -> Iterator[str]:
         yield from _nothing_checked(outcome)
 
 
-def _nothing_checked(outcome: Outcome) -> Iterator[str]:
+def _nothing_checked(outcome: ReportData) -> Iterator[str]:
     for reason, found in [*_by_reason(outcome, None).items()][:MAX_GROUPS]:
         names = listed(dict.fromkeys(one.name for one in found), MAX_NAMES)
         yield from outcome.terminal.row("not checked", printable(f"{names}: {reason}"), COLUMN + 2)
@@ -118,7 +118,7 @@ def properties(number: int, which: str = "") -> str:
 # ---------------------------------------------------------------- scope and next steps
 
 
-def _scope(outcome: Outcome) -> Iterator[tuple[str, list[str]]]:
+def _scope(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
     result, subject = outcome.result, outcome.subject
     yield "scope", [printable(subject.scope)]
     yield "part", [subject.part.description] if subject.part else []
@@ -155,7 +155,7 @@ def _scope(outcome: Outcome) -> Iterator[tuple[str, list[str]]]:
         yield "", [printable(outcome.evidence.message)]
 
 
-def extent(outcome: Outcome) -> str:
+def extent(outcome: ReportData) -> str:
     """How much was searched, and why not more."""
     result = outcome.result
     if result.coverage is not None:
@@ -170,7 +170,7 @@ def extent(outcome: Outcome) -> str:
     return f"{found}, complete up to reductions" if result.reduced else f"all {found}"
 
 
-def _next(outcome: Outcome) -> Iterator[str]:
+def _next(outcome: ReportData) -> Iterator[str]:
     """The next commands. Each stays on one line, so that it can be copied."""
     steps = next_steps(outcome.subject, outcome.result, outcome.evidence, outcome.command)
     for number, (command, reason) in enumerate(steps[:MAX_NEXT_STEPS]):

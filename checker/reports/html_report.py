@@ -17,8 +17,8 @@ from clusterproof.checker.render.phrases import reasons
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.findings import Finding, findings, listed
 from clusterproof.checker.reports.first_screen import extent, properties
-from clusterproof.checker.reports.outcome import Outcome
 from clusterproof.checker.reports.proof_basis import audit_lines, rests_on
+from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.trace_story import trace_story
 from clusterproof.checker.reports.version import day_of_report, installed_version
@@ -63,7 +63,7 @@ def html_text(report: Report) -> str:
     return page(attrs.evolve(document, made=f"{day_of_report()}, clusterproof {installed_version()}".strip()))
 
 
-def check_document(outcome: Outcome) -> Document:
+def check_document(outcome: ReportData) -> Document:
     """The page of a check or an exploration."""
     systems = _Systems(outcome.subject)
 
@@ -93,7 +93,7 @@ def _shown_traces(finding: Finding) -> Sequence[Trace]:
     return [*by_object.values()][:MAX_STORIES]
 
 
-def _headline(outcome: Outcome) -> str:
+def _headline(outcome: ReportData) -> str:
     verdicts = outcome.verdicts_by_property
     count = {verdict: sum(verdict in found for found in verdicts.values()) for verdict in _GRADES}
     if not verdicts:
@@ -156,7 +156,7 @@ def _card(finding: Finding, stories: Mapping[int, Story]) -> Card:
     )
 
 
-def _facts(outcome: Outcome) -> Iterator[tuple[str, tuple[str, ...]]]:
+def _facts(outcome: ReportData) -> Iterator[tuple[str, tuple[str, ...]]]:
     result, subject = outcome.result, outcome.subject
     yield "Accepted", tuple(accepted_lines(outcome.answers))
     yield "Scope", tuple(filter(None, [subject.scope]))

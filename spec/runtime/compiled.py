@@ -20,7 +20,7 @@ from clusterproof.errors import SpecError
 from clusterproof.fairness import Fairness, FairnessGroup
 from clusterproof.runtime.evaluation import Evaluation, Evaluator, Judgement
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step, Steps, groups_of, text_of
-from clusterproof.runtime.outcomes import Outcome
+from clusterproof.runtime.outcomes import ActionOutcome
 from clusterproof.runtime.renumbering import Renumbering
 from clusterproof.runtime.schema import Schema, patch
 from clusterproof.runtime.shared_cache import SharedCache
@@ -332,7 +332,7 @@ class Compiled:
         """Whether an instance has a fairness condition, alone or in a group."""
         return instance.fairness is not None or len(self.fairness_labels(instance)) > 1
 
-    def step(self, row: str, instance: Instance, outcome: Outcome) -> Step | None:
+    def step(self, row: str, instance: Instance, outcome: ActionOutcome) -> Step | None:
         """The step for one outcome of an instance on a row, None if nothing changes."""
         if instance.only is not None:
             outcome = outcome.within(instance.only)
@@ -357,7 +357,7 @@ class Compiled:
         exhausted = instance.urgent and bool(evaluation.exhausted)
         return exhausted or any(step is not None and self.is_awaited(row, step) for step in steps)
 
-    def apply(self, row: str, instance: Instance, outcome: Outcome) -> str | None:
+    def apply(self, row: str, instance: Instance, outcome: ActionOutcome) -> str | None:
         """The row after an outcome, before serial numbers are renumbered; None if nothing changes."""
         writes = outcome.writes
         if outcome.fresh_slots:

@@ -25,7 +25,7 @@ from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.folds import Folds
 from clusterproof.runtime.guards import NO_GUARD, Guard
 from clusterproof.runtime.outcomes import (
-    Outcome,
+    ActionOutcome,
     outcome_of,
     refuse_open_latches,
     refuse_writes_to_deleted,
@@ -48,7 +48,7 @@ class Evaluation:
     """The reads of one evaluation of an action, in order, and its outcomes."""
 
     reads: tuple[int, ...]
-    outcomes: tuple[Outcome, ...]
+    outcomes: tuple[ActionOutcome, ...]
     soft_reads: frozenset[int] = NO_SLOTS
     """The reads that only decide which of several interchangeable ids is used."""
     exhausted: tuple[str, ...] = ()
@@ -190,7 +190,7 @@ class Evaluator:
         recorder = self.recorder
         recorder.begin(who, may_write=False)
         self._before.row = row
-        outcomes: list[Outcome] = []
+        outcomes: list[ActionOutcome] = []
         exhausted: list[str] = []
         try:
             with recording(recorder):
@@ -237,7 +237,7 @@ class Evaluator:
         action: DeclaredAction,
         arguments: tuple[Any, ...],
         row: str,
-        outcomes: list[Outcome],
+        outcomes: list[ActionOutcome],
         exhausted: list[str],
     ) -> None:
         recorder, enabled, returned = self.recorder, True, None
@@ -318,7 +318,7 @@ class Evaluator:
         where = "" if "\n  at " in text else at(line_of(error))
         return type(error)((text if text.startswith(who) else f"{who}: {text}") + where)
 
-    def _evaluation(self, outcomes: list[Outcome], exhausted: list[str]) -> Evaluation:
+    def _evaluation(self, outcomes: list[ActionOutcome], exhausted: list[str]) -> Evaluation:
         recorder = self.recorder
         guard = recorder.comparisons.finish(recorder.reads, recorder.folds)
         folds = recorder.recorded_folds()

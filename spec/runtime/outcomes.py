@@ -18,7 +18,7 @@ _SERIALS = ("serial", "held serial")
 
 
 @frozen
-class Outcome:
+class ActionOutcome:
     """One outcome of an action."""
 
     label: str
@@ -32,7 +32,7 @@ class Outcome:
     result: Any = None
     """The return value of the action."""
 
-    def within(self, slots: frozenset[int] | None) -> Outcome:
+    def within(self, slots: frozenset[int] | None) -> ActionOutcome:
         """A copy that writes only these slots; None stands for all slots.
 
         The copy has no marks, because a partial step may see a state that the whole action never leaves behind.
@@ -45,7 +45,7 @@ class Outcome:
         )
 
 
-def outcome_of(schema: Schema, recorder: Recorder, result: Any) -> Outcome:
+def outcome_of(schema: Schema, recorder: Recorder, result: Any) -> ActionOutcome:
     """The outcome of the run that has just ended. Raises SpecError for a value that its slot cannot hold."""
     writes: list[tuple[int, str]] = []
     fresh_slots: list[int] = []
@@ -68,10 +68,10 @@ def outcome_of(schema: Schema, recorder: Recorder, result: Any) -> Outcome:
                 writes.append((number, schema.encode(number, value)))
         except SpecError as error:
             raise SpecError(f"{error}{at(recorder.lines.get(number, '') if recorder.tracks_lines else '')}") from None
-    return Outcome(", ".join(recorder.labels), tuple(writes), tuple(fresh_slots), tuple(recorder.marks), result)
+    return ActionOutcome(", ".join(recorder.labels), tuple(writes), tuple(fresh_slots), tuple(recorder.marks), result)
 
 
-def with_unique_labels(outcomes: list[Outcome]) -> tuple[Outcome, ...]:
+def with_unique_labels(outcomes: list[ActionOutcome]) -> tuple[ActionOutcome, ...]:
     """Append "#2", "#3"... to the labels that different outcomes share, because a trace records only labels."""
     if len(outcomes) < 2:
         return tuple(outcomes)

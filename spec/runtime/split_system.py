@@ -19,7 +19,7 @@ from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluation, Evaluator, Judgement
 from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.runtime.member_sets import NotSplitError
-from clusterproof.runtime.outcomes import Outcome
+from clusterproof.runtime.outcomes import ActionOutcome
 from clusterproof.runtime.schema import patch
 
 T = TypeVar("T")
@@ -101,7 +101,7 @@ def _attempt(evaluate: Callable[[], T]) -> T | None:
         return None
 
 
-def _effect(outcome: Outcome, row: str) -> object:
+def _effect(outcome: ActionOutcome, row: str) -> object:
     return outcome.label, row, outcome.fresh_slots, outcome.marks
 
 

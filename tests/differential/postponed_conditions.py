@@ -16,7 +16,7 @@ from clusterproof.checker.search.engines.partial_order.merged_ids import MergedI
 from clusterproof.checker.search.engines.partial_order.proofs import Proofs
 from clusterproof.checker.search.engines.partial_order.reduced_system import ReducedSystem
 from clusterproof.checker.search.engines.partial_order.settling import Settling
-from clusterproof.checker.search.shared.answers import Answer
+from clusterproof.checker.search.shared.answers import EngineAnswer
 from clusterproof.checker.search.shared.rows import ListedRows
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluation
@@ -79,7 +79,7 @@ def without_circles(judge: Callable[[Proofs], None]) -> Callable[[Proofs], None]
 def without_silence(is_unaffected: Callable[..., bool]) -> Callable[..., bool]:
     """Treat properties that made no claim as proved."""
 
-    def some(proofs: Proofs, judged: Any, answers: Sequence[Answer]) -> bool:
+    def some(proofs: Proofs, judged: Any, answers: Sequence[EngineAnswer]) -> bool:
         return is_unaffected(proofs, judged, [attrs.evolve(a, verdict=a.verdict or Verdict.PROVED) for a in answers])
 
     return some

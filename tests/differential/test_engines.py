@@ -19,7 +19,7 @@ from clusterproof.checker.check.selection import instances_of, selected
 from clusterproof.checker.search.engines.choice import ENGINES, Engine
 from clusterproof.checker.search.engines.reference.engine import run as run_reference
 from clusterproof.checker.search.replay.replay import replay_steps
-from clusterproof.checker.search.shared.answers import Answer, EngineRun
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.claims import Claims, always, claim
@@ -69,7 +69,7 @@ def facts(run: EngineRun) -> dict[str, Any]:
     }
 
 
-def answer_facts(answer: Answer) -> object:
+def answer_facts(answer: EngineAnswer) -> object:
     """Return the verdict, and for each claim the steps and faults of its shortest trace.
 
     Loops are left out, because engines may show different ones.

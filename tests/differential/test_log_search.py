@@ -17,7 +17,7 @@ from clusterproof import Claims, Component, System, Timer, always, choose, claim
 from clusterproof.checker.logs import search
 from clusterproof.checker.logs.events import NOT_LOGGED, Event
 from clusterproof.checker.logs.search import Limits
-from clusterproof.checker.logs.validation import Answer, validate
+from clusterproof.checker.logs.validation import LogVerdict, validate
 from clusterproof.stepping import Machine
 
 NAMES = ("a", "b", "c")
@@ -128,9 +128,9 @@ def explains(rules: Rules, events: list[Event], order: str, hidden: list[str], b
 @given(rule_sets, logs(), st.sampled_from([[], ["c"]]), st.sampled_from([None, 2, 3]), st.data())
 def test_answers_are_those_of_brute_force(order, rules, events, hidden, bad, data) -> None:
     """The answer is right also if the search forgets early, and with tight bounds it is right or UNDETERMINED."""
-    expected = Answer.UNEXPLAINED
+    expected = LogVerdict.UNEXPLAINED
     if explains(rules, events, order, hidden, None):
-        expected = Answer.EXPLAINED if explains(rules, events, order, hidden, bad) else Answer.REFUTED
+        expected = LogVerdict.EXPLAINED if explains(rules, events, order, hidden, bad) else LogVerdict.REFUTED
     machine = machine_of(rules, bad)
     tight = Limits(states=data.draw(st.integers(1, 12)), steps=data.draw(st.integers(0, 2)))
 
@@ -141,8 +141,8 @@ def test_answers_are_those_of_brute_force(order, rules, events, hidden, bad, dat
     bounded = validate(machine, events, hidden=hidden, order=order, limits=tight)
 
     assert (found.answer, forgetting.answer) == (expected, expected)
-    assert bounded.answer in (expected, Answer.UNDETERMINED)
-    if expected is Answer.UNEXPLAINED and order == "position":
+    assert bounded.answer in (expected, LogVerdict.UNDETERMINED)
+    if expected is LogVerdict.UNEXPLAINED and order == "position":
         shortest = next(end for end in range(len(events) + 1) if not explains(rules, events[:end], order, hidden, None))
         assert (found.event.line, bool(found.nearest[0].reasons)) == (shortest, True)
 
@@ -198,7 +198,7 @@ def test_whole_seconds_are_exact(calls, lease) -> None:
     events = lease_log(calls, lease)
     is_right = [each.ok for each in events] == [each.ok for each in lease_log(calls, LEASE)]
 
-    assert validate(lease_machine(), events).answer is (Answer.EXPLAINED if is_right else Answer.UNEXPLAINED)
+    assert validate(lease_machine(), events).answer is (LogVerdict.EXPLAINED if is_right else LogVerdict.UNEXPLAINED)
 
 
 @SEEDED
@@ -208,18 +208,18 @@ def test_fractions_raise_no_false_alarm(calls, hidden) -> None:
     events = [each for each in lease_log(calls, LEASE) if each.action not in hidden]
     rounded = [evolve(each, start=2e9 + int(each.start)) for each in events]
 
-    assert validate(lease_machine(), events, hidden=hidden).answer is Answer.EXPLAINED
-    assert validate(lease_machine(), rounded, hidden=hidden).answer is Answer.EXPLAINED
+    assert validate(lease_machine(), events, hidden=hidden).answer is LogVerdict.EXPLAINED
+    assert validate(lease_machine(), rounded, hidden=hidden).answer is LogVerdict.EXPLAINED
 
 
 def test_no_time_is_invented_after_an_unanswered_call() -> None:
     """Time may pass before the first line, but not between it and the second one."""
     lost = Event(line=1, action="take", start=0, ok=None)
 
-    def answer(start: int) -> Answer:
+    def answer(start: int) -> LogVerdict:
         return validate(lease_machine(), [lost, Event(line=2, after={"timer": 0}, start=start)]).answer
 
-    assert [answer(LEASE - 1), answer(LEASE)] == [Answer.UNEXPLAINED, Answer.EXPLAINED]
+    assert [answer(LEASE - 1), answer(LEASE)] == [LogVerdict.UNEXPLAINED, LogVerdict.EXPLAINED]
 
 
 def test_a_line_without_a_time_may_come_last() -> None:
@@ -232,7 +232,7 @@ def test_a_line_without_a_time_may_come_last() -> None:
 
     assert (
         validate(lease_machine(), [*events, Event(line=4, action="renew", ok=False, start=8)], order="time").answer
-        is Answer.EXPLAINED
+        is LogVerdict.EXPLAINED
     )
 
 
@@ -241,4 +241,4 @@ def test_fractions_allow_less_than_a_second(pause: float, lease: int) -> None:
     """A lease that ends a second early or late is found, although the times have fractions."""
     events = lease_log([("take", 0.5), ("renew", pause)], lease)
 
-    assert validate(lease_machine(), events).answer is Answer.UNEXPLAINED
+    assert validate(lease_machine(), events).answer is LogVerdict.UNEXPLAINED

@@ -69,7 +69,7 @@ from clusterproof.checker.search.engines.partial_order import proofs
 from clusterproof.checker.search.engines.partial_order.proving import prove
 from clusterproof.checker.search.engines.reference.engine import run as run_reference
 from clusterproof.checker.search.replay.replay import replay_steps
-from clusterproof.checker.search.shared.answers import Answer, EngineRun
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.errors import UserCodeError
 from clusterproof.properties.catalogue import CATALOGUE
@@ -87,7 +87,9 @@ def instances_of(compiled: Compiled) -> list[PropertyInstance]:
     return [about for prop in compiled.system.properties for about in compiled.property_instances(prop)]
 
 
-def differences(compiled: Compiled, kept: Sequence[Answer], every: Sequence[Answer]) -> list[tuple[str, Any, Any]]:
+def differences(
+    compiled: Compiled, kept: Sequence[EngineAnswer], every: Sequence[EngineAnswer]
+) -> list[tuple[str, Any, Any]]:
     """Return the kept answers that are different in all orders, with both verdicts. Raises ReplayError."""
     for shown in (counterexample for answer in kept for counterexample in answer.counterexamples):
         replay_steps(compiled, shown.path.rows[0], shown.path.steps, shown.path.rows)

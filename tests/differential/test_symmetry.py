@@ -42,7 +42,7 @@ from clusterproof.checker.search.engines.choice import run_learned
 from clusterproof.checker.search.engines.reference.engine import run as run_reference
 from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.replay.replay import replay_steps
-from clusterproof.checker.search.shared.answers import Answer, Counterexample, EngineRun, fairness_of
+from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, EngineRun, fairness_of
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.models import mini_cluster, philosophers, two_phase_commit
@@ -91,7 +91,7 @@ def check_fair(compiled: Compiled, rows: list[str], taken: set[int]) -> None:
         assert label in taken or not (all(often) if promise is Fairness.WEAK else any(often))
 
 
-def facts(answer: Answer) -> object:
+def facts(answer: EngineAnswer) -> object:
     """Return the verdict, and for each claim the length of its trace; engines may show different loops."""
     if answer.instance.prop.kind in LIVENESS:
         return answer.verdict, answer.reason, answer.needs

@@ -15,7 +15,7 @@ from support.systems.leased_lock import LEASE, DeniedError, Locks, system
 
 from clusterproof.checker.logs import search
 from clusterproof.checker.logs.events import Event
-from clusterproof.checker.logs.validation import Answer
+from clusterproof.checker.logs.validation import LogVerdict
 from clusterproof.checker.logs.whole_log import LogResult, Options, validate_log
 
 BUGS = (
@@ -58,7 +58,7 @@ def validated(records: Iterator[Record] | list[Record], without: str = "") -> Lo
 @pytest.mark.parametrize("without", ["", "time", "result", "args"])
 def test_the_right_service_is_explained(without: str) -> None:
     """The log of the service without a bug is explained, whatever it leaves out."""
-    assert validated(log_of("", 200), without).answer is Answer.EXPLAINED
+    assert validated(log_of("", 200), without).answer is LogVerdict.EXPLAINED
 
 
 @pytest.mark.parametrize("bug", BUGS)
@@ -69,7 +69,7 @@ def test_full_logs_name_the_first_wrong_answer(bug: str) -> None:
 
     [(_, found)] = validated(log_of(bug, 200)).failures
 
-    assert (found.answer, found.event.line) == (Answer.UNEXPLAINED, first)
+    assert (found.answer, found.event.line) == (LogVerdict.UNEXPLAINED, first)
 
 
 @pytest.mark.slow
@@ -77,11 +77,11 @@ def test_full_logs_name_the_first_wrong_answer(bug: str) -> None:
 @pytest.mark.parametrize("bug", BUGS)
 def test_logs_with_gaps_show_the_bugs(bug: str, without: str) -> None:
     """Without the clock or without results, each bug still leaves a line that nothing explains."""
-    assert validated(log_of(bug, 200), without).answer is Answer.UNEXPLAINED
+    assert validated(log_of(bug, 200), without).answer is LogVerdict.UNEXPLAINED
 
 
-@pytest.mark.parametrize(("bug", "answer"), [("", Answer.EXPLAINED), ("no transaction", Answer.UNEXPLAINED)])
-def test_overlapping_calls_show_a_missing_transaction(bug: str, answer: Answer) -> None:
+@pytest.mark.parametrize(("bug", "answer"), [("", LogVerdict.EXPLAINED), ("no transaction", LogVerdict.UNEXPLAINED)])
+def test_overlapping_calls_show_a_missing_transaction(bug: str, answer: LogVerdict) -> None:
     """Of two threads that ask for the lock at once, both get it only without a transaction."""
     locks, ticks, clients = Locks(bug), itertools.count(), ("ann", "bob")
     locks.service.now = lambda: time.sleep(0.002) or 0  # the other thread runs while one reads the clock
@@ -114,5 +114,5 @@ def test_long_logs_are_not_held(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(search.Search, "run", counting)
     lost = {"action": "write", "args": {"c": "ann"}, "time": 0, "ok": None}
 
-    assert validated(itertools.chain([lost], log_of("", 500))).answer is Answer.EXPLAINED
+    assert validated(itertools.chain([lost], log_of("", 500))).answer is LogVerdict.EXPLAINED
     assert max(held) < 100

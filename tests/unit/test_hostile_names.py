@@ -25,7 +25,7 @@ from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.details import details
 from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
 from clusterproof.checker.reports.first_screen import first_screen
-from clusterproof.checker.reports.outcome import Outcome
+from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep, Why, Witness
 
@@ -163,7 +163,7 @@ def test_a_check_with_hostile_names(tmp_path: Path) -> None:
     subject = Subject(
         title=system.name, request=Request(target="x:\x1b[31m"), system=system, facts=(("system", system.name),)
     )
-    outcome = Outcome(subject=subject, result=result, evidence=evidence, exit_code=1, terminal=Terminal())
+    outcome = ReportData(subject=subject, result=result, evidence=evidence, exit_code=1, terminal=Terminal())
 
     assert_printable(first_screen(outcome))
     assert_printable(details(outcome))

@@ -11,7 +11,7 @@ from clusterproof.checker.results.stop_reason import seconds_bound
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines import choice
 from clusterproof.checker.search.engines.searches import CONTRADICTION
-from clusterproof.checker.search.shared.answers import Answer
+from clusterproof.checker.search.shared.answers import EngineAnswer
 
 
 def after_a_refutation(monkeypatch, verdict: Verdict | None, reason: str = ""):
@@ -20,7 +20,9 @@ def after_a_refutation(monkeypatch, verdict: Verdict | None, reason: str = ""):
     def second(compiled, property_instances, options):
         run = choice.run_reference(compiled, property_instances, options)
         refuted, other = run.answers
-        return attrs.evolve(run, answers=(Answer(instance=refuted.instance, verdict=verdict, reason=reason), other))
+        return attrs.evolve(
+            run, answers=(EngineAnswer(instance=refuted.instance, verdict=verdict, reason=reason), other)
+        )
 
     monkeypatch.setattr(choice, "SMALL_STATES", 8)
     monkeypatch.setattr(choice, "run_learned", second)

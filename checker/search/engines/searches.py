@@ -17,7 +17,7 @@ from clusterproof.checker.results.stop_reason import (
     stopped_by,
 )
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.shared.answers import Answer, EngineRun
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define
@@ -42,7 +42,7 @@ class Searches:
     """The first search, which has an answer for every property."""
     runs: list[EngineRun] = field(init=False, factory=list)
     """The searches whose states the result counts."""
-    answers: dict[PropertyInstance, Answer] = field(init=False, factory=dict)
+    answers: dict[PropertyInstance, EngineAnswer] = field(init=False, factory=dict)
     unmerged: list[str] = field(init=False, factory=list)
     """The reasons that prevented partial-order reduction."""
     _interrupted: bool = field(init=False, default=False)
@@ -59,7 +59,7 @@ class Searches:
         self._interrupted |= stopped_by(run.cut) is StoppedBy.USER
         self.keep(run.answers, run.states)
 
-    def keep(self, answers: Iterable[Answer], states: int) -> None:
+    def keep(self, answers: Iterable[EngineAnswer], states: int) -> None:
         """Keep answers that were found among this many states. New refutations are passed on at once."""
         refuted = []
         for answer in answers:
@@ -123,7 +123,7 @@ class Searches:
         )
 
 
-def joined_answer(earlier: Answer, later: Answer) -> Answer:
+def joined_answer(earlier: EngineAnswer, later: EngineAnswer) -> EngineAnswer:
     """Combine two answers for one property, with the counterexamples of both. A contradiction is an ERROR."""
     if earlier.verdict is Verdict.UNDETERMINED:
         return later

@@ -17,7 +17,7 @@ import attrs
 
 from clusterproof.checker.results.stop_reason import StoppedBy, states_bound, stopped_by
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.shared.answers import Answer, Counterexample, EngineRun
+from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
@@ -82,7 +82,9 @@ def _queued(instance: Instance) -> Instance:
     return attrs.evolve(instance, last=instance.last or waits, queued=waits)
 
 
-def replayed_refutation(found: Sequence[Counterexample], whole: Compiled, until: float = math.inf) -> Answer | None:
+def replayed_refutation(
+    found: Sequence[Counterexample], whole: Compiled, until: float = math.inf
+) -> EngineAnswer | None:
     """Replay counterexamples in the whole system, and shorten them. Return None if they violate nothing there.
 
     found: counterexamples to one property in a system with fewer orders of steps.
@@ -104,6 +106,6 @@ def replayed_refutation(found: Sequence[Counterexample], whole: Compiled, until:
                 shown.append(attrs.evolve(short, shortest=False))
     if not shown:
         return None
-    return Answer(
+    return EngineAnswer(
         instance=shown[0].instance, verdict=Verdict.REFUTED, reason=shown[0].says, counterexamples=tuple(shown)
     )

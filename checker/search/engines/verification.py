@@ -17,7 +17,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.choice import Engine
 from clusterproof.checker.search.engines.reference.engine import run as run_reference
 from clusterproof.checker.search.replay.building import RUN
-from clusterproof.checker.search.shared.answers import Answer, EngineRun, has_clock, located
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, has_clock, located
 from clusterproof.checker.search.shared.breadth_first import Search
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.shared.monitor import LIVENESS
@@ -228,7 +228,7 @@ def _disagreements(expected: EngineRun, found: EngineRun) -> Iterator[str]:
             yield f"for {name} they say {_text(ours)} and {_text(theirs)}"
 
 
-def _summary(answer: Answer) -> object:
+def _summary(answer: EngineAnswer) -> object:
     """The verdict, and for each claim the numbers of steps and faults in its trace. All loops count as equal."""
     if answer.instance.prop.kind in LIVENESS:
         return answer.verdict
@@ -236,7 +236,7 @@ def _summary(answer: Answer) -> object:
     return answer.verdict, set(shown)
 
 
-def _text(answer: Answer) -> str:
+def _text(answer: EngineAnswer) -> str:
     word = "nothing" if answer.verdict is None else answer.verdict.value
     lengths = ", ".join(f"{c.says!r} in {len(c.path.steps)} steps" for c in answer.counterexamples)
     return f"{word} ({lengths})" if lengths else word

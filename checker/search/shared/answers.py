@@ -46,7 +46,7 @@ class Counterexample:
 
 
 @frozen(kw_only=True)
-class Answer:
+class EngineAnswer:
     """An engine's answer for one property instance."""
 
     instance: PropertyInstance
@@ -59,7 +59,7 @@ class Answer:
     reductions: frozenset[Reduction] = field(default=frozenset(), eq=False)
     """The reductions of the search that gave the answer."""
 
-    def using(self, *reductions: Reduction) -> Answer:
+    def using(self, *reductions: Reduction) -> EngineAnswer:
         """The same answer, from a search that used these reductions, too."""
         return evolve(self, reductions=self.reductions.union(reductions))
 
@@ -69,7 +69,7 @@ class EngineRun:
     """The result of an engine: an answer for each property instance, in the given order, and facts about the search."""
 
     engine: str
-    answers: tuple[Answer, ...]
+    answers: tuple[EngineAnswer, ...]
     states: int
     transitions: int
     stuttering: int
@@ -129,7 +129,7 @@ class EngineRun:
         """Whether the search saw all states of the scope."""
         return self.cut is None and not self.exhausted
 
-    def states_behind(self, answer: Answer) -> int:
+    def states_behind(self, answer: EngineAnswer) -> int:
         """The number of states of the search that gave an answer."""
         return next((one.states for one in self.earlier if answer in one.answers), self.states)
 
@@ -213,9 +213,9 @@ FindLoop = Callable[[Finding], liveness.FairLoop | FairRun | None]
 """Looks for a fair run that violates a liveness property."""
 
 
-def answers(search: Explored, findings: Sequence[Finding], find_loop: FindLoop) -> list[Answer]:
+def answers(search: Explored, findings: Sequence[Finding], find_loop: FindLoop) -> list[EngineAnswer]:
     """Decide every property from the result of a search."""
-    answers: list[Answer] = []
+    answers: list[EngineAnswer] = []
     skipped, growing = "", "" if search.cut is None or search.compiled.system.opaque else growing_field(search.compiled)
     for finding in findings:
         loops: list[Counterexample] = []
@@ -231,19 +231,19 @@ def answers(search: Explored, findings: Sequence[Finding], find_loop: FindLoop) 
                     skipped = INTERRUPTED
         answer = _answer(search, finding, loops, growing)
         if answer.verdict is not Verdict.REFUTED and skipped and finding.kind in LIVENESS:
-            answer = Answer(instance=finding.instance, verdict=Verdict.UNDETERMINED, reason=skipped)
+            answer = EngineAnswer(instance=finding.instance, verdict=Verdict.UNDETERMINED, reason=skipped)
         answers.append(answer)
     return answers
 
 
-def _answer(search: Explored, finding: Finding, loops: Sequence[Counterexample], growing: str) -> Answer:
+def _answer(search: Explored, finding: Finding, loops: Sequence[Counterexample], growing: str) -> EngineAnswer:
     """Decide one property. A search that stopped early proves nothing; a property without a claim was not checked.
 
     growing: advice on the field to limit, if the search stopped early.
     """
     instance = finding.instance
     shown = tuple(loops) or counterexamples_of(search, finding)
-    answer = partial(Answer, instance=instance)
+    answer = partial(EngineAnswer, instance=instance)
     witnessed = finding.kind == "reachable" and finding.settled
     if finding.error is not None:
         path = () if finding.error_location is None else finding.error_location.path(search).steps

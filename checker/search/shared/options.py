@@ -14,7 +14,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
 
 if TYPE_CHECKING:
-    from clusterproof.checker.search.shared.answers import Answer, RunningSearch
+    from clusterproof.checker.search.shared.answers import EngineAnswer, RunningSearch
 
 SHARE_AFTER_SEARCH = 0.05
 """The fraction of the time limit by which the analysis after a search may exceed it."""
@@ -50,7 +50,7 @@ class Options:
     """The time for which the search continues after the first counterexample."""
     progress: Callable[[Progress], None] | None = None
     progress_every_seconds: float = 0.5
-    on_refuted: Callable[[Sequence[Answer], int], object] = _ignore
+    on_refuted: Callable[[Sequence[EngineAnswer], int], object] = _ignore
     """A callback that gets the refutations of a search and its number of states, before the engine has finished."""
     between_levels: Callable[[RunningSearch], object] = _ignore
     """A callback that the learned engine calls before it expands a level. It may raise Cut."""

@@ -19,7 +19,7 @@ from clusterproof.checker.search.walks.visited import VisitedStates
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
-from clusterproof.runtime.outcomes import Outcome
+from clusterproof.runtime.outcomes import ActionOutcome
 from clusterproof.runtime.schema import differing_slots, patch
 
 MAX_KNOWN = 1_000_000
@@ -116,7 +116,7 @@ class WalkContext:
                 return step, self._changed(row, step, outcome)
         return None
 
-    def _changed(self, row: str, step: Step, outcome: Outcome) -> list[int]:
+    def _changed(self, row: str, step: Step, outcome: ActionOutcome) -> list[int]:
         changed = [slot for slot, character in outcome.writes if row[slot] != character]
         changed += outcome.fresh_slots
         if step.instance.budget_slot >= 0:

@@ -15,7 +15,7 @@ from clusterproof.checker.search.shared.memo import Memo, Projection
 from clusterproof.data_classes import define
 from clusterproof.runtime.evaluation import Evaluation
 from clusterproof.runtime.instances import Instance
-from clusterproof.runtime.outcomes import Outcome
+from clusterproof.runtime.outcomes import ActionOutcome
 
 Possible = tuple[Instance, Evaluation]
 
@@ -125,7 +125,7 @@ class Enabled:
         return filter(None, map(self.possible, self.candidates & numbers))
 
 
-def _is_idle(row: str, outcomes: Sequence[Outcome]) -> bool:
+def _is_idle(row: str, outcomes: Sequence[ActionOutcome]) -> bool:
     """Whether an enabled instance only writes the values that the row already has. Many do."""
     if len(outcomes) != 1 or outcomes[0].fresh_slots:
         return False

@@ -26,7 +26,7 @@ from clusterproof.models.kubernetes.decisions import deployment as deployment_de
 from clusterproof.models.kubernetes.decisions import eviction as eviction_decisions
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.decisions.deployment import Rollback
-from clusterproof.models.kubernetes.decisions.eviction import BudgetView, Outcome
+from clusterproof.models.kubernetes.decisions.eviction import BudgetView, Handling
 from clusterproof.models.kubernetes.state import Cluster, DrainState, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import BudgetId, DeploymentId, NodeId, PodId, pod_name
 from clusterproof.models.kubernetes.state.workload_scopes import Document
@@ -314,9 +314,9 @@ def evict(c: Cluster, n: NodeId, p: PodId) -> None:
     covering = budgets_of(c, p)
     views = [_budget_view(c, b) for b in covering]
     decision = eviction_decisions.evict(pod.phase.value, pod.ready, pod.deleting, views)
-    if decision.outcome is Outcome.DELETE:
+    if decision.outcome is Handling.DELETE:
         apiserver.delete_pod(c, p)
-    elif decision.outcome is Outcome.DECREMENT_AND_DELETE:
+    elif decision.outcome is Handling.DECREMENT_AND_DELETE:
         budget = c.budgets[covering[0]]
         budget.disruptions_allowed = budget.disruptions_allowed - 1
         pod.disrupted = Timer(DISRUPTED_SECONDS)

@@ -13,7 +13,7 @@ from clusterproof.data_classes import frozen
 MAX_DISRUPTED_PODS = 2000
 
 
-class Outcome(Enum):
+class Handling(Enum):
     """The handler's decision after one read of the pod and its budgets."""
 
     DELETE = "delete"
@@ -47,17 +47,17 @@ class BudgetView:
 class EvictionDecision:
     """The outcome of an eviction. A refusal also has a status code, a cause and a Retry-After."""
 
-    outcome: Outcome
+    outcome: Handling
     on_conflict: OnConflict = OnConflict.IMPOSSIBLE
     code: int = 0
     cause: str = ""
     retry_after_seconds: int = 0
 
 
-DELETE = EvictionDecision(outcome=Outcome.DELETE)
-DECREMENT_AND_DELETE = EvictionDecision(outcome=Outcome.DECREMENT_AND_DELETE)
+DELETE = EvictionDecision(outcome=Handling.DELETE)
+DECREMENT_AND_DELETE = EvictionDecision(outcome=Handling.DECREMENT_AND_DELETE)
 STILL_BEING_PROCESSED = EvictionDecision(
-    outcome=Outcome.REFUSE, code=429, cause="still being processed", retry_after_seconds=10
+    outcome=Handling.REFUSE, code=429, cause="still being processed", retry_after_seconds=10
 )
 
 
@@ -77,14 +77,14 @@ def evict(phase: str, ready: bool, deleting: bool, budgets: Sequence[BudgetView]
     if can_ignore_pdb(phase, deleting):
         pending = phase == "Pending" and not deleting
         retry = OnConflict.RETRY if pending else OnConflict.IMPOSSIBLE
-        return EvictionDecision(outcome=Outcome.DELETE, on_conflict=retry)
+        return EvictionDecision(outcome=Handling.DELETE, on_conflict=retry)
     if len(budgets) > 1:
-        return EvictionDecision(outcome=Outcome.REFUSE, code=500, cause="more than one PodDisruptionBudget")
+        return EvictionDecision(outcome=Handling.REFUSE, code=500, cause="more than one PodDisruptionBudget")
     if not budgets:
         return DELETE
     budget = budgets[0]
     if not ready and may_evict_unhealthy_pod(budget):
-        return EvictionDecision(outcome=Outcome.DELETE, on_conflict=OnConflict.TOO_MANY_REQUESTS)
+        return EvictionDecision(outcome=Handling.DELETE, on_conflict=OnConflict.TOO_MANY_REQUESTS)
     return check_and_decrement(budget)
 
 
@@ -106,9 +106,9 @@ def check_and_decrement(budget: BudgetView) -> EvictionDecision:
     if not budget.observed:
         return STILL_BEING_PROCESSED
     if budget.disruptions_allowed < 0:
-        return EvictionDecision(outcome=Outcome.REFUSE, code=403, cause="disruptions allowed is negative")
+        return EvictionDecision(outcome=Handling.REFUSE, code=403, cause="disruptions allowed is negative")
     if budget.disrupted_pods > MAX_DISRUPTED_PODS:
-        return EvictionDecision(outcome=Outcome.REFUSE, code=403, cause="too many evictions not confirmed")
+        return EvictionDecision(outcome=Handling.REFUSE, code=403, cause="too many evictions not confirmed")
     if budget.disruptions_allowed == 0:
-        return EvictionDecision(outcome=Outcome.REFUSE, code=429, cause="DisruptionBudget")
+        return EvictionDecision(outcome=Handling.REFUSE, code=429, cause="DisruptionBudget")
     return DECREMENT_AND_DELETE

@@ -37,7 +37,7 @@ GATEWAY_LABELS = ("gateway.networking.k8s.io/gateway-name", "gateway.envoyproxy.
 
 DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class"
 
-Workload = api.Deployment | api.DaemonSet | api.StatefulSet
+ProxyWorkload = api.Deployment | api.DaemonSet | api.StatefulSet
 
 
 @frozen(kw_only=True)
@@ -63,12 +63,12 @@ class Proxy:
     service: api.Service | None
 
 
-def workloads_of(manifests: api.Manifests) -> list[Workload]:
+def workloads_of(manifests: api.Manifests) -> list[ProxyWorkload]:
     """The workloads of the kinds that serve requests."""
     return [*manifests.deployments, *manifests.daemon_sets, *manifests.stateful_sets]
 
 
-def selects(service: api.Service, workload: Workload) -> bool:
+def selects(service: api.Service, workload: ProxyWorkload) -> bool:
     """Whether a Service selects all pods of a workload."""
     same_namespace = service.metadata.namespace == workload.metadata.namespace
     return (
@@ -128,7 +128,7 @@ class Proxies:
             found = self._class_controllers(route_class)
         return Proxy(product=found[0][0], service=self._service_of(found[0][1])) if len(found) == 1 else None
 
-    def _gateway_workloads(self, key: Key) -> Iterator[Workload]:
+    def _gateway_workloads(self, key: Key) -> Iterator[ProxyWorkload]:
         """The workloads that Istio's Gateway selects, or that name a Gateway of the Gateway API."""
         gateway = self._written.get(key)
         selector = gateway.value("spec.selector") if gateway else None
@@ -140,7 +140,7 @@ class Proxies:
             elif key[3] in map(labels.get, GATEWAY_LABELS) and key[2] in _namespaces_of_gateway(each):
                 yield each
 
-    def _class_controllers(self, route_class: RouteClass) -> list[tuple[str, Workload]]:
+    def _class_controllers(self, route_class: RouteClass) -> list[tuple[str, ProxyWorkload]]:
         """The controllers whose arguments name this class, or else those of its product that name no class."""
         names = {route_class.name.lower(), route_class.controller.lower()}
         named = [(product, each) for product, each, classes in self._controllers if classes & names]
@@ -151,7 +151,7 @@ class Proxies:
         ]
 
     @cached_property
-    def _controllers(self) -> list[tuple[str, Workload, set[str]]]:
+    def _controllers(self) -> list[tuple[str, ProxyWorkload, set[str]]]:
         """The known ingress controllers, each with the classes that its arguments name."""
         images = {product: re.compile(image) for product, (_, image) in PRODUCTS.items()}
         return [
@@ -161,14 +161,14 @@ class Proxies:
             if any(image.search(container.image) for container in each.template.spec.containers)
         ]
 
-    def _classes_named(self, workload: Workload) -> Iterator[str]:
+    def _classes_named(self, workload: ProxyWorkload) -> Iterator[str]:
         written = self._written.get(("apps", type(workload).__name__, *_name(workload.metadata)))
         for container in items_of(written.value("spec.template.spec.containers")) if written else ():
             for word in (*items_of(at(container, "command")), *items_of(at(container, "args"))):
                 if match := CLASS_FLAGS.fullmatch(str(word).lower()):
                     yield match[1]
 
-    def _service_of(self, workload: Workload) -> api.Service | None:
+    def _service_of(self, workload: ProxyWorkload) -> api.Service | None:
         """The Service through which requests from outside most likely reach a workload."""
         services = [each for each in self._manifests.services if selects(each, workload)]
         return max(services, key=_exposure, default=None)
@@ -178,7 +178,7 @@ def _name(metadata: api.ObjectMeta) -> tuple[str, str]:
     return metadata.namespace, metadata.name
 
 
-def _namespaces_of_gateway(workload: Workload) -> Iterable[str | None]:
+def _namespaces_of_gateway(workload: ProxyWorkload) -> Iterable[str | None]:
     """Envoy Gateway runs the pods of all Gateways in its own namespace."""
     return workload.metadata.namespace, workload.template.labels.get("gateway.envoyproxy.io/owning-gateway-namespace")
 

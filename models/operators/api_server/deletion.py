@@ -14,7 +14,7 @@ from clusterproof.models.kubernetes.decisions.deletion import (
     deletion_finalizers_for_garbage_collection,
 )
 from clusterproof.models.operators.api_server.etcd import with_stored, without
-from clusterproof.models.operators.api_server.exchange import Exchange, Outcome
+from clusterproof.models.operators.api_server.exchange import Exchange, Handled
 from clusterproof.models.operators.api_server.messages import Response
 from clusterproof.models.operators.api_server.writes import is_finalized
 
@@ -27,7 +27,7 @@ _ANSWERED_WITH_THE_OBJECT = frozenset(
 _IMMORTAL_NAMESPACES = ("default", "kube-public", "kube-system")
 
 
-def delete(x: Exchange) -> Outcome:
+def delete(x: Exchange) -> Handled:
     """DELETE of one object."""
     kind, options = x.kind, _options(x)
     policy = _policy(options)

@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of
 from clusterproof.models.operators.api_server.etcd import find
 from clusterproof.models.operators.api_server.messages import Fresh, Objects, Request, Response, Stored
 
-Outcome = tuple[Objects, Response]
+Handled = tuple[Objects, Response]
 
 
 @frozen

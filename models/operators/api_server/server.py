@@ -16,7 +16,7 @@ from clusterproof.models.kubernetes.api.rest.values import Body, text_of, value_
 from clusterproof.models.operators.api_server import deletion, subresources, writes
 from clusterproof.models.operators.api_server.cleanups import cleanups
 from clusterproof.models.operators.api_server.etcd import find_all
-from clusterproof.models.operators.api_server.exchange import Exchange, Outcome
+from clusterproof.models.operators.api_server.exchange import Exchange, Handled
 from clusterproof.models.operators.api_server.messages import JSON, Fresh, Objects, Request, Response, Stored
 from clusterproof.models.operators.api_server.routes import Target, normal_path, target_of
 
@@ -86,7 +86,7 @@ class ApiServer:
         except NotModelledError as error:
             raise NotModelledError(f"{request.method} {request.path}: {error}") from None
 
-    def handle(self, objects: Objects, request: Request, fresh: Fresh) -> Outcome:
+    def handle(self, objects: Objects, request: Request, fresh: Fresh) -> Handled:
         """The objects after a request, and its response. Raises NotModelledError."""
         target = self.target(request)
         try:
@@ -146,7 +146,7 @@ def _served_kind(target: Target) -> Kind:
     return kind
 
 
-def _handler(x: Exchange, verb: str) -> Callable[[Exchange], Outcome]:
+def _handler(x: Exchange, verb: str) -> Callable[[Exchange], Handled]:
     kind, request = x.kind, x.request
     if kind.has_conversion_webhook and kind.version != kind.stored_version:
         raise NotModelledError(f"conversion webhooks are not modelled; use the stored version {kind.stored_version}")
@@ -164,7 +164,7 @@ def _handler(x: Exchange, verb: str) -> Callable[[Exchange], Outcome]:
     return handler
 
 
-def _get(x: Exchange) -> Outcome:
+def _get(x: Exchange) -> Handled:
     return x.objects, Response(200, text_of(x.read(x.existing())))
 
 
@@ -188,11 +188,11 @@ def _listed(x: Exchange, items: list[Body]) -> Response:
     )
 
 
-def _list(x: Exchange) -> Outcome:
+def _list(x: Exchange) -> Handled:
     return x.objects, _listed(x, _selected(x))
 
 
-def _delete_collection(x: Exchange) -> Outcome:
+def _delete_collection(x: Exchange) -> Handled:
     objects, selected = x.objects, _selected(x)
     for each in selected:
         objects, _ = deletion.delete(evolve(x, objects=objects, name=each["metadata"]["name"]))
@@ -200,7 +200,7 @@ def _delete_collection(x: Exchange) -> Outcome:
 
 
 _WRITES = {"update": writes.update, "patch": writes.patch, "apply": writes.apply}
-_HANDLERS: dict[str, dict[str, Callable[[Exchange], Outcome]]] = {
+_HANDLERS: dict[str, dict[str, Callable[[Exchange], Handled]]] = {
     "": {
         "get": _get,
         "list": _list,

@@ -13,7 +13,7 @@ from clusterproof.models.kubernetes.api.rest.schemas import built_in_schema
 from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at
 from clusterproof.models.operators.api_server.deletion import delete
 from clusterproof.models.operators.api_server.etcd import find_all
-from clusterproof.models.operators.api_server.exchange import Exchange, Outcome
+from clusterproof.models.operators.api_server.exchange import Exchange, Handled
 from clusterproof.models.operators.api_server.messages import Response
 from clusterproof.models.operators.api_server.patches import merge_patched
 from clusterproof.models.operators.api_server.writes import check_patch_type, patched, replace
@@ -23,12 +23,12 @@ _PATHS = {"specReplicasPath": ".spec.replicas", "statusReplicasPath": ".status.r
 _SCALE = "autoscaling.v1.Scale"
 
 
-def get_scale(x: Exchange) -> Outcome:
+def get_scale(x: Exchange) -> Handled:
     """GET of the scale."""
     return x.objects, Response(200, text_of(_scale_of(x, x.read(x.existing()))))
 
 
-def set_scale(x: Exchange) -> Outcome:
+def set_scale(x: Exchange) -> Handled:
     """PUT or PATCH of the scale."""
     stored, schema = x.existing(), built_in_schema(_SCALE)
     old = x.read(stored)
@@ -79,7 +79,7 @@ def _selector_text(workload: Body) -> str:
     return ",".join(text for _, text in sorted(terms))
 
 
-def evict(x: Exchange) -> Outcome:
+def evict(x: Exchange) -> Handled:
     """POST of an Eviction."""
     if find_all(x.objects, "poddisruptionbudgets.policy", x.namespace):
         raise errors.NotModelledError("an eviction in a namespace with a PodDisruptionBudget is not modelled")

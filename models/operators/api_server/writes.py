@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.api.rest.schemas import Schema
 from clusterproof.models.kubernetes.api.rest.values import Body, Json, copy_field, text_of, value_at
 from clusterproof.models.operators.api_server import admission, patches
 from clusterproof.models.operators.api_server.etcd import bodies, with_stored, without
-from clusterproof.models.operators.api_server.exchange import Exchange, Outcome
+from clusterproof.models.operators.api_server.exchange import Exchange, Handled
 from clusterproof.models.operators.api_server.field_managers import Manager, Owners, Write, owners_text, read_owners
 from clusterproof.models.operators.api_server.field_sets import FieldPath
 from clusterproof.models.operators.api_server.messages import (
@@ -38,13 +38,13 @@ _MAX_PREFIX_LENGTH = 58
 _FIRST_OWNER = Manager("before-first-apply", "Update", "")
 
 
-def create(x: Exchange) -> Outcome:
+def create(x: Exchange) -> Handled:
     """POST."""
     new = _decode_object(x, x.sent())
     return _create(x, new, _owners_after(x, {}, _empty(x), new))
 
 
-def update(x: Exchange) -> Outcome:
+def update(x: Exchange) -> Handled:
     """PUT."""
     new, stored = _decode_object(x, x.sent()), x.found()
     uid, actual = new["metadata"].get("uid"), "" if stored is None else stored.body()["metadata"]["uid"]
@@ -58,7 +58,7 @@ def update(x: Exchange) -> Outcome:
     return replace(x, stored, new)
 
 
-def patch(x: Exchange) -> Outcome:
+def patch(x: Exchange) -> Handled:
     """PATCH, except for server-side apply."""
     check_patch_type(x)
     stored = x.existing()
@@ -92,7 +92,7 @@ def patched(x: Exchange, old: Body, schema: Schema) -> Json:
     return patches.strategically_patched(old, sent, schema)
 
 
-def apply(x: Exchange) -> Outcome:
+def apply(x: Exchange) -> Handled:
     """Server-side apply."""
     if not x.request.parameter("fieldManager"):
         cause = errors.required_value("fieldManager", "is required for apply patch")
@@ -179,7 +179,7 @@ def _check_metadata(x: Exchange, metadata: Body) -> None:
         metadata["ownerReferences"] = list({text_of(each): each for each in owners}.values())
 
 
-def _create(x: Exchange, new: Body, owners: Owners) -> Outcome:
+def _create(x: Exchange, new: Body, owners: Owners) -> Handled:
     if x.subresource:
         raise NotModelledError("a write to the status of a missing Service creates it, which is not modelled")
     metadata = new["metadata"]
@@ -201,7 +201,7 @@ def _create(x: Exchange, new: Body, owners: Owners) -> Outcome:
     return _store(x, new, owners_text(owners), 201)
 
 
-def replace(x: Exchange, stored: Stored, new: Body, tracked: FieldPath | None = None) -> Outcome:
+def replace(x: Exchange, stored: Stored, new: Body, tracked: FieldPath | None = None) -> Handled:
     """Store a new version of an object, whose changed fields now belong to the sender of the request.
 
     The sender becomes an owner only if some field already has one. tracked: if given, only this field counts.
@@ -211,7 +211,7 @@ def replace(x: Exchange, stored: Stored, new: Body, tracked: FieldPath | None = 
     return _replace(x, stored, new, _owners_after(x, owners, x.read(stored), new) if is_tracked else owners)
 
 
-def _replace(x: Exchange, stored: Stored, new: Body, owners: Owners) -> Outcome:
+def _replace(x: Exchange, stored: Stored, new: Body, owners: Owners) -> Handled:
     kind, old = x.kind, x.read(stored)
     metadata, before = new["metadata"], old["metadata"]
     if "resourceVersion" not in metadata and (kind.is_custom or kind.kind in _UPDATED_ONLY_WITH_VERSION):
@@ -252,7 +252,7 @@ def _validate(x: Exchange, new: Body, old: Body | None) -> None:
         raise errors.invalid(x.kind.qualified, x.name, causes)
 
 
-def _store(x: Exchange, new: Body, managers: str, code: int) -> Outcome:
+def _store(x: Exchange, new: Body, managers: str, code: int) -> Handled:
     if not x.request.parameter("dryRun"):
         new["metadata"]["resourceVersion"] = x.fresh.version
     if x.kind.is_custom:

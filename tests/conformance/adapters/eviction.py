@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from attrs import evolve, frozen
 
 from clusterproof.models.kubernetes.decisions import eviction
-from clusterproof.models.kubernetes.decisions.eviction import BudgetView, OnConflict, Outcome
+from clusterproof.models.kubernetes.decisions.eviction import BudgetView, Handling, OnConflict
 
 from .conversion import Adapter, Expect, Given
 
@@ -54,7 +54,7 @@ def handle(given: Given, policy: str) -> Answer:
     while True:
         decision = eviction.evict(phase, ready, row.get("deleting", False), budgets_of(given, policy))
         consulted = not eviction.can_ignore_pdb(phase, row.get("deleting", False))
-        if decision.outcome is Outcome.REFUSE:
+        if decision.outcome is Handling.REFUSE:
             return Answer(
                 result=CODES.get(decision.code, str(decision.code)),
                 cause=decision.cause,
@@ -102,7 +102,7 @@ def eviction_pdb_status(given: Given, expect: Expect) -> object:
     """Evict the ready pods in turn: each eviction is subtracted from the budget. The model has no condition."""
     (budget,) = budgets_of(given, "default")
     for _ in range(given["evict"]):
-        assert eviction.evict("Running", True, False, (budget,)).outcome is Outcome.DECREMENT_AND_DELETE
+        assert eviction.evict("Running", True, False, (budget,)).outcome is Handling.DECREMENT_AND_DELETE
         budget = evolve(budget, disruptions_allowed=budget.disruptions_allowed - 1)
     return {**expect, "disruptionsAllowed": budget.disruptions_allowed}
 

@@ -30,7 +30,7 @@ from clusterproof.models.kubernetes.components import (
 from clusterproof.models.kubernetes.kubectl.api_objects.deployments import deployments
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_objects.replica_sets import replica_sets
-from clusterproof.models.kubernetes.kubectl.client.client import Answer
+from clusterproof.models.kubernetes.kubectl.client.client import KubectlOutput
 from clusterproof.models.kubernetes.kubectl.client.rollout import rollout_status
 from clusterproof.models.kubernetes.kubectl.client.rollout_undo import rollout_undo
 from clusterproof.models.kubernetes.state import Cluster
@@ -79,7 +79,7 @@ def test_rollout_status_gives_up_after_the_deadline() -> None:
     """`kubectl rollout status` ends with an error after the progress deadline."""
     said = rollout_status(exceeded().now, ["deploy/web"], namespace="default")
 
-    assert said == Answer(err='error: deployment "web" exceeded its progress deadline\n', code=1)
+    assert said == KubectlOutput(err='error: deployment "web" exceeded its progress deadline\n', code=1)
 
 
 def test_a_pod_that_is_refused_is_a_replica_failure() -> None:

@@ -14,7 +14,7 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.evidence_files import Evidence
 from clusterproof.checker.reports.first_screen import first_screen
-from clusterproof.checker.reports.outcome import Outcome
+from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import GROWS, more_seconds_over, seconds_bound, states_bound
@@ -65,7 +65,7 @@ def screen(
         incomplete=incomplete,
     )
     code = result.exit_code()
-    outcome = Outcome(
+    outcome = ReportData(
         subject=subject, result=result, evidence=Evidence(), exit_code=code, terminal=Terminal(WIDTH, coloured=False)
     )
     return first_screen(outcome).splitlines()

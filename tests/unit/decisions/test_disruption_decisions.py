@@ -6,7 +6,7 @@ import pytest
 
 from clusterproof.models.kubernetes.decisions import disruption
 from clusterproof.models.kubernetes.decisions.disruption import BudgetStatus, CoveredPod, NoScaleError, sync_pdb
-from clusterproof.models.kubernetes.decisions.eviction import BudgetView, EvictionDecision, OnConflict, Outcome, evict
+from clusterproof.models.kubernetes.decisions.eviction import BudgetView, EvictionDecision, Handling, OnConflict, evict
 
 
 def ready_pods(count: int, controller: str | None = "web") -> list[CoveredPod]:
@@ -66,20 +66,20 @@ def test_granted_evictions_count_as_gone_for_two_minutes() -> None:
 )
 def test_pods_that_disrupt_nothing_are_deleted_directly(phase: str, deleting: bool, on_conflict: OnConflict) -> None:
     """Pending, finished and terminating pods can be evicted without a budget check, even with several budgets."""
-    expected = EvictionDecision(outcome=Outcome.DELETE, on_conflict=on_conflict)
+    expected = EvictionDecision(outcome=Handling.DELETE, on_conflict=on_conflict)
 
     assert expected == evict(phase, True, deleting, [BudgetView(), BudgetView()])
 
 
 def test_without_a_budget_every_pod_may_be_evicted_and_with_two_none() -> None:
     """Without a budget every pod can be evicted, and several budgets for one pod are an internal error."""
-    assert Outcome.DELETE is evict("Running", True, False, []).outcome
+    assert Handling.DELETE is evict("Running", True, False, []).outcome
     assert evict("Running", True, False, [BudgetView(), BudgetView()]).code == 500
 
 
 def test_a_healthy_pod_is_charged() -> None:
     """The eviction of a ready pod uses one disruption, or is refused with 429 if there is none."""
-    assert Outcome.DECREMENT_AND_DELETE is evict("Running", True, False, [BudgetView(disruptions_allowed=1)]).outcome
+    assert Handling.DECREMENT_AND_DELETE is evict("Running", True, False, [BudgetView(disruptions_allowed=1)]).outcome
     assert evict("Running", True, False, [BudgetView()]).code == 429
 
 
@@ -91,7 +91,7 @@ def test_an_unhealthy_pod_goes_free_when_the_budget_is_met_or_does_not_care() ->
 
     assert OnConflict.TOO_MANY_REQUESTS is evict("Running", False, False, [met]).on_conflict
     assert evict("Running", False, False, [missed]).code == 429
-    assert Outcome.DELETE is evict("Running", False, False, [always]).outcome
+    assert Handling.DELETE is evict("Running", False, False, [always]).outcome
     assert evict("Running", True, False, [always]).code == 429
 
 

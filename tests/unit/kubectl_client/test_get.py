@@ -25,7 +25,7 @@ from support.kubernetes.runs import Run
 from clusterproof.models.kubernetes.components import faults, kubectl
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_server.resources import ALL, BY_NAME, RESOURCES
-from clusterproof.models.kubernetes.kubectl.client.client import Answer
+from clusterproof.models.kubernetes.kubectl.client.client import KubectlOutput
 from clusterproof.models.kubernetes.kubectl.client.get import get
 from clusterproof.models.kubernetes.kubectl.client.other_kinds import is_other_kind
 from clusterproof.models.kubernetes.kubectl.client.output import as_json, as_yaml
@@ -54,12 +54,12 @@ def calm() -> Cluster:
     return running_cluster(deployment(2), service(), disruption_budget(), pod(app="other"), ci)
 
 
-def ask(*words: str, c: Cluster | None = None, **options: object) -> Answer:
+def ask(*words: str, c: Cluster | None = None, **options: object) -> KubectlOutput:
     """Return kubectl's answer to `get` with these words."""
     return get(Instant(cluster=c or calm(), at_seconds=0), request(words, **options))  # type: ignore[arg-type]
 
 
-def names(answer: Answer) -> list[str]:
+def names(answer: KubectlOutput) -> list[str]:
     """Return the first word of each line except the first."""
     return [line.split()[0] for line in answer.out.splitlines()[1:]]
 
@@ -124,7 +124,7 @@ def test_several_kinds_at_once() -> None:
 )
 def test_kinds_that_make_no_sense(words: list[str], line: str) -> None:
     """An unknown kind, or names in two forms at once, is an error with exit code 1."""
-    assert ask(*words) == Answer(err=f"{line}\n", code=1)
+    assert ask(*words) == KubectlOutput(err=f"{line}\n", code=1)
 
 
 def test_a_kind_is_in_the_model_or_not() -> None:
@@ -199,8 +199,8 @@ def test_names_are_shown_in_the_order_they_were_asked_for() -> None:
 @pytest.mark.parametrize("word", ["sts", "ds", "jobs", "hpa", "cm", "events"])
 def test_kinds_without_objects(word: str) -> None:
     """An empty list is reported on standard error, and is not an error."""
-    assert ask(word) == Answer(err="No resources found in default namespace.\n")
-    assert ask(word, namespace=None) == Answer(err="No resources found\n")
+    assert ask(word) == KubectlOutput(err="No resources found in default namespace.\n")
+    assert ask(word, namespace=None) == KubectlOutput(err="No resources found\n")
 
 
 def test_several_kinds_are_several_tables() -> None:
@@ -224,7 +224,9 @@ def test_json_and_yaml_say_the_same() -> None:
     assert yaml.safe_load(ask("po", "web-a", output="yaml").out) == one
     assert yaml.safe_load(ask("po", output="yaml").out) == several
     assert json.loads(ask("sts", output="json").out)["items"] == []
-    assert ask("po", "x", output="json") == Answer(err='Error from server (NotFound): pods "x" not found\n', code=1)
+    assert ask("po", "x", output="json") == KubectlOutput(
+        err='Error from server (NotFound): pods "x" not found\n', code=1
+    )
 
 
 def test_names_alone() -> None:
@@ -236,7 +238,7 @@ def test_jsonpath() -> None:
     """A JSONPath template is applied to the object or List, and adds no line break."""
     assert ask("po", output="jsonpath={.items[*].metadata.name}").out == "bare web-a web-b"
     assert ask("po/web-a", output="jsonpath={.spec.nodeName}").out == "kind-worker"
-    assert ask("po", output="jsonpath={.items[9]}") == Answer(
+    assert ask("po", output="jsonpath={.items[9]}") == KubectlOutput(
         err='error: error executing jsonpath "{.items[9]}": Error executing template: '
         "array index out of bounds: index 9, length 3.\n",
         code=1,
@@ -319,7 +321,7 @@ def test_without_control_plane_the_connection_is_refused() -> None:
     away = Run(calm()).take(faults.stop_control_plane).cluster
 
     for words in (["pods"], ["nosuchkind"], ["po/x"]):
-        assert ask(*words, c=away) == Answer(err=REFUSED, code=1)
+        assert ask(*words, c=away) == KubectlOutput(err=REFUSED, code=1)
     assert ask("po", c=away, verbosity=6).err.splitlines()[0] == (
         "GET https://127.0.0.1:6443/api?timeout=32s  in 0 milliseconds"
     )
@@ -337,7 +339,7 @@ def test_without_etcd_the_server_says_so() -> None:
 # ---------------------------------------------------------------- rollouts
 
 
-def told(c: Cluster, *words: str) -> Answer:
+def told(c: Cluster, *words: str) -> KubectlOutput:
     """Return the answer of `rollout status`."""
     return rollout_status(Instant(cluster=c), words, namespace="default")
 
@@ -363,11 +365,11 @@ def test_rollouts_that_cannot_be_told() -> None:
 
     assert told(calm()).err == "error: required resource not specified\n"
     assert told(calm(), "po").err == "error: no status viewer has been implemented for Pod\n"
-    assert told(calm(), "deploy/x") == Answer(
+    assert told(calm(), "deploy/x") == KubectlOutput(
         err='Error from server (NotFound): deployments.apps "x" not found\n', code=1
     )
     assert told(calm(), "x/x").err == 'error: the server doesn\'t have a resource type "x"\n'
-    assert told(away, "deploy/web") == Answer(err=REFUSED, code=1)
+    assert told(away, "deploy/web") == KubectlOutput(err=REFUSED, code=1)
 
 
 def workload(strategy: str = "RollingUpdate", partition: int | None = None, **status: object) -> dict[str, object]:

@@ -33,7 +33,7 @@ from clusterproof.checker.search.engines.learned import engine
 from clusterproof.checker.search.engines.learned.exploration import explore
 from clusterproof.checker.search.engines.learned.orbits import find_classes
 from clusterproof.checker.search.engines.reference.engine import run as run_reference
-from clusterproof.checker.search.shared.answers import Answer
+from clusterproof.checker.search.shared.answers import EngineAnswer
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.runtime.compiled import Compiled
 
@@ -272,7 +272,7 @@ def test_a_property_of_one_member_of_a_family():
         assert [shown(one) for one in run.answers] == [shown(one) for one in expected.answers]
 
 
-def shown(answer: Answer) -> object:
+def shown(answer: EngineAnswer) -> object:
     """Return the verdict, and the lengths of the traces."""
     return answer.verdict, [len(each.path.steps) for each in answer.counterexamples]
 

@@ -35,7 +35,7 @@ from clusterproof.checker.search.engines.learned.orbits import (
     without_ids_of,
 )
 from clusterproof.checker.search.engines.learned.splitting import run_split
-from clusterproof.checker.search.shared.answers import Answer, EngineRun
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.monitor import LIVENESS, needs_every_state
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.rows import JoinedRows
@@ -78,7 +78,7 @@ class _Rounds:
     unmerged: set[PropertyInstance] = field(init=False, factory=set)
     """The properties that need a search without merging."""
     runs: list[EngineRun] = field(init=False, factory=list)
-    answers: dict[PropertyInstance, Answer] = field(init=False, factory=dict)
+    answers: dict[PropertyInstance, EngineAnswer] = field(init=False, factory=dict)
     answered_first: frozenset[PropertyInstance] = field(init=False, default=frozenset())
     """The properties that the first search has answered."""
     time: TimeLeft = field(init=False)
@@ -93,7 +93,7 @@ class _Rounds:
             over = self._reason_to_stop()
             if over:
                 left = {
-                    instance: Answer(instance=instance, verdict=Verdict.UNDETERMINED, reason=over)
+                    instance: EngineAnswer(instance=instance, verdict=Verdict.UNDETERMINED, reason=over)
                     for instance in pending
                 }
                 self.answers |= left

@@ -20,7 +20,7 @@ from clusterproof.checker.search.engines.learned.search.constraint import constr
 from clusterproof.checker.search.engines.learned.search.fingerprints import chance_missed
 from clusterproof.checker.search.engines.learned.search.kept_rows import KeptRows
 from clusterproof.checker.search.graphs.liveness import FairLoop
-from clusterproof.checker.search.shared.answers import Answer, EngineRun, FairRun, answers, error_of, has_clock
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, FairRun, answers, error_of, has_clock
 from clusterproof.checker.search.shared.monitor import LIVENESS, Finding
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Cut
@@ -101,7 +101,9 @@ def _reductions(classes: Classes | None) -> list[Reduction]:
     return [Reduction.HASH_COMPACTION, *declared, *(Reduction.SYMMETRY for each in merged if not each.declared)]
 
 
-def _run_of(search: LearnedSearch, graph: ExploredGraph, found: Sequence[Answer], classes: Classes | None) -> EngineRun:
+def _run_of(
+    search: LearnedSearch, graph: ExploredGraph, found: Sequence[EngineAnswer], classes: Classes | None
+) -> EngineRun:
     """The result of the engine."""
     rows = KeptRows(search.learner.columns, search.kept_rows, search.options.workers)
     ends = graph.ends(rows) if search.options.find_ends else None

@@ -18,7 +18,7 @@ from clusterproof.checker.search.engines.learned.orbits import (
     renaming_between,
 )
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
-from clusterproof.checker.search.shared.answers import Answer, Counterexample
+from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS, Finding, Location, PathSource
 from clusterproof.checker.search.symmetry.renaming import Renamer, Renaming
@@ -129,7 +129,9 @@ def _is_witness(compiled: Compiled, finding: Finding, says: str, real_path: Path
     return any(made.says == says and made.holds is wanted for each in judgements for made, _ in each.claims)
 
 
-def answer_renamed(compiled: Compiled, answer: Answer, instance: PropertyInstance, classes: Classes) -> Answer | None:
+def answer_renamed(
+    compiled: Compiled, answer: EngineAnswer, instance: PropertyInstance, classes: Classes
+) -> EngineAnswer | None:
     """The answer for another member of a uniform family; None if it is unknown."""
     if answer.verdict is Verdict.ERROR:
         return None

@@ -13,7 +13,7 @@ import attrs
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.search.engines.learned.exploration import explore
 from clusterproof.checker.search.engines.learned.learning.division import allows_partial_evaluations
-from clusterproof.checker.search.shared.answers import Answer, EngineRun
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.rows import ListedRows
@@ -98,7 +98,7 @@ def _unsplit(run: EngineRun, schema: Schema, whole: Compiled) -> EngineRun:
         labels = [each.label for each in whole.steps(before).steps if each.instance is instance and each.row == after]
         return taken if label in labels or not labels else (instance, labels[0])
 
-    def answer(one: Answer) -> Answer:
+    def answer(one: EngineAnswer) -> EngineAnswer:
         shown = tuple(attrs.evolve(each, path=path(each.path)) for each in one.counterexamples)
         return attrs.evolve(one, counterexamples=shown).using(Reduction.SET_SPLITTING)
 

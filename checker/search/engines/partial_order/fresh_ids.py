@@ -7,7 +7,7 @@ from functools import cached_property
 from typing import Any, NewType
 
 from clusterproof.checker.search.engines.partial_order.reduced_system import ReducedSystem
-from clusterproof.checker.search.shared.answers import Answer, EngineRun
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.symmetry.id_types import id_types_in
 from clusterproof.checker.search.symmetry.renaming import id_types_of
 from clusterproof.claims import Property
@@ -21,12 +21,12 @@ class FreshIds:
     system: ReducedSystem
     run: EngineRun
 
-    def groups(self) -> list[Sequence[Answer]]:
+    def groups(self) -> list[Sequence[EngineAnswer]]:
         """The answers that other ids cannot change, in groups that can only be kept together."""
-        by_property: dict[Property[Any], list[Answer]] = {}
+        by_property: dict[Property[Any], list[EngineAnswer]] = {}
         for answer in self.run.answers:
             by_property.setdefault(answer.instance.prop, []).append(answer)
-        groups: list[Sequence[Answer]] = []
+        groups: list[Sequence[EngineAnswer]] = []
         for prop, answers in by_property.items():
             if self._keeps_its_objects(prop):
                 groups += ([answer] for answer in answers)
@@ -34,7 +34,7 @@ class FreshIds:
                 groups.append(answers)
         return [answers for answers in groups if self._ignore_free_ids(answers)]
 
-    def _ignore_free_ids(self, answers: Sequence[Answer]) -> bool:
+    def _ignore_free_ids(self, answers: Sequence[EngineAnswer]) -> bool:
         """Whether the answers hold for any choice among free ids, which may depend on reports.
 
         Their searches have shown this if they could merge states by these ids.
@@ -58,7 +58,7 @@ class FreshIds:
         are_ids = all(isinstance(hint, NewType) for hint in (*pooled, *prop.parameters.values()))
         return are_ids and exchanged.isdisjoint(id_types_of(prop))
 
-    def _cover_all_objects(self, prop: Property[Any], answers: Sequence[Answer]) -> bool:
+    def _cover_all_objects(self, prop: Property[Any], answers: Sequence[EngineAnswer]) -> bool:
         """Whether all objects of a property have an answer."""
         return len(answers) == len(self.system.compiled.property_instances(prop))
 

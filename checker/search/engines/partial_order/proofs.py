@@ -17,7 +17,7 @@ from clusterproof.checker.search.engines.partial_order.fresh_ids import FreshIds
 from clusterproof.checker.search.engines.partial_order.merged_ids import MergedIds
 from clusterproof.checker.search.engines.partial_order.reduced_system import ReducedSystem
 from clusterproof.checker.search.engines.partial_order.settling import Settling
-from clusterproof.checker.search.shared.answers import Answer, EngineRun, alternatives, plain
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, alternatives, plain
 from clusterproof.checker.search.shared.memo import KnownReads, Memo, read_by_any
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.search.shared.rows import JoinedRows, Rows, distinct_by_reads
@@ -40,7 +40,7 @@ class Proofs:
 
     system: ReducedSystem
     run: EngineRun
-    answers: tuple[Answer, ...] = field(init=False, default=())
+    answers: tuple[EngineAnswer, ...] = field(init=False, default=())
     reads_stale_reports: bool = field(init=False, default=False)
     """Some answers trust built-in actions to come to rest: see `_rests`."""
     compiled: Compiled = field(init=False)
@@ -98,7 +98,7 @@ class Proofs:
         return any(is_observed(row, slot) for row in rows for slot in slots)
 
     # ---------------------------------------------------------------- for one property
-    def _is_unaffected(self, prop: Property[Any], answers: Sequence[Answer]) -> bool:
+    def _is_unaffected(self, prop: Property[Any], answers: Sequence[EngineAnswer]) -> bool:
         """Whether a property has these answers no matter when the postponed actions run."""
         if prop is NO_DEADLOCK or prop not in self.system.exact or any(map(self._is_open, answers)):
             return False
@@ -149,7 +149,7 @@ class Proofs:
             for instance in property_instances
         )
 
-    def _is_open(self, answer: Answer) -> bool:
+    def _is_open(self, answer: EngineAnswer) -> bool:
         """Whether an answer may differ in other orders, where a postponed action that never ran may run."""
         names = {plain(action.name) for action in self.system.actions}
         return answer.verdict not in (Verdict.PROVED, None) or not names.isdisjoint(alternatives(answer.needs))

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import STOP_FIRST, could_stop_first
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import Workload, change, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, setting, workload_of
 from clusterproof.models.kubernetes.explain.refused_pods import owners_lacking_pods, refusals
 from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantity
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
@@ -24,7 +24,7 @@ def pods_refused(c: Cluster) -> Iterator[Diagnosis]:
         yield Diagnosis(happened=(line,), change=tuple(_changes(c, line, workload_of(c.scope, p, owner))))
 
 
-def _changes(c: Cluster, refusal: str, workload: Workload | None) -> Iterator[str]:
+def _changes(c: Cluster, refusal: str, workload: PodOwner | None) -> Iterator[str]:
     for q, quota in c.scope.quotas.items():
         if f"exceeded quota: {quota.manifest.metadata.name}," in refusal:
             yield change(quota.manifest.source, f"ResourceQuota/{q}", _more_room(c, q))

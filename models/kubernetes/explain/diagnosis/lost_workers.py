@@ -13,7 +13,7 @@ from clusterproof.models.kubernetes.components import node_objects, scheduler
 from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_TAINT
 from clusterproof.models.kubernetes.decisions.taint_eviction import Action, process_pod_on_node
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import Workload, change, listed, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, listed, setting, workload_of
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, NodeId
 from clusterproof.system import Diagnosis
@@ -85,7 +85,7 @@ def daemon_rollouts_blocked(c: Cluster) -> Iterator[Diagnosis]:
             yield Diagnosis(happened=(happened,), change=(change(manifest.source, f"DaemonSet/{d}", text),))
 
 
-def _name_taints(workload: Workload) -> str:
+def _name_taints(workload: PodOwner) -> str:
     text = "name only the taints that the pods need in {field}, not those of lost nodes"
     return workload.change(setting(f"{workload.pod_spec}.tolerations", text))
 

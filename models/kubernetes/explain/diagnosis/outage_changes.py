@@ -12,7 +12,7 @@ from clusterproof.models.kubernetes.decisions.percent import max_surge, max_unav
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.explain import catalogue
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import Workload, change, inline, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, inline, setting, workload_of
 from clusterproof.models.kubernetes.setup.constants.sets import POD_NAME
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId
@@ -40,9 +40,9 @@ def changes_for_drains(c: Cluster, pods: Collection[PodId]) -> Iterator[str]:
                 yield workload.change(*parts)
 
 
-def _owners(c: Cluster, pods: Sequence[PodId]) -> Iterator[tuple[Workload, list[PodId]]]:
+def _owners(c: Cluster, pods: Sequence[PodId]) -> Iterator[tuple[PodOwner, list[PodId]]]:
     """Each workload that owns some of these pods, with its existing pods among them."""
-    found: dict[str, tuple[Workload, list[PodId]]] = {}
+    found: dict[str, tuple[PodOwner, list[PodId]]] = {}
     for p in pods:
         workload = workload_of(c.scope, p, c.pods[p].owner) if p in c.pods else None
         if workload is not None:
@@ -54,7 +54,7 @@ def _spec(c: Cluster, own: Sequence[PodId]) -> PodSpec:
     return c.scope.template(own[0], c.pods[own[0]].owner).spec
 
 
-def _parts(c: Cluster, service: Service, workload: Workload, own: Sequence[PodId]) -> Iterator[str]:
+def _parts(c: Cluster, service: Service, workload: PodOwner, own: Sequence[PodId]) -> Iterator[str]:
     """The changes to a workload and its related objects that prevent the outage in this state."""
     if workload.name.startswith("Pod/"):
         yield "let a Deployment with two pods take its place"
@@ -114,7 +114,7 @@ def _has_crashed(c: Cluster, p: PodId) -> bool:
     return bool(container.crashes) or container.state is ContainerState.EXITED
 
 
-def _more_pods(c: Cluster, workload: Workload, own: Sequence[PodId], *, lost: bool, one_away: bool) -> Iterator[str]:
+def _more_pods(c: Cluster, workload: PodOwner, own: Sequence[PodId], *, lost: bool, one_away: bool) -> Iterator[str]:
     """A replica count that leaves one pod answering if containers crash while a worker or a pod is lost."""
 
     def enough(crashes: int) -> int:
@@ -132,7 +132,7 @@ def _more_pods(c: Cluster, workload: Workload, own: Sequence[PodId], *, lost: bo
     yield setting("spec.replicas", text)
 
 
-def _apart(c: Cluster, workload: Workload, spec: PodSpec) -> Iterator[str]:
+def _apart(c: Cluster, workload: PodOwner, spec: PodSpec) -> Iterator[str]:
     """The changes that keep the pods from all running on one worker."""
     if workers_for(c, spec) < 2:
         yield setting(
@@ -149,7 +149,7 @@ def _is_spread(spec: PodSpec) -> bool:
     return HOSTNAME in keys or HOSTNAME in [each.topology_key for each in spec.required_pod_anti_affinity]
 
 
-def _budget(c: Cluster, workload: Workload, own: Sequence[PodId]) -> Iterator[str]:
+def _budget(c: Cluster, workload: PodOwner, own: Sequence[PodId]) -> Iterator[str]:
     """A PodDisruptionBudget that allows one eviction at a time, unless one exists."""
     budgets = {b for p in own for b in c.scope.budgets_of_pod.get(p, ())}
     if not budgets:

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 
 from clusterproof.models.kubernetes.decisions.percent import max_surge
 from clusterproof.models.kubernetes.explain.catalogue import stop_first
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import Workload, change, inline, setting
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, inline, setting
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId
 from clusterproof.system import Diagnosis
@@ -15,7 +15,7 @@ STOP_FIRST = setting("spec.strategy.rollingUpdate", f"set {inline(stop_first())}
 """The change that stops an old pod before each new one is created."""
 
 
-def could_stop_first(c: Cluster, workload: Workload) -> bool:
+def could_stop_first(c: Cluster, workload: PodOwner) -> bool:
     """Whether a rollout waits for room for a surge pod, although it could stop one of several old pods first."""
     if not workload.name.startswith("Deployment/") or (workload.replicas or 0) < 2:
         return False

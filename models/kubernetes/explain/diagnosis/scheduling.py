@@ -23,7 +23,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import I
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import STOP_FIRST, could_stop_first
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import Workload, listed, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, listed, setting, workload_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId
@@ -62,7 +62,7 @@ def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
 
 
 def _changes(
-    workload: Workload | None, reasons: Sequence[str], pod: PlacedPod, nodes: Sequence[NodeInfo]
+    workload: PodOwner | None, reasons: Sequence[str], pod: PlacedPod, nodes: Sequence[NodeInfo]
 ) -> Iterator[str]:
     """The changes to the pod's spec: each one that is enough alone, or else all that are needed together.
 

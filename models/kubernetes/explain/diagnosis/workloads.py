@@ -16,7 +16,7 @@ from clusterproof.suggested_changes import SuggestedChange
 
 
 @frozen
-class Workload:
+class PodOwner:
     """An object of the manifests that creates pods."""
 
     name: str
@@ -56,34 +56,34 @@ def setting(field: str, text: str, *, adds_nodes: bool = False) -> SuggestedChan
     return SuggestedChange(text.replace("{field}", field), field, adds_nodes=adds_nodes)
 
 
-def workload_of(scope: ClusterScope, p: PodId, owner: OwnerId | None) -> Workload | None:
+def workload_of(scope: ClusterScope, p: PodId, owner: OwnerId | None) -> PodOwner | None:
     """The object that created a pod; None for pods of other controllers."""
     if owner is None:
         bare = scope.bare_pods[p]
-        return Workload(f"Pod/{p}", bare.source, LabelSelector(match_labels=bare.metadata.labels), "spec")
+        return PodOwner(f"Pod/{p}", bare.source, LabelSelector(match_labels=bare.metadata.labels), "spec")
     of = scope.owner(owner)
     if isinstance(of, ControllerRevisionScope) and of.kind == "StatefulSet":
         stateful_set = scope.stateful_sets[StatefulSetId(of.owner)].manifests[-1]
-        return Workload(
+        return PodOwner(
             f"StatefulSet/{of.owner}", stateful_set.source, stateful_set.selector, replicas=stateful_set.replicas
         )
     if isinstance(of, ControllerRevisionScope):
         daemon_set = scope.daemon_sets[DaemonSetId(of.owner)].manifests[-1]
-        return Workload(f"DaemonSet/{of.owner}", daemon_set.source, daemon_set.selector)
+        return PodOwner(f"DaemonSet/{of.owner}", daemon_set.source, daemon_set.selector)
     if isinstance(of, ReplicaSetScope) and of.deployment is not None:
         deployment = scope.deployments[DeploymentId(of.deployment)][-1]
-        return Workload(
+        return PodOwner(
             f"Deployment/{of.deployment}", deployment.source, deployment.selector, replicas=deployment.replicas
         )
     return workload_of_job(owner, of) if isinstance(of, JobScope) else None
 
 
-def workload_of_job(name: str, job: JobScope) -> Workload:
+def workload_of_job(name: str, job: JobScope) -> PodOwner:
     """The object that created a Job: itself, or its CronJob. name: with its kind."""
     pod_spec = "spec.template.spec"
     if job.cron_job is not None:
         name, pod_spec = f"CronJob/{job.cron_job}", "spec.jobTemplate.spec.template.spec"
-    return Workload(name, job.manifests[-1].source, LabelSelector(match_labels=job.template.labels), pod_spec)
+    return PodOwner(name, job.manifests[-1].source, LabelSelector(match_labels=job.template.labels), pod_spec)
 
 
 def listed(names: Iterable[str]) -> str:

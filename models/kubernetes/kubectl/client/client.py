@@ -22,7 +22,7 @@ DISCOVERY_SECONDS = 32
 
 
 @frozen(kw_only=True)
-class Answer:
+class KubectlOutput:
     """The standard output and standard error of kubectl, and its exit code."""
 
     out: str = ""
@@ -71,14 +71,14 @@ class Client:
             self.failed = True
         return found
 
-    def answer(self, out: str) -> Answer:
+    def answer(self, out: str) -> KubectlOutput:
         """The output, with all messages."""
-        return Answer(out=out, err=self._err(), code=int(self.failed))
+        return KubectlOutput(out=out, err=self._err(), code=int(self.failed))
 
-    def fail(self, line: str, code: int = 1) -> Answer:
+    def fail(self, line: str, code: int = 1) -> KubectlOutput:
         """End the command with an error message."""
         self.stderr.append(line)
-        return Answer(err=self._err(), code=code)
+        return KubectlOutput(err=self._err(), code=code)
 
     def _err(self) -> str:
         return "".join(f"{line}\n" for line in self.stderr)

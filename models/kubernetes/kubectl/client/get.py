@@ -12,7 +12,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_server.resources import Resource, served_by
 from clusterproof.models.kubernetes.kubectl.client import messages
-from clusterproof.models.kubernetes.kubectl.client.client import Answer, Client
+from clusterproof.models.kubernetes.kubectl.client.client import Client, KubectlOutput
 from clusterproof.models.kubernetes.kubectl.client.output import as_json, as_list, as_yaml, table
 from clusterproof.models.kubernetes.kubectl.client.request import KubectlError, Request, Wanted, wanted
 from clusterproof.models.kubernetes.kubectl.jsonpath.evaluate import execute
@@ -28,7 +28,7 @@ class _Found:
     objects: Sequence[ApiObject]
 
 
-def get(instant: Instant, request: Request) -> Answer:
+def get(instant: Instant, request: Request) -> KubectlOutput:
     """The answer of kubectl in a state."""
     client = Client(
         instant=instant,

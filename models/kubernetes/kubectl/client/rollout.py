@@ -11,7 +11,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_server.resources import served_by
 from clusterproof.models.kubernetes.kubectl.client import messages
-from clusterproof.models.kubernetes.kubectl.client.client import Answer, Client
+from clusterproof.models.kubernetes.kubectl.client.client import Client, KubectlOutput
 from clusterproof.models.kubernetes.kubectl.client.request import KubectlError, wanted
 from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject
 
@@ -30,13 +30,15 @@ class RolloutStatus:
 Viewer = Callable[[ApiObject], RolloutStatus]
 
 
-def rollout_status(instant: Instant, words: Sequence[str], *, namespace: str, verbosity: int = 0) -> Answer:
+def rollout_status(instant: Instant, words: Sequence[str], *, namespace: str, verbosity: int = 0) -> KubectlOutput:
     """The answer of kubectl in a state. words: `deployment/web`, or `deployment web`."""
     client = Client(instant=instant, namespace=namespace, verbosity=verbosity)
     return answer_for_each(client, words, VIEWERS, "status viewer has been implemented for {}")
 
 
-def answer_for_each(client: Client, words: Sequence[str], viewers: Mapping[str, Viewer], no_viewer: str) -> Answer:
+def answer_for_each(
+    client: Client, words: Sequence[str], viewers: Mapping[str, Viewer], no_viewer: str
+) -> KubectlOutput:
     """The answer for each named object, up to the first error. no_viewer: the message for an unsupported kind."""
     if not words:
         return client.fail("error: required resource not specified")

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 
 from clusterproof.models.kubernetes.components.kubectl import rollback
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl.client.client import Answer, Client
+from clusterproof.models.kubernetes.kubectl.client.client import Client, KubectlOutput
 from clusterproof.models.kubernetes.kubectl.client.rollout import RolloutStatus, answer_for_each
 from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject
 from clusterproof.models.kubernetes.state.names import DeploymentId, qualified
@@ -17,7 +17,7 @@ from clusterproof.models.kubernetes.state.names import DeploymentId, qualified
 
 def rollout_undo(
     instant: Instant, words: Sequence[str], *, namespace: str, to_revision: int = 0, verbosity: int = 0
-) -> Answer:
+) -> KubectlOutput:
     """The answer of kubectl in a state. words: `deployment/web`; to_revision: 0 for the previous revision.
 
     StatefulSets and DaemonSets are not supported.

@@ -24,7 +24,7 @@ from clusterproof.models.kubernetes.state.autoscaler_state import (
 )
 from clusterproof.models.kubernetes.state.names import AutoscalerId, qualified
 
-Workload = api.Deployment | api.StatefulSet | api.ReplicaSet
+Scalable = api.Deployment | api.StatefulSet | api.ReplicaSet
 Target = tuple[str, str]
 """The kind and the name of a workload."""
 
@@ -58,11 +58,11 @@ def target_of(manifest: Manifest) -> Target:
     return manifest.target_kind, qualified(manifest.metadata.namespace, manifest.target_name)
 
 
-def _workloads(applied: Sequence[api.Manifests]) -> dict[Target, list[Workload]]:
+def _workloads(applied: Sequence[api.Manifests]) -> dict[Target, list[Scalable]]:
     """The versions of every workload that has a scale subresource, by kind and name."""
-    found: dict[Target, list[Workload]] = {}
+    found: dict[Target, list[Scalable]] = {}
     for manifests in applied:
-        by_kind: dict[str, Sequence[Workload]] = {
+        by_kind: dict[str, Sequence[Scalable]] = {
             "Deployment": manifests.deployments,
             "StatefulSet": manifests.stateful_sets,
             "ReplicaSet": manifests.replica_sets,
@@ -74,7 +74,7 @@ def _workloads(applied: Sequence[api.Manifests]) -> dict[Target, list[Workload]]
 
 
 def _autoscaler(
-    manifest: Manifest, versions: Sequence[Workload], demands: tuple[int, ...], sizes: tuple[int, ...], ambiguous: bool
+    manifest: Manifest, versions: Sequence[Scalable], demands: tuple[int, ...], sizes: tuple[int, ...], ambiguous: bool
 ) -> AutoscalerScope:
     requested = calculate_pod_requests(versions[0].template.spec)
     per_pod = min(filter(None, (_per_pod(metric, requested) for metric in manifest.metrics)), default=Fraction(0))

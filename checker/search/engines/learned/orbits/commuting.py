@@ -14,7 +14,7 @@ from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluation, Judgement
 from clusterproof.runtime.instances import Instance, PropertyInstance
-from clusterproof.runtime.outcomes import Outcome
+from clusterproof.runtime.outcomes import ActionOutcome
 
 
 def commutes(renamer: Renamer, row: str, instance: Instance, known: Evaluation) -> bool:
@@ -58,19 +58,19 @@ def compare_action(renamer: Renamer, row: str, instance: Instance, known: Evalua
     return evolve(found, extra_reads=tuple(extra_reads), coincidental=True)
 
 
-def _renamed(renamer: Renamer, outcome: Outcome) -> Outcome:
+def _renamed(renamer: Renamer, outcome: ActionOutcome) -> ActionOutcome:
     """The renamed outcome."""
     writes = sorted((renamer.moved[slot], renamer.character(slot, character)) for slot, character in outcome.writes)
     issues = sorted(renamer.moved[slot] for slot in outcome.fresh_slots)
-    return Outcome(outcome.label, tuple(writes), tuple(issues), outcome.marks)
+    return ActionOutcome(outcome.label, tuple(writes), tuple(issues), outcome.marks)
 
 
-def _effect(outcome: Outcome) -> object:
+def _effect(outcome: ActionOutcome) -> object:
     """A key that is equal only for outcomes that lead to the same row. Redundant writes make it differ."""
     return outcome.writes, outcome.fresh_slots, outcome.marks
 
 
-def _changes(row: str, read: Collection[int], outcomes: Iterable[Outcome]) -> set[object]:
+def _changes(row: str, read: Collection[int], outcomes: Iterable[ActionOutcome]) -> set[object]:
     """The effects of outcomes, without the writes that change nothing in any row with the same values in some slots."""
     return {
         (tuple((s, code) for s, code in each.writes if s not in read or row[s] != code), each.fresh_slots, each.marks)
@@ -79,7 +79,7 @@ def _changes(row: str, read: Collection[int], outcomes: Iterable[Outcome]) -> se
 
 
 def _reached(
-    compiled: Compiled, row: str, instance: Instance, outcomes: Iterable[Outcome]
+    compiled: Compiled, row: str, instance: Instance, outcomes: Iterable[ActionOutcome]
 ) -> set[tuple[str, tuple[str, ...]]]:
     """The rows that outcomes lead to, before anything is derived from them, with their `cover` marks."""
     return {(compiled.apply(row, instance, outcome) or row, outcome.marks) for outcome in outcomes}

@@ -18,7 +18,7 @@ from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluation
 from clusterproof.runtime.folds import Folds
 from clusterproof.runtime.instances import Instance, Step
-from clusterproof.runtime.outcomes import Outcome
+from clusterproof.runtime.outcomes import ActionOutcome
 from clusterproof.runtime.schema import differing_slots
 
 Writes = tuple[tuple[int, str], ...]
@@ -110,7 +110,9 @@ class Transitions:
         reads = tuple(dict.fromkeys((*reads, *self._deciding_deadlines(after, {slot for slot, _ in writes}))))
         return Transition(reads, (Effect(0, label, writes),))
 
-    def _effect(self, row: str, instance: Instance, number: int, outcome: Outcome, reads: dict[int, None]) -> Effect:
+    def _effect(
+        self, row: str, instance: Instance, number: int, outcome: ActionOutcome, reads: dict[int, None]
+    ) -> Effect:
         """The effect of one outcome with its consequences. Adds the slots that these depend on to `reads`."""
         outcome = outcome.within(instance.only)
         slots = [slot for slot, _ in outcome.writes]
@@ -139,7 +141,7 @@ class Transitions:
             yield from (slot for slot in footprint if slot not in written)
             yield timed.deadline_slot
 
-    def _raw(self, step: Step, outcome: Outcome) -> Writes:
+    def _raw(self, step: Step, outcome: ActionOutcome) -> Writes:
         """The slots in which step properties see other values than the next row has."""
         raw = dict(_differences(step.row, step.raw, outcome.fresh_slots))
         for slot in outcome.fresh_slots:

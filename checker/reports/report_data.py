@@ -23,7 +23,7 @@ from clusterproof.errors import UnsupportedStep
 
 
 @frozen(kw_only=True)
-class Outcome:
+class ReportData:
     """A result, with its subject and the options of its report."""
 
     subject: Subject
