@@ -23,7 +23,8 @@ from clusterproof.checker.search.engines.choice import AUTO, engine_named
 from clusterproof.checker.search.engines.verification import Verification
 from clusterproof.checker.search.shared.checkpoints import Checkpoints
 from clusterproof.checker.search.shared.memory import peak_mib
-from clusterproof.checker.search.shared.options import Options, Progress
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.errors import SpecError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds, System

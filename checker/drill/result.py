@@ -20,7 +20,7 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.answers import Answer, findings
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Omission
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
+from clusterproof.models.kubernetes.api.written import WrittenObject
 
 OUTAGE, WRONG_INPUT, NO_ANSWER = 1, 2, 3
 """The exit codes."""

@@ -44,7 +44,7 @@ from clusterproof.checker.reports.acceptance import with_accepted
 from clusterproof.checker.reports.accepted import Accepted
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
+from clusterproof.models.kubernetes.api.written import WrittenObject
 
 
 @frozen(kw_only=True)

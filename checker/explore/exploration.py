@@ -20,7 +20,7 @@ from clusterproof.checker.explore.stop import StopConditions, StopExploration
 from clusterproof.checker.explore.tally import Tally
 from clusterproof.checker.explore.workers import Workers
 from clusterproof.checker.results.stop_reason import USER_ERROR, StoppedBy, StopReason, stopped_by
-from clusterproof.checker.search.shared.options import Progress
+from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError

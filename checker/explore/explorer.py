@@ -19,7 +19,7 @@ from clusterproof.checker.explore.shrinking import shrink_findings
 from clusterproof.checker.explore.stop import StopExploration
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED
-from clusterproof.checker.search.shared.options import Progress
+from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.errors import SpecError
 from clusterproof.system import Bounds, System

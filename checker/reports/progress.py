@@ -16,7 +16,7 @@ from clusterproof.checker.check.selection import OnRefuted
 from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.result import PropertyResult
-from clusterproof.checker.search.shared.options import Progress
+from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.stages import listening
 from clusterproof.data_classes import define
 

@@ -14,7 +14,7 @@ from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.running.incomplete import unexplored, without_proofs
 from clusterproof.checker.search.shared.checkpoints import Checkpoints
-from clusterproof.checker.search.shared.options import Progress
+from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
 

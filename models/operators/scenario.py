@@ -10,9 +10,10 @@ from typing import Any, Literal
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
 from clusterproof.models.kubernetes.api.rest.values import Body
+from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import read_text
-from clusterproof.models.kubernetes.manifests.yaml_tree import ListNode, MapNode, Node, parse_documents
+from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 from clusterproof.models.operators.running.loading import existing_path
 
 Manifests = str | Path | Mapping[str, Any] | Sequence["str | Path | Mapping[str, Any]"]

@@ -135,16 +135,6 @@ LAYERS = {
     """,
 }
 WITHOUT_LAZY_EXCEPTIONS = {"checker/drill"}  # imports inside functions and for types count, too
-# The annotations that still close a circle of imports. Add none.
-CIRCLES = {
-    "checker/search/shared/options.py": {"Answer", "RunningSearch"},
-    "checker/search/engines/learned/learning/journal.py": {"Learner"},
-    "checker/search/engines/learned/search/checkpoint.py": {"LearnedSearch"},
-    "checker/search/engines/learned/search/level_expansion.py": {"LearnedSearch"},
-    "checker/search/engines/learned/search/overflow.py": {"LearnedSearch"},
-    "checker/search/engines/learned/search/saved_search.py": {"LearnedSearch"},
-    "models/kubernetes/api/manifests.py": {"Resource", "WrittenObject"},
-}
 GUARDS = {"__name__ == '__main__'", "TYPE_CHECKING"}
 WRITTEN_AS_USERS_DO = ("models/kubernetes/examples/", "models/operators/examples/")  # nothing imports them
 LANGUAGE_MAY_USE = {"attrs"}
@@ -275,8 +265,7 @@ def test_no_files_import_each_other(checkout: Checkout) -> None:
     for name, path in modules.items():
         for found in imports_in(path, name if path.name == "__init__.py" else name.rpartition(".")[0]):
             module = found.name if found.name in modules else found.name.rpartition(".")[0]
-            is_known = found.lazy and found.name.rpartition(".")[2] in CIRCLES.get(checkout.show(path), ())
-            if module in modules and module != name and not is_known:
+            if module in modules and module != name:
                 needs[name].add(module)
 
     TopologicalSorter(needs).prepare()  # raises CycleError with the files of a circle

@@ -14,8 +14,8 @@ from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.written import canonical
 from clusterproof.models.kubernetes.manifests.routes import routes
-from clusterproof.models.kubernetes.manifests.written import canonical
 
 
 def reached(change: Change, old: DrillPlan, new: DrillPlan, *, is_whole: bool = False) -> set[str]:

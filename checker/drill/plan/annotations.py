@@ -13,8 +13,8 @@ from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.checker.reports import accepted
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM, QUORUM_GROUP
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.backends import SENDER
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
 _OWN, OF_PODS = "metadata.annotations", "spec.template.metadata.annotations"
 _WORKLOADS = (*FIELDS.values(), "Rollout")

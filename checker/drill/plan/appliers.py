@@ -16,8 +16,8 @@ from clusterproof.checker.inputs.repository.gitops import is_deployer
 from clusterproof.checker.inputs.repository.hooks import ARGO_HOOK, HELM_HOOK, SYNC_OPTIONS
 from clusterproof.checker.inputs.repository.units import Applier, Unit
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.resources import Resource
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
 ARGO, FLUX = "argocd.argoproj.io/", "kustomize.toolkit.fluxcd.io/"
 

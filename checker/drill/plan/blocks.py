@@ -23,12 +23,12 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.network_policies import NetworkPolicy
 from clusterproof.models.kubernetes.api.traffic import Backend
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.decisions.network_policy import Decision, End, KnownLabels, Truth, connection
 from clusterproof.models.kubernetes.decisions.service_ports import Port
 from clusterproof.models.kubernetes.decisions.webhooks import namespace_labels
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY, network_policies
 from clusterproof.models.kubernetes.manifests.routes import routes
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
 MAX_PODS = 10
 """The pods of a StatefulSet differ only in their names, so the first few stand for all."""

@@ -25,8 +25,8 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import makes_pods
+from clusterproof.models.kubernetes.api.written import WrittenObject, at, is_part_of, plain
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, refused_updates
-from clusterproof.models.kubernetes.manifests.written import WrittenObject, at, is_part_of, plain
 
 Path = tuple[str, ...]
 """The keys that lead to a field, and the positions in lists."""

@@ -20,11 +20,11 @@ from clusterproof.checker.inputs.clusters.workloads import replicas_of, template
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, PodSpec, Source
+from clusterproof.models.kubernetes.api.written import at, items_of
 from clusterproof.models.kubernetes.manifests.certificates import served_secrets
 from clusterproof.models.kubernetes.manifests.filled_keys import targets_of
 from clusterproof.models.kubernetes.manifests.routes import Route, routes
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
-from clusterproof.models.kubernetes.manifests.written import at, items_of
 
 _OWNERS_OF_SECRETS = ("ExternalSecret", "SealedSecret")
 """Their Secrets are deleted with them. That of a Certificate stays."""

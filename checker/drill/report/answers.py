@@ -19,7 +19,7 @@ from clusterproof.checker.drill.report.words import cell, circumstances, duratio
 from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.reports.answers import Answer, State, name_of
 from clusterproof.checker.reports.repository import in_repository
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.system import Diagnosis
 
 _STATES: Mapping[Grade, State] = {

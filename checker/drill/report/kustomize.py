@@ -11,8 +11,8 @@ import yaml
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.render.escape import file_stem
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.files import read_text
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 
 KUSTOMIZATION = "kustomization.yaml"

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.reports.answers import name_of
 from clusterproof.models.kubernetes.api import Source
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
+from clusterproof.models.kubernetes.api.written import WrittenObject
 
 
 def places_of_fix(fix: ProposedFix, written: Sequence[WrittenObject], workload: Source) -> tuple[Source, Source]:

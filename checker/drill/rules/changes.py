@@ -15,9 +15,9 @@ from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.workloads import workloads_of
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.written import WrittenObject, plain
 from clusterproof.models.kubernetes.manifests.routes import routes
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate
-from clusterproof.models.kubernetes.manifests.written import WrittenObject, plain
 
 _RELOADERS = ("reloader.stakater.com/", "wave.pusher.com/")
 """The annotations of controllers that restart a workload when its settings change."""

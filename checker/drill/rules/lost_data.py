@@ -13,7 +13,7 @@ from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, workloads_of
 from clusterproof.models.kubernetes.api import StatefulSet
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
+from clusterproof.models.kubernetes.api.written import WrittenObject
 
 CLAIM = "PersistentVolumeClaim"
 

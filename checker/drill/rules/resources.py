@@ -15,7 +15,7 @@ from clusterproof.checker.inputs.clusters.dependencies.infrastructure import DNS
 from clusterproof.checker.inputs.clusters.workloads import full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.quantity import memory_bytes
-from clusterproof.models.kubernetes.manifests.written import at, items_of
+from clusterproof.models.kubernetes.api.written import at, items_of
 
 DISK = "ephemeral-storage"
 MIN_LIMIT = 2**12

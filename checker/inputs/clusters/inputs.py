@@ -33,12 +33,12 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, Topology
 from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.api.versions import known_version
+from clusterproof.models.kubernetes.api.yaml_nodes import ParsedDocument
 from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.load import load_objects
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 from clusterproof.models.kubernetes.manifests.node_list import load_nodes, read_nodes, topology_of
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
-from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.manifests.topology import load_topology
 
 CONTROL_PLANES = ("kind", "managed")
@@ -167,7 +167,7 @@ def _nothing_to_check(request: Request, skipped: Sequence[str]) -> str:
     return f"{files}: nothing{where} that can be checked, such as a Deployment{why}"
 
 
-def read_topology(request: Request, nodes: Sequence[Resource] = ()) -> Topology:
+def read_topology(request: Request, nodes: Sequence[ParsedDocument] = ()) -> Topology:
     """The nodes: those that were found among the manifests, or else from a file or from the settings."""
     given = checked_choice(request, "control_plane", request.settings.get("control_plane", "kind"), CONTROL_PLANES)
     version = _version(request)

@@ -16,7 +16,7 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import NodeSpec
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
+from clusterproof.models.kubernetes.api.written import WrittenObject
 
 
 @frozen(kw_only=True)

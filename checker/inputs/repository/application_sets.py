@@ -20,8 +20,8 @@ from clusterproof.checker.inputs.repository.argo import Argo, merged
 from clusterproof.checker.inputs.repository.go_templates import evaluated, first_action
 from clusterproof.checker.inputs.repository.units import NotRenderedError
 from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.api.yaml_nodes import Node, ScalarNode
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_lines_of, with_scalars, with_text
-from clusterproof.models.kubernetes.manifests.yaml_tree import Node, ScalarNode
 
 APPLICATION_SET = ("argoproj.io", "ApplicationSet")
 MAX_APPLICATIONS = 2_000

@@ -27,6 +27,7 @@ from clusterproof.checker.inputs.repository.units import NotRenderedError, Rende
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.api.yaml_nodes import ScalarNode
 from clusterproof.models.kubernetes.manifests.files import SUFFIXES
 from clusterproof.models.kubernetes.manifests.resources import (
     Resource,
@@ -36,7 +37,6 @@ from clusterproof.models.kubernetes.manifests.resources import (
     with_metadata,
     with_scalars,
 )
-from clusterproof.models.kubernetes.manifests.yaml_tree import ScalarNode
 
 APPLICATION = ("argoproj.io", "Application")
 

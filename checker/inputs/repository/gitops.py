@@ -30,8 +30,8 @@ from clusterproof.checker.inputs.repository.variants import WORKLOADS, repeated_
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.api.written import canonical, plain
 from clusterproof.models.kubernetes.manifests.resources import Resource
-from clusterproof.models.kubernetes.manifests.written import canonical, plain
 
 DEPLOYERS = (KUSTOMIZATION, APPLICATION_SET, APPLICATION, HELM_RELEASE)
 """The kinds that deploy other objects, by group and kind."""

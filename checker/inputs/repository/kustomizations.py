@@ -16,11 +16,11 @@ from attrs import Factory, evolve, field
 
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api.setters import FieldPath
+from clusterproof.models.kubernetes.api.yaml_nodes import MapNode
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import SUFFIXES
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
-from clusterproof.models.kubernetes.manifests.setters import FieldPath
-from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode
 
 NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 INCLUDES = ("resources", "bases", "components")

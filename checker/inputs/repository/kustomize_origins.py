@@ -14,10 +14,10 @@ from clusterproof.checker.inputs.repository.kustomizations import Kustomization
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.setters import FieldPath
+from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, Node
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_lines_of, with_text
-from clusterproof.models.kubernetes.manifests.setters import FieldPath
-from clusterproof.models.kubernetes.manifests.yaml_tree import ListNode, Node
 
 ORIGIN = ("metadata", "annotations", "config.kubernetes.io/origin")
 MAX_CHAINS = 10_000

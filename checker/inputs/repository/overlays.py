@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any
 
 from clusterproof.checker.inputs.repository.kustomizations import Kustomization, Kustomizations, kustomization_in
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node
 from clusterproof.models.kubernetes.manifests.resources import Resource
-from clusterproof.models.kubernetes.manifests.yaml_tree import Entry, ListNode, MapNode, Node
 
 _BY_NAME = ("images", "replicas")
 """The lists in which an entry replaces the one with the same name. Other lists grow."""

@@ -14,10 +14,11 @@ from fnmatch import fnmatchcase
 from attrs import evolve
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.yaml_nodes import Node, ScalarNode
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource, with_lines_of, with_scalars
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
-from clusterproof.models.kubernetes.manifests.yaml_tree import Node, ScalarNode, parse_documents
+from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
 MAX_LENGTH = 2**20
 """Kubernetes stores no longer value, and nested replacements grow exponentially."""

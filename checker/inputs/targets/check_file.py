@@ -51,11 +51,12 @@ def read_check_file(path: Path, environment: str = "") -> Request | None:
     environment: which of its environments to read; default: the first. Raises UsageError if it has only others.
     """
     from clusterproof.checker.inputs.repository.isolation.border import Border, repository_of
+    from clusterproof.models.kubernetes.api.yaml_nodes import MapNode
     from clusterproof.models.kubernetes.manifests.document import Document
     from clusterproof.models.kubernetes.manifests.errors import ManifestError
     from clusterproof.models.kubernetes.manifests.fields import Fields
     from clusterproof.models.kubernetes.manifests.files import read_text
-    from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode, parse_documents
+    from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
     folder = path.parent.resolve()
     border = Border(repository_of(folder) or folder)
@@ -149,7 +150,7 @@ class _Reader:
 
     def _is_on(self, name: str) -> bool:
         """`on` or `off`, which YAML reads as booleans unless they are quoted. Default: on."""
-        from clusterproof.models.kubernetes.manifests.yaml_tree import ScalarNode
+        from clusterproof.models.kubernetes.api.yaml_nodes import ScalarNode
 
         entry = self.top.node.entries.get(name)
         if entry is not None and isinstance(entry.node, ScalarNode) and isinstance(entry.node.value, bool):
@@ -227,7 +228,7 @@ class _Reader:
 
     def _scalars(self, name: str) -> dict[str, str]:
         """The values of a mapping, as they would be typed after an option."""
-        from clusterproof.models.kubernetes.manifests.yaml_tree import ScalarNode
+        from clusterproof.models.kubernetes.api.yaml_nodes import ScalarNode
 
         fields = self.top.fields(name)
         texts: dict[str, str] = {}
@@ -273,7 +274,7 @@ class _Reader:
         return found
 
     def _fault(self, fields: Any, name: str) -> FaultChoice:
-        from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode
+        from clusterproof.models.kubernetes.api.yaml_nodes import MapNode
 
         if not isinstance(fields.node.entries[name].node, MapNode):
             return FaultChoice(budget=self._budget(fields, name))

@@ -6,9 +6,9 @@ import re
 
 from clusterproof.checker.inputs.repository.sources import DeclaredSource
 from clusterproof.checker.inputs.targets.check_file_keys import SOURCES
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode
 from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
 from clusterproof.models.kubernetes.manifests.resources import Resource
-from clusterproof.models.kubernetes.manifests.yaml_tree import Entry, ListNode, MapNode, Node, ScalarNode
 
 MAX_DOTS = 50
 

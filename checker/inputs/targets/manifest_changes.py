@@ -31,7 +31,7 @@ def recorded_fields(applied: Sequence[Any], folders: Iterable[Any] = ()) -> dict
 
 
 def _fields(applied: Sequence[Any], masked: Callable[[Any], Any]) -> dict[str, dict[str, object]]:
-    from clusterproof.models.kubernetes.manifests.written import plain
+    from clusterproof.models.kubernetes.api.written import plain
 
     found: dict[str, dict[str, object]] = {}
     for number, manifests in enumerate(applied):

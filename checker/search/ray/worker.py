@@ -19,7 +19,7 @@ import ray
 
 from clusterproof.checker.search.ray.messages import EVERY_SECONDS
 from clusterproof.checker.search.shared.memory import return_freed
-from clusterproof.checker.search.shared.options import Progress
+from clusterproof.checker.search.shared.search_options import Progress
 
 PACKAGES = ("clusterproof", "clusterproof.checker", "clusterproof.models", "clusterproof.properties")
 

@@ -17,8 +17,8 @@ from clusterproof.checker.search.shared.breadth_first import LevelCounts, Path, 
 from clusterproof.checker.search.shared.fixed_claims import MAY_CLAIM_MORE
 from clusterproof.checker.search.shared.growth import growing_field
 from clusterproof.checker.search.shared.monitor import LIVENESS, Finding
-from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.rows import ListedRows, Rows
+from clusterproof.checker.search.shared.search_options import SearchOptions
 from clusterproof.checker.search.shared.stopping import Watchdog
 from clusterproof.claims import RESPONSES
 from clusterproof.data_classes import frozen
@@ -148,7 +148,7 @@ class Explored(Protocol):
         """The system that was searched."""
 
     @property
-    def options(self) -> Options:
+    def options(self) -> SearchOptions:
         """The options of the search."""
 
     @property

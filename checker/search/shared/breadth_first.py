@@ -24,7 +24,7 @@ from clusterproof.checker.results.stop_reason import (
 )
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.shared.memory import no_memory
-from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.search_options import SearchOptions
 from clusterproof.checker.search.shared.stopping import Cut, Watchdog, deferred_interrupts
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import ImpureError, UserCodeError
@@ -89,7 +89,7 @@ class Search:
 
     compiled: Compiled
     observer: Observer
-    options: Options
+    options: SearchOptions
     rows: list[str] = Factory(list)
     level_counts: list[LevelCounts] = Factory(list)
     """The counts at the beginning of each level."""

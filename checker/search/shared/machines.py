@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator, Iterator
 from typing import Protocol, TypeVar
 
-from clusterproof.checker.search.shared.options import Progress
+from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds

@@ -21,7 +21,7 @@ from clusterproof.checker.results.stop_reason import (
 from clusterproof.checker.search.processes.tasks import Processes, processes_for, start_method
 from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
 from clusterproof.checker.search.shared.memory import resident_bytes
-from clusterproof.checker.search.shared.options import Progress
+from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define
 from clusterproof.system import Bounds

@@ -19,7 +19,7 @@ from clusterproof.checker.results.stop_reason import (
     seconds_bound,
 )
 from clusterproof.checker.search.shared.memory import free_bytes, no_memory, resident_bytes, size_text
-from clusterproof.checker.search.shared.options import Options, Progress
+from clusterproof.checker.search.shared.search_options import Progress, SearchOptions
 from clusterproof.data_classes import define
 
 MEMORY_EVERY_SECONDS = 0.05
@@ -45,7 +45,7 @@ class Cut(Exception):
 class Watchdog:
     """Stops a search at its limits, and reports its progress."""
 
-    options: Options
+    options: SearchOptions
     interrupted: list[bool]
     """Not empty after Ctrl-C: see `deferred_interrupts`."""
     started: float = Factory(time.monotonic)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
 from attrs import field
 
@@ -20,21 +19,18 @@ from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.other import OtherObject, Secret
+from clusterproof.models.kubernetes.api.pods import Pod
 from clusterproof.models.kubernetes.api.remarks import Remark
+from clusterproof.models.kubernetes.api.services import ConfigMap, CustomResource, PodDisruptionBudget, Service
 from clusterproof.models.kubernetes.api.status import ClusterStatus
 from clusterproof.models.kubernetes.api.storage import (
     PersistentVolume,
     PersistentVolumeClaim,
     StorageClass,
 )
-
-if TYPE_CHECKING:
-    from clusterproof.models.kubernetes.manifests.resources import Resource
-    from clusterproof.models.kubernetes.manifests.written import WrittenObject
-
-from clusterproof.models.kubernetes.api.pods import Pod
-from clusterproof.models.kubernetes.api.services import ConfigMap, CustomResource, PodDisruptionBudget, Service
 from clusterproof.models.kubernetes.api.workloads import DaemonSet, Deployment, ReplicaSet, StatefulSet
+from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.api.yaml_nodes import ParsedDocument
 
 
 @frozen(kw_only=True)
@@ -75,7 +71,7 @@ class Manifests:
     """All objects as they are written in their files."""
     status: ClusterStatus = field(factory=ClusterStatus, repr=False, eq=False)
     """What a dump says about the present."""
-    nodes: tuple[Resource, ...] = field(default=(), repr=False, eq=False)
+    nodes: tuple[ParsedDocument, ...] = field(default=(), repr=False, eq=False)
     """The Nodes in the files, which `node_list.topology_of` reads."""
     made: Mapping[tuple[str, str, str], Maker] = field(factory=dict, repr=False, eq=False)
     """The custom object behind each workload, Service and budget of an operator, by kind, namespace and name."""

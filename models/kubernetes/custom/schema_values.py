@@ -16,10 +16,10 @@ from clusterproof.models.kubernetes.api.rest.decoding import PYTHON_TYPES, Decod
 from clusterproof.models.kubernetes.api.rest.errors import NotModelledError
 from clusterproof.models.kubernetes.api.rest.schemas import Schema
 from clusterproof.models.kubernetes.api.rest.values import Json
+from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
 from clusterproof.models.kubernetes.manifests.resources import value_of
-from clusterproof.models.kubernetes.manifests.yaml_tree import ListNode, MapNode, Node
 
 _ZEROS: dict[str, int | str | bool] = {"string": "", "integer": 0, "boolean": False}
 _WITHOUT_TYPE = ("x-kubernetes-preserve-unknown-fields", "x-kubernetes-int-or-string")

@@ -20,6 +20,7 @@ from clusterproof.models.kubernetes.api.traffic import (
     Gate,
     Sender,
 )
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.proxies import (
     NGINX,
@@ -31,7 +32,6 @@ from clusterproof.models.kubernetes.manifests.proxies import (
     workloads_of,
 )
 from clusterproof.models.kubernetes.manifests.routes import Route, gateways_of, routes
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
 SENDER = "clusterproof/sender"
 """The annotation with which users name the sender of a route or of a LoadBalancer Service."""

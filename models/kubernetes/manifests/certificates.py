@@ -10,10 +10,10 @@ import base64
 from collections.abc import Iterator, Sequence
 
 from clusterproof.models.kubernetes.api.status import Certificate
+from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.status_fields import StatusFields
-from clusterproof.models.kubernetes.manifests.written import WrittenObject, at, items_of
 
 CERTIFICATE_KEY = "tls.crt"
 RENEWED_BY = "cert-manager.io/certificate-name"

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from clusterproof.models.kubernetes.api import ConfigMap
 from clusterproof.models.kubernetes.api.other import Secret
+from clusterproof.models.kubernetes.api.yaml_nodes import MapNode
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.names import DATA_KEY
-from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode
 
 TOKEN_TYPE = "kubernetes.io/service-account-token"  # noqa: S105
 TOKEN_KEYS = frozenset({"ca.crt", "namespace", "token"})

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, MapNode, Node
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
 from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.pod_status import POD_PARTS
 from clusterproof.models.kubernetes.manifests.stored import MADE_BY_CONTROLLERS, is_made_by_owner
-from clusterproof.models.kubernetes.manifests.yaml_tree import OTHERS, Entry, MapNode, Node, Parts, parse_documents
+from clusterproof.models.kubernetes.manifests.yaml_tree import OTHERS, Parts, parse_documents
 
 DEFINITION = "CustomResourceDefinition"
 

@@ -19,10 +19,11 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.remarks import Flaw
+from clusterproof.models.kubernetes.api.written import POD_DEFAULTS, SERVICE_DEFAULTS, canonical, plain
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
-from clusterproof.models.kubernetes.manifests.written import POD_DEFAULTS, SERVICE_DEFAULTS, canonical, plain
-from clusterproof.models.kubernetes.manifests.yaml_tree import Entry, ListNode, MapNode, Node, ScalarNode, describe
+from clusterproof.models.kubernetes.manifests.yaml_tree import describe
 
 TextDefault = TypeVar("TextDefault", str, None)
 NumberDefault = TypeVar("NumberDefault", int, None)

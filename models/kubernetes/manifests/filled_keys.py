@@ -10,9 +10,9 @@ from attrs import evolve
 
 from clusterproof.models.kubernetes.api import ConfigMap, Manifests
 from clusterproof.models.kubernetes.api.other import Secret
+from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_specs
-from clusterproof.models.kubernetes.manifests.written import WrittenObject, at, items_of
 
 ConfigObject = TypeVar("ConfigObject", ConfigMap, Secret)
 Identity = tuple[str, str, str]

@@ -14,8 +14,8 @@ from attrs import field
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.quantity import parse_quantity
 from clusterproof.models.kubernetes.api.versions import Difference, has
+from clusterproof.models.kubernetes.api.written import WrittenObject, is_part_of
 from clusterproof.models.kubernetes.manifests.storage import VOLUME_SOURCES
-from clusterproof.models.kubernetes.manifests.written import WrittenObject, is_part_of
 
 MUTABLE_SELECTORS = ("apps/v1beta1", "extensions/v1beta1")
 """The API versions in which a Deployment's selector could still be changed."""

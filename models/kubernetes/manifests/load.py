@@ -36,7 +36,10 @@ from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.other import OtherObject, Secret
 from clusterproof.models.kubernetes.api.remarks import Remark
+from clusterproof.models.kubernetes.api.setters import setter_of
 from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
+from clusterproof.models.kubernetes.api.written import WrittenObject, canonical, plain
+from clusterproof.models.kubernetes.api.yaml_nodes import Node
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
 from clusterproof.models.kubernetes.manifests.contents import Contents
 from clusterproof.models.kubernetes.manifests.document import Document
@@ -53,11 +56,8 @@ from clusterproof.models.kubernetes.manifests.priorities import with_priorities
 from clusterproof.models.kubernetes.manifests.resources import Resource, with_text
 from clusterproof.models.kubernetes.manifests.routes import missing_backends
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
-from clusterproof.models.kubernetes.manifests.setters import setter_of
 from clusterproof.models.kubernetes.manifests.status import StatusReader
 from clusterproof.models.kubernetes.manifests.stored import StoredObjects
-from clusterproof.models.kubernetes.manifests.written import WrittenObject, canonical, plain
-from clusterproof.models.kubernetes.manifests.yaml_tree import Node
 
 KIND_CONFIG = ("kind.x-k8s.io", "Cluster")
 _VARIABLE = re.compile(

@@ -6,9 +6,9 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/o
 from __future__ import annotations
 
 from clusterproof.models.kubernetes.api import ObjectMeta
+from clusterproof.models.kubernetes.api.yaml_nodes import MapNode, Node, ScalarNode
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.names import DNS_LABEL, DNS_SUBDOMAIN, Syntax, read_labels
-from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode, Node, ScalarNode
 
 NOT_MODELLED = (
     "creationTimestamp",

@@ -7,11 +7,11 @@ from contextlib import suppress
 
 from clusterproof.models.kubernetes.api import LabelSelector
 from clusterproof.models.kubernetes.api.network_policies import NetworkPolicy, PolicyPeer, PolicyPort, PolicyRule
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.selectors import read_label_selector
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
 NETWORK_POLICY = ("networking.k8s.io", "NetworkPolicy")
 

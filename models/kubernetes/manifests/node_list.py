@@ -12,6 +12,7 @@ from pathlib import Path
 from clusterproof.models.kubernetes.api import NodeSpec, Taint, Topology
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, known_version
+from clusterproof.models.kubernetes.api.yaml_nodes import ParsedDocument
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
@@ -57,7 +58,7 @@ def read_nodes(text: str, file: str, version: str = "") -> Topology:
     return topology_of([each for each in found if each.kind == "Node"] or found, version)
 
 
-def topology_of(found: Sequence[Resource], version: str = "") -> Topology:
+def topology_of(found: Sequence[ParsedDocument], version: str = "") -> Topology:
     """The cluster with some Nodes. Raises ManifestError."""
     if len(found) > MAX_LISTED_NODES:
         message = f"lists {len(found)} nodes, and at most {MAX_LISTED_NODES} are read; keep some of each kind"

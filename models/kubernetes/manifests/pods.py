@@ -13,6 +13,7 @@ from typing import Any
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import Container, Pod, PodSpec, PodTemplate, defaults
+from clusterproof.models.kubernetes.api.written import plain
 from clusterproof.models.kubernetes.decisions.pod_security import evaluate_annotations, evaluate_pod
 from clusterproof.models.kubernetes.manifests.containers import read_container, read_container_amounts, read_resources
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -25,7 +26,6 @@ from clusterproof.models.kubernetes.manifests.references import with_references
 from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
 from clusterproof.models.kubernetes.manifests.scheduling import read_affinity, read_tolerations, read_topology_spread
 from clusterproof.models.kubernetes.manifests.volumes import read_volumes
-from clusterproof.models.kubernetes.manifests.written import plain
 
 NOT_MODELLED = (
     "activeDeadlineSeconds",

@@ -13,8 +13,8 @@ from functools import cached_property
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.routes import Key, gateways_of
-from clusterproof.models.kubernetes.manifests.written import WrittenObject, at, items_of
 
 NGINX = "ingress-nginx"
 

@@ -10,26 +10,18 @@ from attrs import Factory, evolve
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.setters import FieldPath, Setters, setter_of
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ParsedDocument, ScalarNode
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.manifests.lists import text_at
-from clusterproof.models.kubernetes.manifests.setters import FieldPath, Setters, setter_of
-from clusterproof.models.kubernetes.manifests.yaml_tree import (
-    Entry,
-    ListNode,
-    MapNode,
-    Node,
-    ScalarNode,
-    parse_documents,
-)
+from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
 
 @frozen(eq=False)
-class Resource:
+class Resource(ParsedDocument):
     """A document. If helm or kustomize rendered it, it has the lines of its template or base."""
 
-    node: Node
-    file: str
     setters: Setters = Factory(dict)
 
     @classmethod

@@ -15,7 +15,7 @@ from functools import partial
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Service
 from clusterproof.models.kubernetes.api.remarks import Flaw, Remark
-from clusterproof.models.kubernetes.manifests.written import WrittenObject, at, items_of
+from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 
 ACTION_PORT, ACTION_PREFIX = "use-annotation", "alb.ingress.kubernetes.io/actions."
 """A backend with this port names an annotation, not a Service.

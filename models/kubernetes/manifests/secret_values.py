@@ -13,10 +13,10 @@ from attrs import Factory, evolve
 
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.api.yaml_nodes import ScalarNode
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.kinds import READERS
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_scalars
-from clusterproof.models.kubernetes.manifests.yaml_tree import ScalarNode
 
 MASK = "***"
 MIN_LENGTH = 4

@@ -7,6 +7,7 @@ pkg/apis/core/v1/defaults.go (SetDefaults_Service), pkg/apis/core/validation/val
 from __future__ import annotations
 
 from clusterproof.models.kubernetes.api import Service, ServicePort
+from clusterproof.models.kubernetes.api.yaml_nodes import ScalarNode
 from clusterproof.models.kubernetes.manifests.containers import PROTOCOLS
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
@@ -14,7 +15,6 @@ from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.names import DNS_LABEL, DNS_SUBDOMAIN, SERVICE_NAME, read_labels
 from clusterproof.models.kubernetes.manifests.probes import read_port
 from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
-from clusterproof.models.kubernetes.manifests.yaml_tree import ScalarNode
 
 TYPES = ("ClusterIP", "NodePort", "LoadBalancer", "ExternalName")
 NODE_PORTS = range(30000, 32768)

@@ -19,6 +19,7 @@ from clusterproof.models.kubernetes.api.status import (
     PodStatus,
     WorkloadStatus,
 )
+from clusterproof.models.kubernetes.api.yaml_nodes import MapNode, Node
 from clusterproof.models.kubernetes.manifests.certificates import read_managed_certificate, read_secret_certificate
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
 from clusterproof.models.kubernetes.manifests.document import Document
@@ -28,7 +29,6 @@ from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.pod_status import read_pod_status
 from clusterproof.models.kubernetes.manifests.status_fields import StatusFields
 from clusterproof.models.kubernetes.manifests.stored import is_stored
-from clusterproof.models.kubernetes.manifests.yaml_tree import MapNode, Node
 
 PRESSURES = ("MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable")
 

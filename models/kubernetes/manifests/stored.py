@@ -13,10 +13,10 @@ from attrs import Factory, evolve
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode
 from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.volumes import ROOT_CERTIFICATE
-from clusterproof.models.kubernetes.manifests.yaml_tree import Entry, ListNode, MapNode, Node, ScalarNode
 
 WORKLOADS = ("CronJob", "DaemonSet", "Deployment", "Job", "ReplicaSet", "StatefulSet")
 MADE_BY_CONTROLLERS = ("ControllerRevision", "EndpointSlice", "Endpoints", "Event", "Lease", "Node")

@@ -8,9 +8,9 @@ from typing import Any
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.written import WrittenObject, is_part_of
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.immutable_fields import IMMUTABLE_FIELDS, requested_storage
-from clusterproof.models.kubernetes.manifests.written import WrittenObject, is_part_of
 
 _JOB = {
     "completions": "completions",

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from math import isinf
 
-Scalar = str | int | float | bool | None
+from clusterproof.models.kubernetes.api.yaml_nodes import Scalar
 
 _NULLS = frozenset({"", "~", "null", "Null", "NULL"})
 _TRUE_WORDS = ("y", "yes", "true", "on")

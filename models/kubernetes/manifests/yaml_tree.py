@@ -1,6 +1,6 @@
-"""YAML documents as small immutable trees with line numbers.
+"""Parses YAML documents into trees of nodes.
 
-They are built from the parser's events. So depth and alias expansion can be limited, parts can be left out, and no
+The trees are built from the parser's events. So depth and alias expansion can be limited, parts can be left out, and no
 object is ever constructed. Keys become strings, as in the JSON that kubectl sends.
 """
 
@@ -12,10 +12,10 @@ from typing import Any
 
 import yaml
 
-from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, Scalar, ScalarNode
 from clusterproof.models.kubernetes.manifests.allowance import TOO_MANY_VALUES, Allowance
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
-from clusterproof.models.kubernetes.manifests.yaml_scalars import Scalar, resolve
+from clusterproof.models.kubernetes.manifests.yaml_scalars import resolve
 from clusterproof.models.kubernetes.manifests.yaml_scanner import KubectlLoader, for_libyaml
 
 DEPTH_LIMIT = 100
@@ -31,58 +31,6 @@ MAX_SLOW_TEXT = 2**20
 _COLLECTION_TAGS = (None, "tag:yaml.org,2002:map", "tag:yaml.org,2002:seq")
 _COMPLEX_KEY = "a key must be a string, not a list or mapping"
 _TOO_DEEP = f"nested deeper than {DEPTH_LIMIT} levels; write it flatter"
-
-
-@frozen
-class ScalarNode:
-    """A scalar."""
-
-    value: Scalar
-    text: str
-    """The text that the user wrote. Quantities need it, because floats are not exact."""
-    line: int
-    size: int = 1
-    height: int = 1
-
-    @property
-    def number(self) -> str:
-        """A number in decimal form, as kubectl sends it; anything else unchanged."""
-        return str(self.value) if type(self.value) is int else self.text
-
-
-@frozen
-class ListNode:
-    """A list."""
-
-    items: tuple[Node, ...]
-    line: int
-    size: int
-    """The number of nodes in the subtree, with aliases expanded."""
-    height: int
-    """The number of levels in the subtree, with aliases expanded."""
-
-
-@frozen
-class Entry:
-    """The value of a key, and the line of the key."""
-
-    line: int
-    node: Node
-
-
-@frozen
-class MapNode:
-    """A mapping with its merge keys applied."""
-
-    entries: Mapping[str, Entry]
-    line: int
-    size: int
-    height: int
-    overridden: tuple[str, int] | None = None
-    """The first key that is repeated with another value, and the line of the value that is lost."""
-
-
-Node = ScalarNode | ListNode | MapNode
 
 
 Parts = bool | Mapping[str, "Parts"]

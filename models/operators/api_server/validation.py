@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.api.rest.errors import Cause, forbidden_valu
 from clusterproof.models.kubernetes.api.rest.kinds import Kind
 from clusterproof.models.kubernetes.api.rest.schemas import Schema
 from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
@@ -27,7 +28,6 @@ from clusterproof.models.kubernetes.manifests.names import (
     PATH_SEGMENT,
     SERVICE_NAME,
 )
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
 _VERSION = "1.34"

@@ -12,7 +12,7 @@ from clusterproof.checker.reports import progress
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.shared.options import Progress
+from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.stages import stage
 
 

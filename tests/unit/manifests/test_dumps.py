@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from clusterproof.models.kubernetes.api.written import plain
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
-from clusterproof.models.kubernetes.manifests.written import plain
 
 DUMP = """
 items:

@@ -8,17 +8,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, ScalarNode
 from clusterproof.models.kubernetes.manifests import yaml_tree
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.yaml_scalars import resolve_plain
-from clusterproof.models.kubernetes.manifests.yaml_tree import (
-    DEPTH_LIMIT,
-    ListNode,
-    MapNode,
-    Node,
-    ScalarNode,
-    parse_documents,
-)
+from clusterproof.models.kubernetes.manifests.yaml_tree import DEPTH_LIMIT, parse_documents
 
 
 @pytest.fixture(autouse=True, params=["libyaml", "PyYAML"])

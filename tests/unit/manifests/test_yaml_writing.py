@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 import yaml
 
+from clusterproof.models.kubernetes.api.written import plain
 from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
-from clusterproof.models.kubernetes.manifests.written import plain
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 from clusterproof.models.kubernetes.manifests.yaml_writing import Style, yaml_text
 

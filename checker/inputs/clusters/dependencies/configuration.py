@@ -10,9 +10,9 @@ from attrs import evolve, field
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
-from clusterproof.models.kubernetes.manifests.setters import setter_of
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
-from clusterproof.models.kubernetes.manifests.yaml_tree import ListNode, MapNode, Node, ScalarNode
+from clusterproof.models.kubernetes.api.setters import setter_of
+from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, ScalarNode
 
 MAX_TEXT_LENGTH = 100_000
 """A longer value is ignored. It is a dashboard or a bundle of certificates, and names no dependency."""

@@ -13,7 +13,7 @@ from clusterproof.checker.inputs.clusters.dependencies.dependency import Depende
 from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts, waits
 from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
+from clusterproof.models.kubernetes.api.written import WrittenObject
 
 _PURPOSES = {"startupProbe": Purpose.START, "livenessProbe": Purpose.LIVENESS, "readinessProbe": Purpose.READINESS}
 MANY_READERS = 3

@@ -24,8 +24,8 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches_labels
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.components.prober import probes_of
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
 from clusterproof.models.kubernetes.state.names import qualified
 
 

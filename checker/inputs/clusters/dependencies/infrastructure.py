@@ -11,9 +11,9 @@ from clusterproof.checker.inputs.clusters.dependencies.dependency import Depende
 from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts
 from clusterproof.checker.inputs.clusters.workloads import bare_name, full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.manifests.routes import routes
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
 from clusterproof.models.kubernetes.setup.constants.admission import build_webhooks, labels_of_namespaces
 from clusterproof.models.kubernetes.state.names import ServiceId
 

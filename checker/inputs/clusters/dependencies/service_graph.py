@@ -18,8 +18,8 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.written import at, items_of
 from clusterproof.models.kubernetes.manifests.files import read_text
-from clusterproof.models.kubernetes.manifests.written import at, items_of
 
 METRIC = "traces_service_graph_request_total"
 _LABEL = re.compile(r'[{,]\s*(client|server)="([^"]*)"')

@@ -7,6 +7,7 @@ from typing import Any
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM, QUORUM_GROUP, Maker
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.operator_kinds.expressions import (
     Scope,
     expand,
@@ -16,7 +17,6 @@ from clusterproof.models.kubernetes.manifests.operator_kinds.expressions import 
 )
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import OperatorKind, failover_seconds
 from clusterproof.models.kubernetes.manifests.resources import value_of
-from clusterproof.models.kubernetes.manifests.written import WrittenObject
 
 Yaml = dict[str, Any]
 

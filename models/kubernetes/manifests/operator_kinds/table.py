@@ -9,11 +9,12 @@ from pathlib import Path
 from typing import Any
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.operator_kinds.expressions import is_condition
 from clusterproof.models.kubernetes.manifests.resources import value_of
-from clusterproof.models.kubernetes.manifests.yaml_tree import ListNode, MapNode, Node, parse_documents
+from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
 _EVERYWHERE = ("name", "when", "unless", "each")
 _KEYS = {

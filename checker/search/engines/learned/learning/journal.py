@@ -1,27 +1,18 @@
 """Records the calls of a learner. Repeating them in another process gives the same learner.
 
 Values, columns and leaves are numbered in the order of their first occurrence, and functions depend only on the row. So
-it is enough to store which functions were called on which rows. `digest_of` verifies the result.
+it is enough to store which functions were called on which rows.
 """
 
 from __future__ import annotations
 
 from array import array
-from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING
 
 import numpy as np
 from attrs import field
 from numpy.typing import NDArray
 
-from clusterproof.checker.search.engines.learned.machine_code.model_hash import canonical, digest
 from clusterproof.data_classes import define
-from clusterproof.errors import ImpureError, UserCodeError
-
-if TYPE_CHECKING:
-    from clusterproof.checker.search.engines.learned.learning.learner import Learner
-    from clusterproof.checker.search.engines.learned.trees.transitions import Transition
-    from clusterproof.runtime.compiled import Compiled
 
 ACTION, LEARN, DIRECT_ACTION, STATE, STEP, ABANDON, DIRECT_STATE, RENAME = range(8)
 """The kinds of calls. LEARN adds the results of the ACTION calls before it to the trees; RENAME creates values."""
@@ -56,80 +47,3 @@ class Journal:
         """The journal as named arrays."""
         calls = np.array([self.kinds, self.roots, self.effects, self.ends], np.int64)
         return {"calls": calls, "differences": np.array([self.slots, self.values], np.uint32)}
-
-
-def replay(
-    learner: Learner, calls: NDArray[np.int64], differences: NDArray[np.uint32], rename: Callable[[], None]
-) -> None:
-    """Repeat the calls. Raises the exception of a function that raised none when it was recorded."""
-    pending: list[tuple[int, str, Transition]] = []
-    for kind, root, effect, row in _rows(learner.initial_rows[0], calls, differences):
-        if kind == ACTION:
-            pending.append((root, row, learner.evaluate_action(root, row)))
-        elif kind == LEARN:
-            learner.learn_actions(pending)
-            pending = []
-        elif kind == DIRECT_ACTION:
-            learner.evaluate_directly(root, row)
-        elif kind == RENAME:
-            rename()
-        elif kind == ABANDON:
-            learner.abandon(root, for_states=bool(effect))
-        else:
-            finding = learner.finding_of_step(root) if kind == STEP else learner.state_findings[root]
-            try:
-                if kind == STATE:
-                    learner.learn_state(root, row)
-                elif kind == DIRECT_STATE:
-                    learner.check_directly(root, row)
-                else:
-                    learner.learn_step(root, row, effect)
-            except (UserCodeError, ImpureError) as error:
-                finding.error = error
-
-
-def _rows(
-    first_row: str, calls: NDArray[np.int64], differences: NDArray[np.uint32]
-) -> Iterator[tuple[int, int, int, str]]:
-    """The kind, root, effect and row of every call."""
-    start = 0
-    for kind, root, effect, end in calls.T.tolist():
-        characters = list(first_row)
-        for slot, value in differences[:, start:end].T.tolist():
-            characters[slot] = chr(value)
-        start = end
-        yield kind, root, effect, "".join(characters)
-
-
-def digest_of(learner: Learner) -> str:
-    """A hash of the learner's arrays for compiled code, and of the meaning of their numbers."""
-    return digest(_texts(learner))
-
-
-def _texts(learner: Learner) -> Iterator[str | bytes]:
-    yield repr((learner.columns.slots, learner.columns.capacity))
-    for forest in (learner.actions, learner.states, learner.steps):
-        yield repr(forest.direct)
-        yield forest.roots.tobytes()
-        yield forest.nodes.tobytes()
-    effects = learner.effects.arrays()
-    for part in (effects.leaves, effects.records, effects.writes, effects.raw, effects.delta):
-        yield part.tobytes()
-    for instance, effect in learner.effects.by_number:
-        yield repr(
-            (instance.number, effect.number, effect.label, effect.writes, effect.raw, effect.marks, effect.awaited)
-        )
-    for judgements in (learner.state_judgements, learner.step_judgements):
-        yield judgements.value.items.tobytes()
-        for finding, judgement in judgements.results:
-            claims = [(made.says, made.holds) for made, _ in judgement.claims]
-            yield repr((finding.instance.prop.name, finding.instance.object_name, claims, judgement.response))
-    yield repr(sorted(prop.name for prop in learner.distinguished))
-    yield from numbering_of(learner.compiled)
-
-
-def numbering_of(compiled: Compiled) -> Iterator[str]:
-    """The value behind each code of each slot."""
-    for slot, values in enumerate(compiled.schema.decode):
-        yield f"{slot} {len(values)}"
-        yield from map(canonical, values)

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
 from contextlib import suppress
-from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import numpy as np
 from attrs import field
@@ -17,33 +15,20 @@ from clusterproof.checker.results.stop_reason import (
     FIRST_REFUTATION,
     INTERRUPTED,
     USER_ERROR,
-    StopReason,
     depth_bound,
     seconds_bound,
     states_bound,
 )
-from clusterproof.checker.search.engines.learned.learning.learner import Learner
 from clusterproof.checker.search.engines.learned.loops import kernel_orbits, kernel_table
-from clusterproof.checker.search.engines.learned.loops.kernel_orbits import Orbits
-from clusterproof.checker.search.engines.learned.orbits import Classes, OrbitArrays
 from clusterproof.checker.search.engines.learned.search.constraint import within
-from clusterproof.checker.search.engines.learned.search.expected import expected_states
-from clusterproof.checker.search.engines.learned.search.fingerprints import fingerprints_of, max_distinguished
-from clusterproof.checker.search.engines.learned.search.level_expansion import FIRST_CHUNK, LevelExpansion
-from clusterproof.checker.search.engines.learned.search.monitor import TreeMonitor
-from clusterproof.checker.search.engines.learned.search.output_arrays import OutputArrays
+from clusterproof.checker.search.engines.learned.search.fingerprints import fingerprints_of
+from clusterproof.checker.search.engines.learned.search.level_expansion import LevelExpansion
 from clusterproof.checker.search.engines.learned.search.overflow import Overflow, using_files
-from clusterproof.checker.search.engines.learned.search.threads import Threads
-from clusterproof.checker.search.engines.learned.search.trail import Trail
-from clusterproof.checker.search.engines.learned.trees.effects import CHANGED, STEPPED
-from clusterproof.checker.search.shared.breadth_first import LevelCounts, Path
-from clusterproof.checker.search.shared.monitor import Finding
-from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.engines.learned.search.search_data import SearchData
+from clusterproof.checker.search.shared.breadth_first import LevelCounts
 from clusterproof.checker.search.shared.stopping import Cut, Watchdog, deferred_interrupts
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
-from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.instances import Instance
 
 if TYPE_CHECKING:
     from clusterproof.checker.search.engines.learned.search.checkpoint import Checkpointer
@@ -53,64 +38,24 @@ MAX_COUNTED, MIN_COUNTED = 2**53, 2**10
 
 
 @define(eq=False)
-class LearnedSearch:
-    """One search and its results. The fields that it shares with `searching.search.Search` mean the same."""
+class LearnedSearch(SearchData):
+    """The loop of a search, with its temporary files and checkpoints."""
 
-    compiled: Compiled
-    findings: Sequence[Finding]
-    options: Options
-    wants_graph: bool
-    classes: Classes | None = None
-    """The interchangeable ids; None without symmetry reduction."""
-    constraints: Sequence[Finding] = ()
-    """The state constraint, with a finding for each object."""
-    beyond: int = 0
-    """The number of states that violate the constraint."""
-    cut: StopReason | None = None
-    error: Exception | None = None
-    error_state: int = -1
-    needs_more_bits: bool = False
-    """The search stopped because its fingerprints are too short for more states."""
-    full_states: int = 0
-    """The number of states that the merged ones stand for."""
-    transitions: int = 0
-    stuttering: int = 0
-    """The number of outcomes that changed nothing."""
-    seconds: float = 0.0
-    learner: Learner = field(init=False)
-    output: OutputArrays = field(init=False)
-    orbits: OrbitArrays | None = field(init=False, default=None)
-    trail: Trail = field(init=False)
-    monitor: TreeMonitor = field(init=False)
     overflow: Overflow = field(init=False)
-    marks: list[NDArray[np.uint8]] = field(init=False, factory=list)
-    """For each level, the marks of its rows: see `kernel.ROW_DONE`."""
-    level_counts: list[LevelCounts] = field(init=False, factory=list)
-    kept_rows: list[NDArray[Any]] = field(init=False, factory=list)
-    level: NDArray[Any] = field(init=False)
-    """The frontier, [rows, columns]."""
-    hashes: NDArray[np.uint64] = field(init=False)
-    """The fingerprints of the frontier."""
-    chunk: int = field(init=False, default=FIRST_CHUNK)
-    """The number of rows that are expanded at once."""
-    watchdog: Watchdog = field(init=False)
     _checkpointer: Checkpointer | None = field(init=False, default=None)
 
     def __attrs_post_init__(self) -> None:
-        wide, classes = self.options.fingerprint_bits > 64, self.classes
-        self.learner = Learner(self.compiled, [*self.findings, *self.constraints], self.options, classes)
-        if classes is not None:
-            self.orbits = OrbitArrays.of(self.compiled, self.learner.columns, classes, wide=wide)
-            self.orbits.update(Watchdog(self.options, []).check_deadline)
-        threads = Threads(self.options.workers)
-        self.output = OutputArrays(wide=wide, graph=self.wants_graph, merging=classes is not None, threads=threads)
-        self.trail = Trail(self.compiled, self.learner.effects, self.learner.initial_rows)
-        self.monitor = TreeMonitor(self.learner, self.trail)
+        super().__attrs_post_init__()
         self.overflow = Overflow(self)
         if self.options.checkpoints is not None:
             from clusterproof.checker.search.engines.learned.search.checkpoint import Checkpointer  # noqa: PLC0415  (few runs need it)
 
-            self._checkpointer = Checkpointer(self, self.options.checkpoints)
+            self._checkpointer = Checkpointer(self, self.overflow, self.options.checkpoints)
+
+    @property
+    def resumed(self) -> bool:
+        """Whether the result comes from a checkpoint, and nothing was searched."""
+        return self._checkpointer is not None and self._checkpointer.was_ended
 
     def run(self) -> None:
         """Search until all states are found, a bound is reached, or more states would change nothing."""
@@ -141,49 +86,6 @@ class LearnedSearch:
                 with suppress(OSError):  # the search has its answers; at worst it has to be repeated
                     self._checkpointer.ended()
         self.seconds = time.monotonic() - started
-
-    # ---------------------------------------------------------------- results
-    @property
-    def states(self) -> int:
-        """The number of states found."""
-        return self.trail.states
-
-    @property
-    def resumed(self) -> bool:
-        """Whether the result comes from a checkpoint, and nothing was searched."""
-        return self._checkpointer is not None and self._checkpointer.was_ended
-
-    @property
-    def depth(self) -> int:
-        """The distance of the farthest state from the initial states."""
-        return max(self.trail.depth, 0)
-
-    @property
-    def fired(self) -> set[Instance]:
-        """The instances that have changed a state."""
-        effects = self.learner.effects
-        return {effects.by_number[effect][0] for effect in np.flatnonzero(effects.seen[:, CHANGED])}
-
-    @property
-    def marks_met(self) -> set[str]:
-        """The `cover` marks of the steps that were taken."""
-        effects = self.learner.effects
-        return {
-            mark for effect in np.flatnonzero(effects.seen[:, STEPPED]) for mark in effects.by_number[effect][1].marks
-        }
-
-    @property
-    def exhausted(self) -> dict[str, None]:
-        """The pools that had no id left."""
-        effects = self.learner.effects
-        pools = (
-            pool for leaf in np.flatnonzero(effects.exhausted_seen).tolist() for pool in effects.exhausted[leaf][1]
-        )
-        return dict.fromkeys(pools)
-
-    def path(self, state: int) -> Path:
-        """The shortest path to a state; of several, one with the fewest faults."""
-        return self.trail.path(state)
 
     # ---------------------------------------------------------------- levels
     def _merge_initial_rows(self) -> NDArray[np.uint64] | None:
@@ -247,7 +149,7 @@ class LearnedSearch:
 
     def _expand_level(self) -> None:
         """Take all steps from the states of the level. The new states become the next level."""
-        expansion, sizes = LevelExpansion(self, self._within_constraint()), list[int]()
+        expansion, sizes = LevelExpansion(self, self.overflow, self._within_constraint()), list[int]()
         try:
             for new_states in expansion.run():
                 sizes.append(new_states)
@@ -283,27 +185,6 @@ class LearnedSearch:
         finally:
             if new:
                 self.trail.add_level(origins, sizes, new)
-
-    def orbit_arrays(self, orbits: OrbitArrays) -> Orbits:
-        """The keys for the fingerprints of orbits, updated with all values that have appeared."""
-        self.learner.record_renaming(partial(orbits.update, self.watchdog.check_deadline))
-        return orbits.arrays()
-
-    def max_states(self) -> int:
-        """The bound on states, or the largest number that the fingerprints can distinguish."""
-        limit = max_distinguished(self.options.fingerprint_bits)
-        bound = self.options.bounds.states
-        if bound is None:
-            return limit
-        near = self.options.states_if_near
-        is_near = near > bound and expected_states([level.states for level in self.level_counts[-4:]], near) <= near
-        return min(limit, near if is_near else bound)
-
-    def cut_at(self, limit: int) -> Cut:
-        """The Cut that ends the search at this number of states."""
-        bound = self.options.bounds.states
-        self.needs_more_bits = bound is None or limit < bound
-        return Cut(states_bound(limit if bound is None else min(limit, bound)))
 
     def _end(self) -> None:
         """Evaluate the properties on a last, unchecked level, and drop the frontier."""

@@ -8,23 +8,23 @@ from __future__ import annotations
 
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import numpy as np
 from attrs import field
 
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason
-from clusterproof.checker.search.engines.learned.learning.journal import Journal, digest_of, numbering_of, replay
+from clusterproof.checker.search.engines.learned.learning.journal import Journal
+from clusterproof.checker.search.engines.learned.learning.journal_replay import digest_of, numbering_of, replay
 from clusterproof.checker.search.engines.learned.machine_code.model_hash import canonical, digest
 from clusterproof.checker.search.engines.learned.search.archive import Archive, read_archive, write_archive
+from clusterproof.checker.search.engines.learned.search.overflow import Overflow
 from clusterproof.checker.search.engines.learned.search.saved_search import arrays_of, header_of, restore
+from clusterproof.checker.search.engines.learned.search.search_data import SearchData
 from clusterproof.checker.search.shared.checkpoints import CheckpointDirectory
 from clusterproof.checker.search.shared.stopping import Cut
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError, UserCodeError
-
-if TYPE_CHECKING:
-    from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 
 MAX_SHARE = 0.05
 """The largest share of the run time that writing checkpoints may take."""
@@ -34,7 +34,8 @@ MAX_SHARE = 0.05
 class Checkpointer:
     """Writes the checkpoints of one search, and restores them."""
 
-    search: LearnedSearch
+    search: SearchData
+    overflow: Overflow
     directory: CheckpointDirectory
     path: Path = field(init=False)
     """The latest checkpoint between two levels."""
@@ -115,7 +116,7 @@ class Checkpointer:
         """The checkpoint in a file, if it is one of this exploration."""
         if not self.directory.wanted.resume or not path.exists():
             return None
-        archive = read_archive(path, self.search.overflow.file_for(path))
+        archive = read_archive(path, self.overflow.file_for(path))
         if archive.header.get("check") != self.directory.check:
             raise archive.error("is of another check than the others in this directory")
         return archive if archive.header.get("exploration") == self.exploration else None
@@ -161,7 +162,7 @@ class Checkpointer:
             raise archive.error("its levels do not fit together")
 
 
-def _hash_of(search: LearnedSearch, check: str) -> str:
+def _hash_of(search: SearchData, check: str) -> str:
     """A hash of a search: its system, its properties, and the numbering of values."""
     compiled, classes = search.compiled, search.classes
     kept = search.options.fingerprint_bits, search.wants_graph, search.options.keep_rows, classes is not None

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import groupby
 from operator import itemgetter
-from typing import TYPE_CHECKING
 
 import numpy as np
 from attrs import field
@@ -16,14 +15,10 @@ from clusterproof.checker.search.engines.learned.loops import kernel
 from clusterproof.checker.search.engines.learned.orbits import SymmetryLost, used_new_pools
 from clusterproof.checker.search.engines.learned.search.expansion import Expansion
 from clusterproof.checker.search.engines.learned.search.output_arrays import MAX_STEPS
+from clusterproof.checker.search.engines.learned.search.overflow import Overflow
+from clusterproof.checker.search.engines.learned.search.search_data import FIRST_CHUNK, MAX_CHUNK, SearchData
 from clusterproof.checker.search.shared.stopping import Cut
 from clusterproof.data_classes import define
-
-if TYPE_CHECKING:
-    from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
-
-FIRST_CHUNK, MAX_CHUNK = 64, 1 << 16
-"""The range of the number of rows in a chunk. Chunks are small while the trees have many holes."""
 
 SMALL_CHUNK = 1 << 12
 """The limit for a chunk if memory is scarce or functions are called directly: limits are checked between chunks."""
@@ -38,7 +33,8 @@ ALL_DONE = kernel.ROW_DONE | kernel.FAULTS_DONE
 class LevelExpansion:
     """The expansion of one level."""
 
-    search: LearnedSearch
+    search: SearchData
+    overflow: Overflow
     inside: NDArray[np.bool_]
     """The mask of the states that satisfy the constraint. Only these are expanded."""
     direct: NDArray[np.int32] = field(init=False)
@@ -106,10 +102,10 @@ class LevelExpansion:
         """Expand some rows. Return the holes, and the rows that were deferred. Raises Cut."""
         search, learner = self.search, self.search.learner
         output, columns = search.output, learner.columns
-        search.overflow.allow(self._pause)
+        self.overflow.allow(self._pause)
         if learner.actions.direct:
             self._call_functions(todo, done)
-        search.level = search.overflow.widened(search.level)
+        search.level = self.overflow.widened(search.level)
         expansion = Expansion(output, self._kernel_level(), todo, learner.effects.arrays(), done, search.states)
         output.make_scratch(expansion.parts, len(learner.instances) + 1, len(columns.slots), columns.kind)
         step_trees = search.monitor.step_trees(expansion.parts)
@@ -149,7 +145,7 @@ class LevelExpansion:
             search.watchdog.reserve(search.output.growth_bytes(search.states, expansion.steps, len(search.findings)))
 
         try:
-            search.overflow.allow(grow)
+            self.overflow.allow(grow)
         except Cut:
             expansion.undo()
             raise

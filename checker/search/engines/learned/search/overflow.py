@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from attrs import field
 from numpy.typing import NDArray
@@ -22,20 +22,18 @@ from clusterproof.checker.search.engines.learned.array_files import (
     is_in_file,
     release_pages,
 )
+from clusterproof.checker.search.engines.learned.search.search_data import SearchData
 from clusterproof.checker.search.shared.checkpoints import CheckpointError
 from clusterproof.checker.search.shared.memory import return_freed
 from clusterproof.checker.search.shared.stopping import Cut
 from clusterproof.data_classes import define
-
-if TYPE_CHECKING:
-    from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 
 
 @define(eq=False)
 class Overflow:
     """The temporary files of one search."""
 
-    search: LearnedSearch
+    search: SearchData
     file: ArrayFile | None = field(init=False, default=None)
     """Holds the arrays of finished levels; None while there is enough memory."""
     largest_bytes: int = field(init=False, default=0)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -17,18 +17,16 @@ from clusterproof.checker.search.engines.learned.loops import kernel
 from clusterproof.checker.search.engines.learned.loops.kernel import Table
 from clusterproof.checker.search.engines.learned.loops.kernel_table import SHARDS
 from clusterproof.checker.search.engines.learned.search.archive import TABLE, Archive
+from clusterproof.checker.search.engines.learned.search.search_data import SearchData
 from clusterproof.checker.search.shared.breadth_first import LevelCounts
 from clusterproof.checker.search.shared.monitor import Finding, Location
 from clusterproof.runtime.instances import Instance, Step
-
-if TYPE_CHECKING:
-    from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 
 ROW_KINDS = (np.uint8, np.uint16, np.uint32)
 
 
 # ---------------------------------------------------------------- writing
-def header_of(search: LearnedSearch) -> dict[str, Any]:
+def header_of(search: SearchData) -> dict[str, Any]:
     """The parts of a search that are no arrays, as JSON."""
     learner = search.learner
     return {
@@ -46,7 +44,7 @@ def header_of(search: LearnedSearch) -> dict[str, Any]:
     }
 
 
-def arrays_of(search: LearnedSearch) -> dict[str, Sequence[NDArray[Any]]]:
+def arrays_of(search: SearchData) -> dict[str, Sequence[NDArray[Any]]]:
     """The arrays of a search, each in consecutive parts."""
     learner = search.learner
     effects, states, steps = learner.effects, learner.state_judgements, learner.step_judgements
@@ -76,7 +74,7 @@ def arrays_of(search: LearnedSearch) -> dict[str, Sequence[NDArray[Any]]]:
 
 
 # ---------------------------------------------------------------- reading
-def restore(search: LearnedSearch, archive: Archive) -> None:
+def restore(search: SearchData, archive: Archive) -> None:
     """Restore everything except the trees, which the journal has rebuilt already.
 
     Raises CheckpointError; a malformed header may raise LookupError, TypeError and the like.
@@ -95,7 +93,7 @@ def restore(search: LearnedSearch, archive: Archive) -> None:
     _restore_findings(search, archive)
 
 
-def _restore_trail(search: LearnedSearch, archive: Archive, first: list[int]) -> None:
+def _restore_trail(search: SearchData, archive: Archive, first: list[int]) -> None:
     """Restore the levels, and the parent of every state."""
     learner, trail = search.learner, search.trail
     origins, starts = archive.array("origins", [np.uint32], -1, 2), len(trail.initial_rows)
@@ -113,7 +111,7 @@ def _restore_trail(search: LearnedSearch, archive: Archive, first: list[int]) ->
         raise archive.error("its levels do not fit together")
 
 
-def _restore_level(search: LearnedSearch, archive: Archive) -> None:
+def _restore_level(search: SearchData, archive: Archive) -> None:
     """Restore the frontier, if any, and the marks of the other levels."""
     trail = search.trail
     search.level = _rows(search, archive, "level")
@@ -127,7 +125,7 @@ def _restore_level(search: LearnedSearch, archive: Archive) -> None:
         raise archive.error("its levels do not fit together")
 
 
-def _rows(search: LearnedSearch, archive: Archive, name: str) -> NDArray[Any]:
+def _rows(search: SearchData, archive: Archive, name: str) -> NDArray[Any]:
     """An array of rows, which may have fewer columns than there are now."""
     rows = archive.array(name, ROW_KINDS, -1, -1)
     capacity = np.array(search.learner.columns.capacity[: rows.shape[1]], np.int64)
@@ -136,7 +134,7 @@ def _rows(search: LearnedSearch, archive: Archive, name: str) -> NDArray[Any]:
     return rows
 
 
-def _restore_kept_rows(search: LearnedSearch, archive: Archive) -> None:
+def _restore_kept_rows(search: SearchData, archive: Archive) -> None:
     """Restore the rows of all levels, if the search keeps them."""
     if not search.options.keep_rows:
         return
@@ -145,7 +143,7 @@ def _restore_kept_rows(search: LearnedSearch, archive: Archive) -> None:
         raise archive.error("its levels do not fit together")
 
 
-def _restore_output(search: LearnedSearch, archive: Archive) -> None:
+def _restore_output(search: SearchData, archive: Archive) -> None:
     output, header, states = search.output, archive.header, search.trail.states
     table = archive.array("table_first", [np.uint64], -1)
     size = len(table)
@@ -166,7 +164,7 @@ def _restore_output(search: LearnedSearch, archive: Archive) -> None:
     search.chunk = int(header["chunk"])
 
 
-def _restore_learner(search: LearnedSearch, archive: Archive) -> None:
+def _restore_learner(search: SearchData, archive: Archive) -> None:
     learner = search.learner
     learner.action_paths[:] = archive.array("learned_per_root", [np.int64], len(learner.action_paths))
     for before, name in zip(learner.paths_before, ("actions_before", "states_before"), strict=True):
@@ -186,7 +184,7 @@ def _restore_learner(search: LearnedSearch, archive: Archive) -> None:
         judgements.newly_seen()  # they were reported before the checkpoint
 
 
-def _restore_findings(search: LearnedSearch, archive: Archive) -> None:
+def _restore_findings(search: SearchData, archive: Archive) -> None:
     search.monitor.refuted = bool(archive.header["refuted"])
     by_number = {instance.number: instance for instance in search.learner.instances}
     properties = len(search.monitor.liveness_findings)

@@ -10,10 +10,10 @@ from types import MappingProxyType
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import ObjectMeta, Source
+from clusterproof.models.kubernetes.api.metadata import ObjectMeta, Source
 from clusterproof.models.kubernetes.api.quantity import parse_quantity
-from clusterproof.models.kubernetes.manifests.setters import FieldPath, Setters, setter_of
-from clusterproof.models.kubernetes.manifests.yaml_tree import ListNode, MapNode, Node, ScalarNode
+from clusterproof.models.kubernetes.api.setters import FieldPath, Setters, setter_of
+from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, ScalarNode
 
 QUANTITIES = ("capacity", "limits", "requests")
 """The fields whose values are quantities: 1Gi and 1024Mi are the same."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.metadata import Source
 
 FieldPath = tuple[str, ...]
 """The keys that lead to a field, without list indexes: ("spec", "containers", "image")."""
