@@ -10,7 +10,7 @@ from importlib.util import find_spec
 from typing import TYPE_CHECKING
 
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.reports.words import counted
+from clusterproof.wording import counted
 
 if TYPE_CHECKING:
     from clusterproof.checker.search.shared.machines import Machines

@@ -14,9 +14,9 @@ from clusterproof.checker.conformance.oracle import Explanations, Oracle, Oracle
 from clusterproof.checker.conformance.session import CallResult, own_line
 from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.render.phrases import counted
 from clusterproof.components import Action
 from clusterproof.data_classes import define, frozen
+from clusterproof.wording import counted
 
 MAX_SHOWN = 3
 """The number of states or reasons that a failure lists."""

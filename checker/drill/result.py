@@ -13,13 +13,13 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.proposals import MissingPause
-from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.answers import Answer, findings
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Omission
+from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
 
 OUTAGE, WRONG_INPUT, NO_ANSWER = 1, 2, 3

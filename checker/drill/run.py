@@ -19,7 +19,6 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.present import Eviction
-from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Sampling, drill_cluster, with_scenes
 from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
 from clusterproof.checker.drill.outcomes.feared import with_feared
@@ -44,6 +43,7 @@ from clusterproof.checker.reports.acceptance import with_accepted
 from clusterproof.checker.reports.accepted import Accepted
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
 
 

@@ -31,13 +31,13 @@ from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, render
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.reports.answers import name_of
-from clusterproof.checker.reports.words import counted
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line, yaml_text
+from clusterproof.wording import counted
 
 
 @frozen(eq=False)

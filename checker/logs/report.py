@@ -12,6 +12,7 @@ from clusterproof.checker.logs.validation import LogVerdict, Validation
 from clusterproof.checker.logs.whole_log import LogResult
 from clusterproof.checker.render.escape import printable
 from clusterproof.runtime.instances import text_of
+from clusterproof.wording import counted
 
 Row = tuple[str, str]
 """A heading and its text. The heading of an answer is its name; the others are indented."""
@@ -29,7 +30,7 @@ def rows_of(result: LogResult) -> list[Row]:
         rows = [
             (
                 "EXPLAINED",
-                f"the specification has an execution with the {_counted(result.events, 'event')} of {result.log}",
+                f"the specification has an execution with the {counted(result.events, 'event')} of {result.log}",
             )
         ]
         rows.append(("guessed", _guessed(result.guesses)))
@@ -37,12 +38,8 @@ def rows_of(result: LogResult) -> list[Row]:
     return [(heading, shown(text)) for heading, text in (*rows, *_circumstances(result))]
 
 
-def _counted(number: int, noun: str) -> str:
-    return f"{number:,} {noun}{'s' * (number != 1)}"
-
-
 def _guessed(guesses: Guesses) -> str:
-    return ", ".join(_counted(*each) for each in zip(guesses, _GUESSED, strict=True) if each[0]) or "nothing"
+    return ", ".join(counted(*each) for each in zip(guesses, _GUESSED, strict=True) if each[0]) or "nothing"
 
 
 def _failure(result: LogResult, part: str | None, found: Validation) -> Iterator[Row]:
@@ -67,7 +64,7 @@ def _failure(result: LogResult, part: str | None, found: Validation) -> Iterator
         yield "last steps", "; ".join(steps)
     if found.overlapping:
         yield "beside", "; ".join(f"line {each.line}: {each}" for each in found.overlapping[:MAX_STEPS])
-    yield "explained", f"{_counted(found.explained, 'event')}; guessed for them: {_guessed(found.guesses)}"
+    yield "explained", f"{counted(found.explained, 'event')}; guessed for them: {_guessed(found.guesses)}"
 
 
 def _state(nearest: Nearest, first: Nearest | None) -> str:
@@ -95,8 +92,8 @@ def _circumstances(result: LogResult) -> Iterator[Row]:
         counts = ", ".join(f"{result.parts[each]:,} {each.name}" for each in LogVerdict if result.parts[each])
         yield "parts", f"by {result.options.split_by}: {counts}"
     unanswered = f", {result.unanswered:,} without an answer" * bool(result.unanswered)
-    events = f"{_counted(result.events, 'event')}{unanswered}, ordered {_ORDERS[result.order]}"
-    yield "searched", f"{_counted(result.visited, 'state')} for {events}"
+    events = f"{counted(result.events, 'event')}{unanswered}, ordered {_ORDERS[result.order]}"
+    yield "searched", f"{counted(result.visited, 'state')} for {events}"
     if result.is_inexact:
         yield "assumed", "a timer may be off by less than a second, as the times come from a real clock"
     if result.ignored:

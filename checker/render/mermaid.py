@@ -8,9 +8,9 @@ from collections.abc import Iterable, Sequence
 from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.render.phrases import (
     change_cells,
-    counted,
     ending,
     is_api_object,
+    length_text,
     loop_steps,
     mark,
     reasons,
@@ -202,7 +202,7 @@ def trace_markdown(trace: Trace) -> str:
         return f"```mermaid\n{sequence_diagram(trace)}```\n"
     last = [ending(trace), *map(starved_text, trace.starved), *why_lines(trace)]
     after = "".join(f"- {markdown(line)}\n" for line in last if line)
-    head = f"**{markdown(title(trace))}**, {counted(len(trace.steps), 'step')}, {counted(trace.faults, 'fault')}"
+    head = f"**{markdown(title(trace))}**, {length_text(trace)}"
     return f"{head}\n\n{step_table(trace)}\n{after}"
 
 

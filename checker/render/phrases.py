@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.results.trace import DRILL, Change, Starved, Trace, TraceStep, Why, Witness
 from clusterproof.data_classes import frozen
+from clusterproof.wording import counted
 
 SAFETY_KINDS = frozenset({"always", "step"})
 RUN_KIND = "run"
@@ -48,11 +49,10 @@ def is_api_object(change: Change) -> bool:
     return _API_OBJECT.match(change.object_name) is not None
 
 
-def counted(number: int, noun: str) -> str:
-    """Write a number with its noun: "1 step", "no fault", "7 steps"."""
-    if number == 0:
-        return f"no {noun}"
-    return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
+def length_text(trace: Trace) -> str:
+    """The length of a trace, such as `7 steps, no fault`."""
+    counts = (len(trace.steps), "step"), (trace.faults, "fault")
+    return ", ".join(counted(number, noun) if number else f"no {noun}" for number, noun in counts)
 
 
 def title(trace: Trace) -> str:
@@ -66,7 +66,7 @@ def title(trace: Trace) -> str:
 
 def headline_parts(trace: Trace) -> list[str]:
     """The parts of the headline: the property, the length, whether there is no clock, and the number of states."""
-    length = f"{counted(len(trace.steps), 'step')}, {counted(trace.faults, 'fault')}"
+    length = length_text(trace)
     parts = [title(trace), f"shortest: {length}" if trace.shortest else length]
     parts += ["without a clock"] if trace.timing == "untimed" else []
     return [*parts, f"found after {trace.states_seen:,} states"] if trace.states_seen else parts

@@ -13,8 +13,8 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.reports.answers import Answer, alerts, all_findings, findings
 from clusterproof.checker.reports.comment import Item, Summary, item_of
-from clusterproof.checker.reports.words import counted
 from clusterproof.data_classes import frozen
+from clusterproof.wording import counted
 
 EarlierFindings = Mapping[tuple[str, str, bool], Answer]
 """The findings of an earlier run, by their keys."""

@@ -25,10 +25,10 @@ from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.shared_traces import as_file
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.verdict_answers import verdict_answers
-from clusterproof.checker.reports.words import counted
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import NOTHING_CHECKED, FailOn, Verdict, exit_code
+from clusterproof.wording import counted
 
 
 def check_report(

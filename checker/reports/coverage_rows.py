@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from clusterproof.checker.reports.words import counted
 from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.errors import UnsupportedStep
+from clusterproof.wording import counted
 
 MAX_SCOPES = 6
 MAX_RAREST, MAX_NEVER_CHARACTERS = 3, 80

@@ -11,17 +11,17 @@ from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.advice import next_steps
 from clusterproof.checker.reports.coverage_rows import coverage_rows
 from clusterproof.checker.reports.evidence_files import Evidence
-from clusterproof.checker.reports.findings import listed
 from clusterproof.checker.reports.proof_basis import audit_lines, rests_on
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.reports.words import counted, in_files
+from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import statistics_rows
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
+from clusterproof.wording import counted, listed
 
 FACTS_COLUMN = 16
 VERDICT_COLUMN = 16

@@ -17,7 +17,8 @@ from clusterproof.checker.render.html.page import page
 from clusterproof.checker.render.itf import write_trace
 from clusterproof.checker.reports.shared_traces import as_file, trace_with_request
 from clusterproof.checker.reports.trace_story import trace_story
-from clusterproof.checker.reports.words import counted, file_command
+from clusterproof.checker.reports.words import file_command
+from clusterproof.wording import counted
 
 STEM = "explained-beginning"
 

@@ -13,6 +13,7 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
 from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.wording import counted, listed
 
 COLUMN = 12
 MAX_OBJECTS = 4
@@ -109,15 +110,6 @@ def headline(terminal: Terminal, verdict: Verdict, name: str, objects: Iterable[
     yield from others
 
 
-def listed(names: Iterable[str], limit: int) -> str:
-    """Some names, and the number of the others."""
-    given = [name for name in names if name]
-    between = "; " if any(", " in name for name in given) else ", "
-    if len(given) <= limit:
-        return between.join(given)
-    return f"{between.join(given[: limit - 1])} and {len(given) - limit + 1} more"
-
-
 def _claim(one: PropertyResult, trace: Trace | None) -> str:
     if trace is None:
         return one.reason or one.doc
@@ -148,7 +140,7 @@ def _steps(trace: Trace, space: int) -> list[str]:
             lines.append(text + change if len(text + change) <= space else text)
         elif number - 1 in kept or number == 1:
             skipped = min([k for k in kept if k > number], default=len(trace.steps) + 1) - number
-            lines.append(f"    ... {skipped} more step{'s' * (skipped != 1)}, with -v")
+            lines.append(f"    ... {counted(skipped, 'more step')}, with -v")
     return [*lines, *filter(None, [ending(trace)])]
 
 

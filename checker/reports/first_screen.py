@@ -12,14 +12,15 @@ from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.advice import next_steps
 from clusterproof.checker.reports.coverage_rows import frequency_rows
-from clusterproof.checker.reports.findings import COLUMN, finding_sections, findings, headline, listed
+from clusterproof.checker.reports.findings import COLUMN, finding_sections, findings, headline
 from clusterproof.checker.reports.proof_basis import audit_lines, limits_of_proofs, rests_on
 from clusterproof.checker.reports.report_data import ReportData, rows
-from clusterproof.checker.reports.words import counted, in_files
+from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.stop_reason import ALL_DECIDED
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.wording import counted, listed
 
 MAX_GROUPS = 3
 MAX_NAMES = 5

@@ -14,8 +14,8 @@ from clusterproof.checker.reports.answers import Alert, Answer, alerts
 from clusterproof.checker.reports.gaps import Gap
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.repository import as_uri, in_repository
-from clusterproof.checker.reports.words import counted
 from clusterproof.checker.reports.workflow_log import is_github, send_command
+from clusterproof.wording import counted
 
 _PLACE = re.compile(r"([^:]+):([0-9]{1,9}): ")
 MAX_ANNOTATIONS = 10

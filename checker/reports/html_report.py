@@ -15,7 +15,7 @@ from clusterproof.checker.render.html.document import Card, Cell, Document, Fact
 from clusterproof.checker.render.html.page import page
 from clusterproof.checker.render.phrases import reasons
 from clusterproof.checker.reports.acceptance import accepted_lines
-from clusterproof.checker.reports.findings import Finding, findings, listed
+from clusterproof.checker.reports.findings import Finding, findings
 from clusterproof.checker.reports.first_screen import extent, properties
 from clusterproof.checker.reports.proof_basis import audit_lines, rests_on
 from clusterproof.checker.reports.report_data import ReportData
@@ -29,6 +29,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds, System
+from clusterproof.wording import listed
 
 MAX_OBJECTS = 4
 MAX_STORIES = 6

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterproof.checker.reports.words import counted
 from clusterproof.checker.results.reductions import Basis, in_order
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.wording import counted
 
 BASES = {
     Basis.PROMISE: "your promise",

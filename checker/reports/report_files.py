@@ -12,8 +12,8 @@ from typing import Any
 from clusterproof.checker.reports.answers import Answer, alerts, all_findings
 from clusterproof.checker.reports.comment import Summary, item_of
 from clusterproof.checker.reports.gaps import Gap
-from clusterproof.checker.reports.words import counted
 from clusterproof.data_classes import frozen
+from clusterproof.wording import counted
 
 
 @frozen(kw_only=True)

@@ -88,13 +88,13 @@ def objects_of(subject: Subject) -> list[Any]:
 
 def _object(name: str, written: Sequence[Any]) -> Any | None:
     """The object with a name such as Deployment/web; for Pod/web-a, the workload that it is named after."""
+    from clusterproof.models.kubernetes.api.refs import Ref
     from clusterproof.models.kubernetes.manifests.stored import WORKLOADS
 
-    kind, _, qualified = name.partition("/")
-    namespace, _, short = qualified.rpartition("/")
-    neighbours = [each for each in written if each.metadata.namespace == (namespace or "default")]
-    same = next((each for each in neighbours if each.kind == kind and each.metadata.name == short), None)
-    if same is not None or kind == "Node":
+    ref = Ref.named(name)
+    neighbours = [each for each in written if each.metadata.namespace == ref.namespace]
+    same = next((each for each in neighbours if Ref.to(each) == ref), None)
+    if same is not None or ref.kind == "Node":
         return same
-    owners = [each for each in neighbours if each.kind in WORKLOADS and short.startswith(f"{each.metadata.name}-")]
+    owners = [each for each in neighbours if each.kind in WORKLOADS and ref.name.startswith(f"{each.metadata.name}-")]
     return max(owners, key=lambda each: len(each.metadata.name), default=None)

@@ -18,15 +18,6 @@ MANAGED = frozenset({"workers", "zones"})
 COMMANDS_WITH_DRAIN = ("check", "explore")
 
 
-def counted(number: int, noun: str) -> str:
-    """A number with its noun.
-
-    >>> counted(1, "state"), counted(12345, "state")
-    ('1 state', '12,345 states')
-    """
-    return f"{number:,} {noun}{'s' * (number != 1)}"
-
-
 def in_files(size_bytes: int) -> list[str]:
     """A line that says how much of a search was in temporary files; none if nothing was.
 

@@ -15,11 +15,11 @@ from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.render.itf import MAX_BYTES, TraceFileError, from_json, read_trace
 from clusterproof.checker.render.itf_reading import read_unicode
 from clusterproof.checker.reports.cluster_run import ClusterRun
-from clusterproof.checker.reports.words import counted
 from clusterproof.checker.results.trace import DRILL, Trace
 from clusterproof.checker.running.reexecution import execute_again, request_of
 from clusterproof.checker.search.replay.whole_run import run_of
 from clusterproof.system import System
+from clusterproof.wording import counted
 
 TRACE_MARK, RESULT_MARK = '"#meta"', '"exit_code"'
 HEAD_BYTES = 8192

@@ -11,7 +11,7 @@ from clusterproof.checker.cli.clusters.instants import run_of_trace, step_number
 from clusterproof.checker.cli.clusters.kubeconfig import kubeconfig, written
 from clusterproof.checker.cli.local_server import port_of
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.reports.words import counted
+from clusterproof.wording import counted
 
 
 def run(options: argparse.Namespace) -> int:

@@ -16,6 +16,7 @@ from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path as Execution
 from clusterproof.claims import Claims, Property, claim
 from clusterproof.runtime.instances import PropertyInstance, text_of
+from clusterproof.wording import counted
 
 CREATE_POD = {
     "replicaset-controller.create_pod",
@@ -66,7 +67,7 @@ def story_diagram(steps: Sequence[StoryStep], story: StoryRun) -> str:
         if step.instance.arguments and step.instance.arguments[-1] == first:
             _add_pod_step(diagram, step)
     if pods > 1:
-        diagram.note_over_all([f"the same for {pods - 1} more pod{'s' * (pods > 2)}"])
+        diagram.note_over_all([f"the same for {counted(pods - 1, 'more pod')}"])
     return str(diagram)
 
 

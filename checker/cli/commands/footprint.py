@@ -15,12 +15,12 @@ from clusterproof.checker.inputs.targets.resolving import resolve
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.reports.words import counted
 from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluation
 from clusterproof.runtime.instances import Instance
+from clusterproof.wording import counted
 
 WALKED_STATES = 3000
 MAX_WALK_STEPS = 400

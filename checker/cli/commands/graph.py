@@ -16,7 +16,6 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.phrases import change_cells
 from clusterproof.checker.render.picture import write_graph
-from clusterproof.checker.reports.words import counted
 from clusterproof.checker.running.reexecution import reexecute
 from clusterproof.checker.search.replay.differences import Differences
 from clusterproof.checker.search.replay.replay import ReplayError
@@ -25,6 +24,7 @@ from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Step, text_of
+from clusterproof.wording import counted
 
 
 def run(options: argparse.Namespace) -> int:

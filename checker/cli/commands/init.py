@@ -16,11 +16,10 @@ from clusterproof.checker.inputs.targets.check_file import OWN_FILES
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.findings import listed
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.starter_file import check_file_text, workflow_text
-from clusterproof.checker.reports.words import counted
 from clusterproof.checker.stages import stage
+from clusterproof.wording import counted, listed
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.guessing.proposal import Proposal

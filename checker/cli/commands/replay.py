@@ -16,9 +16,10 @@ from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.phrases import RUN_KIND
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.reports.words import counted, file_command
+from clusterproof.checker.reports.words import file_command
 from clusterproof.checker.results.trace import DRILL
 from clusterproof.checker.running.reexecution import Reexecuted, execute_again, request_of
+from clusterproof.wording import counted
 
 _ONLY_OPERATORS = "--confirm: this is no trace of an operator_system; leave the option out"
 

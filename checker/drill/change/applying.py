@@ -9,7 +9,6 @@ import attrs
 
 from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.outcome import ServiceResult, permanent_outage
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.scripts.releases import recreated_by
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.model.transition import Transition, Wave
@@ -20,6 +19,7 @@ from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader
 from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
 from clusterproof.models.kubernetes.manifests.backends import address_of

@@ -6,7 +6,6 @@ from collections.abc import Collection, Iterator
 
 import attrs
 
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.lost_names import named_by, pods_in
@@ -14,6 +13,7 @@ from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import canonical
 from clusterproof.models.kubernetes.manifests.routes import routes
 

@@ -7,18 +7,18 @@ from pathlib import Path
 
 import attrs
 
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.comparison import Version
 from clusterproof.checker.drill.planning import drilled_inputs
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.workloads import workloads_of
-from clusterproof.checker.inputs.repository.units import listed
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.wording import listed
 
 
 @frozen

@@ -10,7 +10,6 @@ from clusterproof.checker.drill.change.run import ChangeResult
 from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, ServiceResult
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.notes import fix, joined, says
@@ -19,15 +18,15 @@ from clusterproof.checker.drill.report.words import duration
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.clusters.workloads import workloads_of
-from clusterproof.checker.inputs.repository.units import listed
 from clusterproof.checker.inputs.targets.omissions import sentence, summary
 from clusterproof.checker.reports.answers import alerts, all_findings, findings
 from clusterproof.checker.reports.baseline import Baseline, differences
 from clusterproof.checker.reports.comment import Item, Summary, item_of
-from clusterproof.checker.reports.words import counted
 from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.wording import counted, listed
 
-MAX_LISTED = 5
+MAX_LISTED = 6
 _TOOLS = {"kubectl": "kubectl", "helm": "Helm", "flux": "Flux", "flux-helm": "Flux", "argocd": "Argo CD"}
 _LABELS = {Severity.ERROR: "breaks", Severity.MISTAKE: "mistake", Severity.WARNING: "note", Severity.QUESTION: "check"}
 _FIRST_KINDS = ("Namespace", "PersistentVolumeClaim", "StatefulSet", "Deployment", "DaemonSet", "Service")

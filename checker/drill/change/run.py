@@ -15,7 +15,6 @@ from clusterproof.checker.drill.change.reading import Side
 from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import FOREVER, ServiceResult
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.cluster_drill import drill_cluster, with_scenes
 from clusterproof.checker.drill.outcomes.player import Player
@@ -37,6 +36,7 @@ from clusterproof.checker.reports.answers import Answer, findings
 from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.api.status import ClusterStatus
 

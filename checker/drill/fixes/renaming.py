@@ -9,11 +9,11 @@ import attrs
 
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import Clause, Reason
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.workloads import full_name
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.system import Diagnosis
 
 Record = TypeVar("Record", Clause, Reason)

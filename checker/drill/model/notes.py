@@ -8,9 +8,9 @@ from typing import Any
 
 from attrs import Factory
 
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.refs import Ref
 
 
 class Severity(Enum):

@@ -6,9 +6,9 @@ from enum import Enum, auto
 
 from attrs import Factory
 
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.picture import Picture
 from clusterproof.system import Diagnosis
 

@@ -8,8 +8,8 @@ import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import EVENT, Reason, Why
+from clusterproof.models.kubernetes.api.refs import Ref
 
 _ORDER = (Grade.OK, Grade.SOME, Grade.UNFINISHED, Grade.DOWN, Grade.NEVER)
 

@@ -8,13 +8,13 @@ from enum import Enum, auto
 import attrs
 
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, Stuck, permanent_outage
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.calls import Share
 from clusterproof.checker.drill.simulate.obstacles import remedy_for, why_not_ready, why_pending, workloads_lacking_pods
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN, FAILING, Span, Timeline
 from clusterproof.checker.drill.simulate.world import Run, World, why_unanswered
+from clusterproof.models.kubernetes.api.refs import Ref
 
 UNNOTICED_SECONDS = 60
 """Nobody sends requests to a workload without a Service, so a gap up to this length is no outage."""

@@ -10,7 +10,6 @@ from attrs import Factory
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.present import Eviction
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.excuses import with_excuses
 from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE, Fact
@@ -19,6 +18,7 @@ from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.defects import Defect
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api.refs import Ref
 
 INTERRUPTED = Outcome(unknown=Reason(Why.INTERRUPTED))
 

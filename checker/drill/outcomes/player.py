@@ -10,7 +10,6 @@ import attrs
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Origin, Outcome
 from clusterproof.checker.drill.model.placement import WITH_SIZES, Placement, Source
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.script import Script
 from clusterproof.checker.drill.model.story import EVENT, Reason, Scene, Why
 from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
@@ -25,6 +24,7 @@ from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.drill.simulate.world import World, why_unanswered
 from clusterproof.checker.search.simulator.simulator import LimitError, OutOfIdsError
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.refs import Ref
 
 MANY_NEIGHBOURS = 8
 SPARE_NAMES = (0, 2, 6)

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import EVENT, Clause, Happening, Line
 from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
 from clusterproof.checker.drill.simulate.calls import Call
@@ -15,6 +14,7 @@ from clusterproof.checker.drill.simulate.world import Run, World
 from clusterproof.checker.inputs.clusters.workloads import owners_of
 from clusterproof.checker.search.simulator.simulator import Taken
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.state.names import pod_name
 
 MAX_LINES = 5

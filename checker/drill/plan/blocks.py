@@ -12,7 +12,6 @@ from itertools import product
 from attrs import evolve
 
 from clusterproof.checker.drill.model.cuts import Cut
-from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.plan.selecting import selected
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
@@ -22,6 +21,7 @@ from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.network_policies import NetworkPolicy
+from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.decisions.network_policy import Decision, End, KnownLabels, Truth, connection

@@ -14,7 +14,6 @@ from typing import Any
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.appliers import Delivery, deliveries, deployers_in
 from clusterproof.checker.inputs.clusters.workloads import replicas_of, workloads_of
 from clusterproof.checker.inputs.repository.deployed import Deployed
@@ -25,6 +24,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import makes_pods
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, is_part_of, plain
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, refused_updates
 

@@ -10,13 +10,12 @@ import attrs
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workloads import workloads_of
 from clusterproof.checker.inputs.repository.deployed import Deployed
-from clusterproof.checker.inputs.repository.units import listed
 from clusterproof.checker.inputs.targets.omissions import choices, fixtures, headline, sentence, summary, unit_rows
-from clusterproof.checker.reports.words import counted
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import makes_pods
+from clusterproof.wording import counted, listed
 
 MAX_DETAILS = 3
 WITHOUT_PODS = {

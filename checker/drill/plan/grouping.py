@@ -43,11 +43,11 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.operators import Maker
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table, table_of
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
-from clusterproof.models.kubernetes.state.names import qualified
 
 
 @frozen(kw_only=True, eq=False)

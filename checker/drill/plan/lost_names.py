@@ -10,7 +10,6 @@ from functools import cached_property
 import attrs
 
 from clusterproof.checker.drill.model.cuts import Cut
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.plan.comparison import Change, with_objects
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
@@ -20,6 +19,7 @@ from clusterproof.checker.inputs.clusters.workloads import replicas_of, template
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, PodSpec, Source
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import at, items_of
 from clusterproof.models.kubernetes.manifests.certificates import served_secrets
 from clusterproof.models.kubernetes.manifests.filled_keys import targets_of

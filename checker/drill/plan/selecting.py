@@ -7,8 +7,8 @@ from collections import defaultdict
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, workloads_of
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.selectors import matches, matches_labels
-from clusterproof.models.kubernetes.state.names import qualified
 
 Selecting = api.Service | api.PodDisruptionBudget
 

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 from shlex import quote
 
 from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.model.references import Ref
+from clusterproof.models.kubernetes.api.refs import Ref
 
 KUBECTL = "kubectl --context staging"
 WORKERS = f"{KUBECTL} get nodes -o name -l '!node-role.kubernetes.io/control-plane'"

@@ -20,8 +20,8 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
 from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.reports.accepted import FOR_GOOD
-from clusterproof.checker.reports.words import counted
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
+from clusterproof.wording import counted
 
 HOUR = 3600
 

@@ -15,7 +15,7 @@ from clusterproof.checker.drill.report.story import action_text
 from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import NEARLY, circumstances, duration
 from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.reports.words import counted
+from clusterproof.wording import counted
 
 
 def first_sentences(result: DrillResult) -> str:

@@ -17,9 +17,9 @@ from clusterproof.checker.drill.report.values_to_set import values_to_set
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.reports.answers import all_findings
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.routes import routes
-from clusterproof.models.kubernetes.state.names import qualified
 
 FORMAT = 1
 

@@ -21,7 +21,6 @@ from typing import Any
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
-from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.report.words import age, amount, date, duration, moment
 from clusterproof.checker.drill.rules.rule import Wording
@@ -29,7 +28,8 @@ from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.answers import Answer, State
 from clusterproof.checker.reports.repository import in_repository
-from clusterproof.checker.reports.words import counted
+from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
+from clusterproof.wording import counted
 
 _FIELD = re.compile(r"\{(\w+)(?::([^{}]*))?\}")
 _OPTIONAL = re.compile(r"\[\[(.*?)\]\]")

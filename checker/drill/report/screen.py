@@ -27,10 +27,10 @@ from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.terminal import PLAIN_WIDTH, Terminal
-from clusterproof.checker.reports.words import counted
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
-from clusterproof.models.kubernetes.state.names import qualified
+from clusterproof.wording import counted
 
 MAX_LINES = 40
 SMALL = 4

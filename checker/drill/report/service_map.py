@@ -17,7 +17,7 @@ from clusterproof.checker.drill.report.words import cell, how_often
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.render.maps.service_map import Box, Fate, Level, Link, MapEvent, Role, ServiceMap, Status
-from clusterproof.checker.reports.words import counted
+from clusterproof.wording import counted
 
 _LEVELS: Mapping[Grade, Level] = {
     Grade.SOME: "some",

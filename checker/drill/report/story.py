@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from clusterproof.checker.drill.model.outcome import Grade, Outcome
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import Clause, Happening, Line, Reason, Why
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.system import Diagnosis
 
 CLAUSES: Mapping[Happening, str] = {

@@ -7,10 +7,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.report.words import cell
 from clusterproof.checker.render.escape import printable
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 
 MAX_NAMES = 3
 MAX_NAMES_WIDTH = 34

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.scripts.nodes import REBOOT_SECONDS
 from clusterproof.checker.drill.plan import quorums
 from clusterproof.checker.drill.plan.invented import missing_claims
@@ -17,6 +16,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     full_name,
 )
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM
+from clusterproof.models.kubernetes.api.refs import Ref
 
 
 @rule(

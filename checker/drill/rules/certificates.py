@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity
-from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.status import Certificate
 from clusterproof.models.kubernetes.manifests.certificates import served_secrets
 

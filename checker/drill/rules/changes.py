@@ -6,7 +6,6 @@ from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
-from clusterproof.checker.drill.model.references import ADDRESS, PART, Ref
 from clusterproof.checker.drill.plan.appliers import Delivery
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.lost_names import LostName, Use, named_by, pods_in
@@ -15,6 +14,7 @@ from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.workloads import workloads_of
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, plain
 from clusterproof.models.kubernetes.manifests.routes import routes
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate

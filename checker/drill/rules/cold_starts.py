@@ -7,7 +7,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from attrs import evolve
 
 from clusterproof.checker.drill.model.notes import Note, Severity, note_on
-from clusterproof.checker.drill.model.references import PART, Ref
 from clusterproof.checker.drill.plan.quorums import quorum_of
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
@@ -16,6 +15,7 @@ from clusterproof.checker.inputs.clusters.dependencies.modelled import readiness
 from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule
+from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.decisions.webhooks import (

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.workloads import (
     full_name,
     workloads_of,
 )
+from clusterproof.models.kubernetes.api.refs import Ref
 
 
 def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:

@@ -9,10 +9,10 @@ from math import ceil
 
 from clusterproof.checker.drill.fixes.memory_fixes import MEBIBYTE, request_for
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.present import memory_use_of
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import at, items_of
 from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.blocks import DNS, Block, Doubt, is_of_plugin
 from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY
 
 _PLUGIN = "Does a policy of the network plugin let {0} reach {server}? {1:kind} does not."

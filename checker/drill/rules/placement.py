@@ -6,7 +6,6 @@ from collections.abc import Iterator, Sequence
 from math import ceil
 
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.rules.pods_left import max_left
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.room import shortage
@@ -18,6 +17,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     template_of,
 )
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 

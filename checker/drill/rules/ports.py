@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
-from clusterproof.checker.drill.model.references import PART, Ref
 from clusterproof.checker.drill.plan.selecting import selected, services_by_workload
 from clusterproof.checker.drill.plan.sidecars import probed_sidecars
 from clusterproof.checker.drill.plan.undeclared_ports import (
@@ -23,6 +22,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     workloads_of,
 )
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.decisions.ports import listening_port, listens_on
 from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
 

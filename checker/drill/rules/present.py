@@ -8,11 +8,11 @@ from typing import Any
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.model.present import Present, RealWorkload
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.real_workloads import CRASHING, STARTING
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.clusters.workloads import full_name
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import NOT_READY, ContainerStatus, PodStatus
 

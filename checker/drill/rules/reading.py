@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from difflib import get_close_matches
 
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity
-from clusterproof.checker.drill.model.references import PART, Ref
 from clusterproof.checker.drill.plan.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.reports.accepted import unknown_objects
 from clusterproof.models.kubernetes.api.operators import LEADER
+from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.manifests.errors import one_line
 

@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from clusterproof.checker.drill.model.notes import Note, Severity, note_on
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.scalers import scalers
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.rules.rule import Facts, rule
@@ -15,6 +14,7 @@ from clusterproof.checker.inputs.clusters.dependencies.infrastructure import DNS
 from clusterproof.checker.inputs.clusters.workloads import full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.quantity import memory_bytes
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import at, items_of
 
 DISK = "ephemeral-storage"

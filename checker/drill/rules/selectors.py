@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.scalers import idle_autoscalers
 from clusterproof.checker.drill.plan.selecting import budgets_without_workload
 from clusterproof.checker.drill.rules.rule import Facts, rule
@@ -15,6 +14,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     replicas_of,
     workloads_of,
 )
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches, selects_a_leader
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import constraint_selector
 

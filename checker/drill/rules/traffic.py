@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity
-from clusterproof.checker.drill.model.references import ADDRESS, PART, Ref
 from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Backend
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.plan.selecting import services_of_members, services_without_workload
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.workloads import (
@@ -14,6 +13,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     workloads_of,
 )
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
 
 PUBLIC_PORTS = {80, 443}
 """Host ports by which clients from outside reach a cluster; others are for agents."""

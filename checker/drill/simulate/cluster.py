@@ -14,7 +14,6 @@ from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.events import BY_NAME, Release
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.present import Present
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.script import Scaler, Site
 from clusterproof.checker.drill.model.scripts.workloads import released_replicas, sizes
 from clusterproof.checker.drill.model.story import Reason, Why
@@ -52,6 +51,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
 from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.needs import Need
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain, islice
 
 from clusterproof.checker.drill.model.events import Event, Kind
-from clusterproof.checker.drill.model.references import Ref
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components import failing_pods, images, volumes, webhooks
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unreachable, services_out_of_reach

@@ -16,10 +16,11 @@ from clusterproof.checker.search.cluster_simulator.simulated_cluster import Simu
 from clusterproof.checker.search.simulator.memory import Cell
 from clusterproof.checker.search.simulator.simulator import Taken
 from clusterproof.models.kubernetes.api import PodSpec
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.components import container_runtime, eviction_manager, faults
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import DaemonSetId, NodeId, PodId, pod_name, qualified
+from clusterproof.models.kubernetes.state.names import DaemonSetId, NodeId, PodId, pod_name
 
 NOTICED_SECONDS = 10
 """How long after Kubernetes has noticed a node that is down the events begin. Its pods are not replaced by then."""

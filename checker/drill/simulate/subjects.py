@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
-from clusterproof.checker.drill.model.references import ADDRESS, Ref
 from clusterproof.checker.drill.plan.addresses import Address
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.quorums import Quorum
@@ -20,6 +19,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
 )
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.components.addresses import address_availability
 from clusterproof.models.kubernetes.components.endpoints import Availability, availability, listens
 from clusterproof.models.kubernetes.setup.constants.documents import name_of

@@ -10,6 +10,7 @@ from clusterproof.checker.inputs.targets.request import times
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.check_scope import HEALS, FaultBudget, Scope
 from clusterproof.models.kubernetes.manifests.topology import node_size
+from clusterproof.wording import counted
 
 MAX_NAMES = 6
 KINDS_WITH_REPLICAS = ("Deployment", "ReplicaSet", "StatefulSet")
@@ -25,7 +26,7 @@ def start_text(start: str, count: int, *, complete: bool = True) -> str:
         return f"sampled: {count} random placements after apply"
     if not count:
         return f"deployed: no initial state was found{'' if complete else ' in time'}"
-    states = f"{count} initial state{'s' if count != 1 else ''}"
+    states = counted(count, "initial state")
     return f"deployed: {states}, {'for the' if complete else 'not for all'} placements after apply"
 
 
@@ -80,8 +81,8 @@ def _cluster_text(topology: Topology) -> str:
 def _nodes_text(topology: Topology) -> str:
     workers = sum(node.role != "control-plane" for node in topology.nodes)
     control = len(topology.nodes) - workers
-    nodes = f"{control} control-plane node{'s' * (control != 1)}"
-    return f"{'a managed control plane' if topology.is_managed else nodes} and {workers} worker{'s' * (workers != 1)}"
+    nodes = counted(control, "control-plane node")
+    return f"{'a managed control plane' if topology.is_managed else nodes} and {counted(workers, 'worker')}"
 
 
 def _workloads_text(inputs: Inputs) -> str:
@@ -90,10 +91,10 @@ def _workloads_text(inputs: Inputs) -> str:
         counts: dict[str, int] = {}
         for kind, _ in found:
             counts[kind] = counts.get(kind, 0) + 1
-        return ", ".join(f"{count} {kind}{'s' * (count != 1)}" for kind, count in counts.items())
+        return ", ".join(counted(count, kind) for kind, count in counts.items())
     return ", ".join(_object_text(kind, each) for kind, each in found)
 
 
 def _object_text(kind: str, each: Any) -> str:
-    replicas = f" ({each.replicas} replica{'s' * (each.replicas != 1)})" if kind in KINDS_WITH_REPLICAS else ""
+    replicas = f" ({counted(each.replicas, 'replica')})" if kind in KINDS_WITH_REPLICAS else ""
     return f"{kind}/{each.metadata.name}{replicas}"

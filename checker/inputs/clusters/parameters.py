@@ -17,8 +17,9 @@ from clusterproof.checker.inputs.targets.startup import startup_seconds
 from clusterproof.models.kubernetes.api import Manifests, NodeSpec, PodSpec, Topology
 from clusterproof.models.kubernetes.api.pods import MemoryUse
 from clusterproof.models.kubernetes.api.quantity import resource_amount
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
-from clusterproof.models.kubernetes.state.names import qualified
+from clusterproof.wording import counted
 
 SIZES = {"node_cpu": "cpu", "node_memory": "memory"}
 """The settings for the resources of each node."""
@@ -171,7 +172,7 @@ def with_zones(topology: Topology, request: Request) -> Topology:
     if any(ZONE in node.labels for node in workers):
         raise UsageError(f"{place}: the nodes already have zones; leave it out")
     if zones > len(workers):
-        present = f"{len(workers)} worker{'s' * (len(workers) != 1)}"
+        present = counted(len(workers), "worker")
         raise UsageError(f"{place}: the cluster has {present}; write at most {len(workers)}")
     zone_of = {node.name: f"zone-{number % zones + 1}" for number, node in enumerate(workers)}
     nodes = tuple(

@@ -22,6 +22,7 @@ from clusterproof.models.kubernetes.components.user_commands import (
     Step,
 )
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.wording import series
 
 Names = Mapping[str, Sequence[str]]
 """The names of the existing objects, by type: Deployment, node, worker..."""
@@ -109,7 +110,7 @@ def _object_of(choice: ActionChoice, command: Command, known: Names) -> tuple[st
             raise unknown(about[0], written, known[about[0]], choice.place)
         return about[0], written
     if kind not in about or not slash:
-        allowed = f"{', '.join(about[:-1])} or {about[-1]}".removeprefix(" or ")
+        allowed = series(about, "or")
         raise UsageError(f"{choice.place}: {written!r} is not a {allowed}; write for example deployment/NAME")
     return kind, name_among(kind, name, known[kind], choice.place) if kind in known else name
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import attrs
 
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, WorkloadId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
@@ -30,7 +30,7 @@ def kind_of(workload: Workload) -> str:
 
 def full_name(workload: Workload) -> str:
     """Such as `Deployment/web`, with the namespace where that is not `default`."""
-    return f"{kind_of(workload)}/{name_of(workload)}"
+    return str(Ref.to(workload))
 
 
 def bare_name(name: str) -> str:
@@ -84,5 +84,6 @@ def waits_for_deletion(workload: Workload) -> bool:
 
 def owners_of(scope: ClusterScope, name: str) -> tuple[str, ...]:
     """The ids of the objects that create and delete the pods of a workload. name: as `full_name` gives it."""
-    kind, _, own = name.partition("/")
-    return scope.replica_sets_of(DeploymentId(own)) if kind in ("Deployment", "Rollout") else (own,)
+    workload = Ref.named(name)
+    own = workload.qualified_name
+    return scope.replica_sets_of(DeploymentId(own)) if workload.kind in ("Deployment", "Rollout") else (own,)

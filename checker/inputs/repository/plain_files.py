@@ -8,7 +8,7 @@ from pathlib import Path
 
 from attrs import Factory
 
-from clusterproof.checker.inputs.repository.units import Rendered, listed
+from clusterproof.checker.inputs.repository.units import Rendered
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.kinds import is_known_group
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
+from clusterproof.wording import listed
 
 TEMPLATE = re.compile(r"{{[^{]*?}}|{%")
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from enum import Enum
 from pathlib import Path
 from typing import Literal
@@ -26,14 +26,8 @@ _APPLIERS: Mapping[str, Applier] = {
     "Application": "argocd",
     "ApplicationSet": "argocd",
 }
-MAX_NAMES = 3
 UNREADABLE = (ManifestError, OSError, ValueError, RuntimeError)
 """The errors that users' files can cause. ValueError: a NUL in a name. RuntimeError: a link loop or deep nesting."""
-
-
-def listed(names: Sequence[str], shown: int = MAX_NAMES) -> str:
-    """The first names, and the number of the others."""
-    return ", ".join(names[:shown]) + (f" and {len(names) - shown} more" if len(names) > shown else "")
 
 
 @frozen

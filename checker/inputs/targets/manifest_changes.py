@@ -31,14 +31,13 @@ def recorded_fields(applied: Sequence[Any], folders: Iterable[Any] = ()) -> dict
 
 
 def _fields(applied: Sequence[Any], masked: Callable[[Any], Any]) -> dict[str, dict[str, object]]:
+    from clusterproof.models.kubernetes.api.refs import Ref
     from clusterproof.models.kubernetes.api.written import plain
 
     found: dict[str, dict[str, object]] = {}
     for number, manifests in enumerate(applied):
         for each in manifests.written:
-            namespace = "" if each.metadata.namespace == "default" else each.metadata.namespace
-            name = "/".join(filter(None, (each.kind, namespace, each.metadata.name)))
-            name += " (applied later)" * (number > 0)
+            name = str(Ref.to(each)) + " (applied later)" * (number > 0)
             leaves = _leaves("", masked(plain(each.node)))
             found[name] = {path: _recorded_value(value) for path, value in leaves}
     return found

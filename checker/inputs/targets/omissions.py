@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterproof.checker.inputs.targets.errors import UsageError, shown
+from clusterproof.wording import listed
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.deployed import Deployed
@@ -17,8 +18,8 @@ if TYPE_CHECKING:
     from clusterproof.models.kubernetes.api.omissions import Omission
 
 MAX_KINDS = 5
-MAX_ENVIRONMENTS = 4
-MAX_UNITS = 2
+MAX_ENVIRONMENTS = 5
+MAX_UNITS = 3
 MAX_LISTED = 8
 
 
@@ -91,7 +92,7 @@ def _init(folder: Path) -> str:
 
 def choices(deployed: Deployed) -> Iterator[str]:
     """Name the units, environment, variant and values that were read, and the options for the others."""
-    from clusterproof.checker.inputs.repository.units import CHART, Skipped, listed
+    from clusterproof.checker.inputs.repository.units import CHART, Skipped
 
     if deployed.guessed_in is not None:
         units = listed([*dict.fromkeys(each.unit.name for each in deployed.units)], MAX_UNITS)
@@ -109,20 +110,20 @@ def choices(deployed: Deployed) -> Iterator[str]:
         yield f"Values: {listed([*defaults, *values])} (--values FILE)."
     skipped = {why: [unit.name for unit, each in deployed.skipped.items() if each is why] for why in Skipped}
     if variants := skipped[Skipped.VARIANT]:
-        yield f"Not read, as variants of the same workloads: {listed(variants, 1)} (--environment FOLDER)."
+        yield f"Not read, as variants of the same workloads: {listed(variants, 2)} (--environment FOLDER)."
     if excluded := skipped[Skipped.EXCLUDED]:
         yield f"Excluded: {listed(excluded)}."
     if unused := skipped[Skipped.UNUSED]:
-        yield f"Not read, because nothing here deploys them: {listed(unused, 1)} (--list-units)."
+        yield f"Not read, because nothing here deploys them: {listed(unused, 2)} (--list-units)."
 
 
 def fixtures(deployed: Sequence[Deployed]) -> Iterator[str]:
     """The tests and examples that were not read."""
-    from clusterproof.checker.inputs.repository.units import Skipped, listed
+    from clusterproof.checker.inputs.repository.units import Skipped
 
     names = [unit.name for each in deployed for unit, why in each.skipped.items() if why is Skipped.FIXTURE]
     if names:
-        yield f"Not read, as tests or examples: {listed(names, 2)}; name a folder with -f to read it."
+        yield f"Not read, as tests or examples: {listed(names, 3)}; name a folder with -f to read it."
 
 
 def _why(omission: Omission) -> str:

@@ -9,6 +9,7 @@ from typing import Any
 from clusterproof.checker.search.shared.breadth_first import StepName
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, Step
+from clusterproof.wording import listed
 
 START_SEED = "start_seed"
 """The key in `Trace.run` for the seed of an initial state that the audit drew at random."""
@@ -78,9 +79,8 @@ def _take(compiled: Compiled, row: str, step_name: StepName, wanted: str | None,
 
 
 def _listed(steps: Sequence[Step]) -> str:
-    names = list(dict.fromkeys(step_text(step.instance, step.label) for step in steps))
-    more = f" and {len(names) - 8} more" if len(names) > 8 else ""
-    return (", ".join(names[:8]) or "there are no steps") + more
+    names = dict.fromkeys(step_text(step.instance, step.label) for step in steps)
+    return listed(names, 9) or "there are no steps"
 
 
 def steps_named(compiled: Compiled, names: Sequence[Sequence[str]]) -> list[StepName]:

@@ -15,6 +15,9 @@ from clusterproof.models.kubernetes.api.quantity import parse_quantity
 from clusterproof.models.kubernetes.api.setters import FieldPath, Setters, setter_of
 from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, ScalarNode
 
+ObjectKey = tuple[str, str, str, str]
+"""The group, kind, namespace and name of an object. Unlike a `Ref`, it tells equal kinds of two groups apart."""
+
 QUANTITIES = ("capacity", "limits", "requests")
 """The fields whose values are quantities: 1Gi and 1024Mi are the same."""
 
@@ -59,7 +62,7 @@ class WrittenObject:
     """The name of the custom object, if this object is in no file and an operator is assumed to create it."""
 
     @property
-    def key(self) -> tuple[str, str, str, str]:
+    def key(self) -> ObjectKey:
         """The API group, kind, namespace and name, which identify the object."""
         group = self.api_version.rpartition("/")[0]
         return group, self.kind, self.metadata.namespace, self.metadata.name

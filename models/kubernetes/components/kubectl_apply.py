@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from clusterproof import fresh
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import unqualified
 from clusterproof.models.kubernetes.components import admission, apiserver, namespaces, rollout_progress, webhooks
 from clusterproof.models.kubernetes.decisions.three_way_merge import three_way_merge
 from clusterproof.models.kubernetes.state import Cluster
@@ -79,8 +80,8 @@ def _is_namespace_active(c: Cluster, document: Document) -> bool:
     """Whether a document's namespace accepts new objects. Names outside `default` begin with their namespace."""
     if document.kind == "WebhookConfiguration" or not c.scope.namespaces:
         return True
-    namespace, slash, _ = document.name.rpartition("/")
-    return namespaces.is_active(c, namespace if slash else "default")
+    namespace, _ = unqualified(document.name)
+    return namespaces.is_active(c, namespace)
 
 
 def send(c: Cluster, document: Document) -> None:

@@ -10,6 +10,7 @@ import attrs
 
 from clusterproof import SpecError, System
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.custom import process
@@ -25,7 +26,7 @@ from clusterproof.models.kubernetes.setup.constants.documents import document_co
 from clusterproof.models.kubernetes.setup.constants.pod_templates import admitted, pool_of
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import CustomObjectId, DeploymentId, FieldPath, qualified
+from clusterproof.models.kubernetes.state.names import CustomObjectId, DeploymentId, FieldPath
 from clusterproof.models.kubernetes.state.workload_scopes import CustomObjectScope, Document
 from clusterproof.system import Representatives, Timing
 

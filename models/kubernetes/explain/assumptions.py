@@ -12,6 +12,7 @@ from clusterproof.models.kubernetes.api import Manifests, ObjectMeta, PodDisrupt
 from clusterproof.models.kubernetes.api.admission import Namespace, ResourceQuota
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.api.jobs import CronJob
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader
 from clusterproof.models.kubernetes.components.initialization import is_sidecar
 from clusterproof.models.kubernetes.explain.admission_assumptions import admission_assumptions
@@ -24,7 +25,6 @@ from clusterproof.models.kubernetes.setup.constants.jobs import CRON_JOB_RUNS, s
 from clusterproof.models.kubernetes.setup.initial.equal_nodes import reducible_node_classes
 from clusterproof.models.kubernetes.setup.initial.equal_pods import equal_pods
 from clusterproof.models.kubernetes.setup.initial.placements import why_in_any_placement
-from clusterproof.models.kubernetes.state.names import qualified
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
 _NOWHERE = Source(file="", line=0)

@@ -23,6 +23,7 @@ from clusterproof.models.kubernetes.kubectl.printers.kinds import DAEMON_SET, DE
 from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Machine, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, pod_name
+from clusterproof.wording import counted
 
 Grade = Literal["good", "waiting", "bad"]
 
@@ -78,7 +79,7 @@ def _services(c: Cluster, *, answers: bool) -> Iterator[PictureItem]:
         if service.exists:
             really, grade = _REQUESTS[availability(c, s)]
             ready = sum(endpoint.condition.conditions.ready for endpoint in service.endpoints.values())
-            reported = f"{ready} ready endpoint{'s' * (ready != 1)}" if answers else NO_ANSWER
+            reported = counted(ready, "ready endpoint") if answers else NO_ANSWER
             unnoticed = answers and grade == "bad" and ready > 0
             yield PictureItem(name=s, really=really, reported=reported, grade=grade, unnoticed=unnoticed)
 

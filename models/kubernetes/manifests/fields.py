@@ -24,6 +24,7 @@ from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNo
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.yaml_tree import describe
+from clusterproof.wording import series
 
 TextDefault = TypeVar("TextDefault", str, None)
 NumberDefault = TypeVar("NumberDefault", int, None)
@@ -150,7 +151,7 @@ class Fields:
         if not value:
             return default
         if value not in allowed:
-            self.fail(name, f"{quoted(value)} is unknown{did_you_mean(value, allowed)}; write {_listed(allowed)}")
+            self.fail(name, f"{quoted(value)} is unknown{did_you_mean(value, allowed)}; write {series(allowed, 'or')}")
         return value
 
     def integer(
@@ -361,8 +362,3 @@ def _is_empty(node: Node) -> bool:
 def _is_default(name: str, node: Node) -> bool:
     """Whether a field has the value that the API server would write by default, as in objects from a cluster."""
     return isinstance(node, ScalarNode) and (SERVICE_DEFAULTS.get(name) or POD_DEFAULTS.get(name)) == node.value
-
-
-def _listed(words: Collection[str]) -> str:
-    *most, last = words
-    return f"{', '.join(most)} or {last}" if most else last

@@ -38,7 +38,7 @@ from clusterproof.models.kubernetes.api.other import OtherObject, Secret
 from clusterproof.models.kubernetes.api.remarks import Remark
 from clusterproof.models.kubernetes.api.setters import setter_of
 from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
-from clusterproof.models.kubernetes.api.written import WrittenObject, canonical, plain
+from clusterproof.models.kubernetes.api.written import ObjectKey, WrittenObject, canonical, plain
 from clusterproof.models.kubernetes.api.yaml_nodes import Node
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
 from clusterproof.models.kubernetes.manifests.contents import Contents
@@ -66,9 +66,6 @@ _VARIABLE = re.compile(
     r'|number, not the string "[A-Z]+_[A-Z_]+"'
 )
 """Matches an error message that quotes a placeholder, which a script, a pipeline or a person would fill in."""
-
-Key = tuple[str, str, str, str]
-"""The group, kind, namespace and name of an object."""
 
 
 def load_objects(
@@ -137,7 +134,7 @@ class _Loader:
     namespace: str
     keep_going: bool = False
     secrets: SecretValues = Factory(SecretValues)
-    read: dict[Key, tuple[ModelledObject | OtherObject, WrittenObject]] = Factory(dict)
+    read: dict[ObjectKey, tuple[ModelledObject | OtherObject, WrittenObject]] = Factory(dict)
     stored: StoredObjects = Factory(StoredObjects)
     status: StatusReader = Factory(lambda self: StatusReader(self.namespace or "default"), takes_self=True)
     nodes: dict[str, Resource] = Factory(dict)

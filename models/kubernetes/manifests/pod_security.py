@@ -14,13 +14,14 @@ from clusterproof.models.kubernetes.decisions.pod_security_admission import (
 )
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.wording import series
 
 
 def refuse_unknown_policy(metadata: Fields, labels: Labels) -> None:
     """Refuse labels of a namespace with an unknown level or version. Source: admission.go, ValidateNamespace"""
     level, version = labels.get(ENFORCE, LEVELS[0]), labels.get(ENFORCE_VERSION, "latest")
     if level not in LEVELS:
-        metadata.fail("labels", f"{ENFORCE} is {quoted(level)}; write {', '.join(LEVELS[:-1])} or {LEVELS[-1]}")
+        metadata.fail("labels", f"{ENFORCE} is {quoted(level)}; write {series(LEVELS, 'or')}")
     if not POLICY_VERSION.fullmatch(version):
         metadata.fail("labels", f"{ENFORCE_VERSION} is {quoted(version)}; write latest or for example v1.35")
 

@@ -13,8 +13,8 @@ from functools import cached_property
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
-from clusterproof.models.kubernetes.manifests.routes import Key, gateways_of
+from clusterproof.models.kubernetes.api.written import ObjectKey, WrittenObject, at, items_of
+from clusterproof.models.kubernetes.manifests.routes import gateways_of
 
 NGINX = "ingress-nginx"
 
@@ -86,7 +86,7 @@ class Proxies:
         self._classes = {
             (o.kind, o.metadata.name): o for o in manifests.written if o.kind.endswith(("Class", "IngressClassParams"))
         }
-        self._known: dict[tuple[Key | None, RouteClass, bool], Proxy | None] = {}
+        self._known: dict[tuple[ObjectKey | None, RouteClass, bool], Proxy | None] = {}
 
     def class_of(self, route: WrittenObject) -> RouteClass:
         """The class of an Ingress, or of the first Gateway of a route."""
@@ -122,13 +122,13 @@ class Proxies:
             self._known[key] = self._proxy(*key)
         return self._known[key]
 
-    def _proxy(self, gateway: Key | None, route_class: RouteClass, is_ingress: bool) -> Proxy | None:
+    def _proxy(self, gateway: ObjectKey | None, route_class: RouteClass, is_ingress: bool) -> Proxy | None:
         found = [("", each) for each in self._gateway_workloads(gateway)] if gateway else []
         if not found and (is_ingress or route_class.name):
             found = self._class_controllers(route_class)
         return Proxy(product=found[0][0], service=self._service_of(found[0][1])) if len(found) == 1 else None
 
-    def _gateway_workloads(self, key: Key) -> Iterator[ProxyWorkload]:
+    def _gateway_workloads(self, key: ObjectKey) -> Iterator[ProxyWorkload]:
         """The workloads that Istio's Gateway selects, or that name a Gateway of the Gateway API."""
         gateway = self._written.get(key)
         selector = gateway.value("spec.selector") if gateway else None

@@ -15,7 +15,7 @@ from functools import partial
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Service
 from clusterproof.models.kubernetes.api.remarks import Flaw, Remark
-from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
+from clusterproof.models.kubernetes.api.written import ObjectKey, WrittenObject, at, items_of
 
 ACTION_PORT, ACTION_PREFIX = "use-annotation", "alb.ingress.kubernetes.io/actions."
 """A backend with this port names an annotation, not a Service.
@@ -27,9 +27,6 @@ Source: https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/gu
 CANARY = "nginx.ingress.kubernetes.io/canary"
 GATEWAY_API, ISTIO = "gateway.networking.k8s.io", "networking.istio.io"
 GATEWAY_ROUTES = ("HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute")
-
-Key = tuple[str, str, str, str]
-"""Identifies an object, as WrittenObject.key does."""
 
 
 @frozen(kw_only=True)
@@ -67,7 +64,7 @@ def routes(written: Sequence[WrittenObject]) -> Iterator[Route]:
             yield from _virtual_service_routes(each)
 
 
-def gateways_of(route: WrittenObject) -> list[Key]:
+def gateways_of(route: WrittenObject) -> list[ObjectKey]:
     """The Gateways that a route of the Gateway API or a VirtualService names."""
     own = route.metadata.namespace
     if route.key[0] == ISTIO:
@@ -80,7 +77,7 @@ def _is_gateway(parent: object) -> bool:
     return at(parent, "kind") != "Service"
 
 
-def _gateway(parent: object, own: str) -> Key:
+def _gateway(parent: object, own: str) -> ObjectKey:
     return GATEWAY_API, "Gateway", _text(at(parent, "namespace")) or own, _text(at(parent, "name"))
 
 
@@ -134,7 +131,7 @@ def _action_targets(ingress: WrittenObject, action: str) -> Sequence[object]:
     return items_of(at(written, "forwardConfig", "targetGroups"))
 
 
-def _gateway_api_routes(route: WrittenObject, gateways: Mapping[Key, WrittenObject]) -> Iterator[Route]:
+def _gateway_api_routes(route: WrittenObject, gateways: Mapping[ObjectKey, WrittenObject]) -> Iterator[Route]:
     parents = items_of(route.value("spec.parentRefs"))
     hosts = [_text(each) for each in items_of(route.value("spec.hostnames"))] or _listener_hosts(route, gateways)
     in_mesh = bool(parents) and not any(map(_is_gateway, parents))
@@ -155,7 +152,7 @@ def _hosts_of(match: object) -> list[str]:
     return [_text(at(each, "value")) for each in exact if _text(at(each, "name")).lower() == "host"]
 
 
-def _listener_hosts(route: WrittenObject, gateways: Mapping[Key, WrittenObject]) -> list[str]:
+def _listener_hosts(route: WrittenObject, gateways: Mapping[ObjectKey, WrittenObject]) -> list[str]:
     """A route without hostnames has those of the listeners to which it is attached."""
     hosts = [
         _text(at(listener, "hostname"))

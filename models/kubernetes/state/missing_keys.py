@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from clusterproof.models.kubernetes.api.other import KeyRef
-from clusterproof.models.kubernetes.state.names import OwnerId, PodId, qualified
+from clusterproof.models.kubernetes.api.refs import qualified
+from clusterproof.models.kubernetes.state.names import OwnerId, PodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
 

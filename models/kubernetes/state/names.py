@@ -148,8 +148,3 @@ def pod_name(pod: PodId) -> str:
 def job_name(job: JobId) -> str:
     """The name of a Job, with its namespace unless that is `default`."""
     return job.partition("/")[2]
-
-
-def qualified(namespace: str, name: str) -> str:
-    """The name of an object in the model: with its namespace, unless that is `default`."""
-    return name if namespace == "default" else f"{namespace}/{name}"

@@ -15,6 +15,7 @@ from attrs import Factory
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import LimitRangeItem
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, Difference, has
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.decisions.pod_security_admission import ENFORCE
@@ -49,7 +50,6 @@ from clusterproof.models.kubernetes.state.names import (
     VolumeId,
     WorkloadId,
     ZoneId,
-    qualified,
 )
 from clusterproof.models.kubernetes.state.needs import NeededScope
 from clusterproof.models.kubernetes.state.static_pods import StaticPodScope, static_pods_of

@@ -7,7 +7,7 @@ from enum import Enum
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import Source
-from clusterproof.models.kubernetes.state.names import qualified
+from clusterproof.models.kubernetes.api.refs import Ref
 
 
 class Purpose(Enum):
@@ -64,4 +64,4 @@ class Dependency:
 
 def service_name(service: api.Service) -> str:
     """Such as `Service/shop/db`, without the namespace where that is `default`."""
-    return f"Service/{qualified(service.metadata.namespace, service.metadata.name)}"
+    return str(Ref.to(service))

@@ -23,10 +23,10 @@ from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref, qualified
 from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.components.prober import probes_of
-from clusterproof.models.kubernetes.state.names import qualified
 
 
 @frozen(kw_only=True)
@@ -120,7 +120,7 @@ class _ResolvedDeclarations:
         elif declaration.service == QUORUM:
             self.quorums[declaration.workload] = Purpose.READINESS in declaration.purposes
         elif declaration.purposes:
-            known = [each.partition("/")[2] for each in self._services]
+            known = [Ref.named(each).qualified_name for each in self._services]
             missing = str(unknown("Service", declaration.service, known))
             self._warn(declaration, f"needs a Service that is assumed to answer, because {missing}")
         spec = template_of(workload).spec

@@ -11,6 +11,7 @@ from clusterproof.checker.inputs.clusters.dependencies.dependency import Depende
 from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts
 from clusterproof.checker.inputs.clusters.workloads import bare_name, full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.manifests.routes import routes
@@ -65,7 +66,7 @@ def uses_cluster_dns(workload: WrittenObject) -> bool:
 
 def needs_of_webhooks(manifests: api.Manifests) -> Iterator[Dependency]:
     """The dependencies on admission webhooks. A pod cannot be created while a required webhook is down."""
-    services = {ServiceId(service_name(each).partition("/")[2]): each for each in manifests.services}
+    services = {ServiceId(Ref.to(each).qualified_name): each for each in manifests.services}
     for hook in build_webhooks([manifests], services, labels_of_namespaces([manifests])):
         for workload in workloads_of(manifests):
             if hook.is_called(REQUESTS["CREATE", "Pod"], workload.metadata.namespace, template_of(workload).labels):

@@ -10,6 +10,7 @@ from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependen
 from clusterproof.checker.inputs.clusters.dependencies.service_graph import read_service_graph, traced_dependencies
 from clusterproof.checker.inputs.targets.request import DeclaredNeed, Request
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 
 HEADER = f"""\
@@ -53,9 +54,9 @@ def _guessed_entries(guesses: Sequence[Dependency]) -> Iterator[_Entry]:
 
 def _relative_name(workload: str, service: str) -> str:
     """The name of a Service, with its namespace if that is not the one of the workload."""
-    *own, _ = workload.split("/")[1:]
-    *namespace, name = service.split("/")[1:]
-    return name if own == namespace and name != QUORUM else f"{''.join(namespace) or 'default'}/{name}"
+    needed = Ref.named(service)
+    is_beside = needed.namespace == Ref.named(workload).namespace
+    return needed.name if is_beside and needed.name != QUORUM else f"{needed.namespace}/{needed.name}"
 
 
 def _check_file(entries: Iterable[_Entry]) -> Iterator[str]:

@@ -34,7 +34,6 @@ from clusterproof.checker.inputs.repository.units import (
     Rendered,
     Skipped,
     Unit,
-    listed,
 )
 from clusterproof.checker.inputs.repository.variants import WORKLOADS
 from clusterproof.checker.inputs.repository.workspace import Settings, Workspace
@@ -43,6 +42,7 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import files_in, is_directory
+from clusterproof.wording import listed
 
 _WORKLOAD = re.compile(rf"^kind: *[\"']?({'|'.join(sorted(WORKLOADS))})\b", re.MULTILINE)
 

@@ -10,10 +10,11 @@ from collections.abc import Iterator, Sequence
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of, covered_pods, wanted_status
 from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import changes_for_drains, one_at_a_time
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import change, listed
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
 from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import BudgetId, JobId, NodeId, PodId
 from clusterproof.system import Diagnosis
+from clusterproof.wording import series
 
 
 def drains_blocked(c: Cluster) -> Iterator[Diagnosis]:
@@ -23,7 +24,7 @@ def drains_blocked(c: Cluster) -> Iterator[Diagnosis]:
             there = (kubectl.missing_flag(c, p, pod) for p, pod in c.pods.items() if pod.node == n)
             needed = dict.fromkeys(filter(None, there))
             needed = needed or dict.fromkeys(sorted(c.scope.user.missing_flags))  # the pods may no longer exist
-            flags = listed(needed)
+            flags = series(needed)
             yield Diagnosis(
                 happened=(f"kubectl refused to drain {n} without {flags}",),
                 change=(f"kubectl drain {n}: add {flags}, if its pods may be removed like this",),
@@ -53,10 +54,10 @@ def _several_budgets(c: Cluster, n: NodeId, waiting: Sequence[PodId]) -> Iterato
         if len(covering) > 1:
             pods_of.setdefault(covering, []).append(p)
     for (first, *others), pods in pods_of.items():
-        names = listed(f"PodDisruptionBudget/{b}" for b in (first, *others))
+        names = series(f"PodDisruptionBudget/{b}" for b in (first, *others))
         text = f"delete it, or let it select other pods than PodDisruptionBudget/{first}"
         yield Diagnosis(
-            happened=(f"kubectl drain {n} fails: {names} select {listed(pods)}, and a pod may have only one",),
+            happened=(f"kubectl drain {n} fails: {names} select {series(pods)}, and a pod may have only one",),
             change=tuple(change(c.scope.budgets[b].source, f"PodDisruptionBudget/{b}", text) for b in others),
         )
 
@@ -68,8 +69,8 @@ def _blocked(c: Cluster, n: NodeId, pods: Sequence[PodId], b: BudgetId) -> Diagn
     if wanted_status(c, b) is None:
         owners = dict.fromkeys(each.controller for each in covered_pods(c, b) if each.controller)
         unscaled = (each for each in owners if JobId(each) in c.scope.jobs or each.startswith("DaemonSet/"))
-        counts = f"it cannot count its pods, because it also selects those of {listed(unscaled)}"
-    happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {listed(pods)} ({counts})"
+        counts = f"it cannot count its pods, because it also selects those of {series(unscaled)}"
+    happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {series(pods)} ({counts})"
     if budget.desired_healthy < budget.expected_pods:
         text = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
     elif manifest.min_available is not None:

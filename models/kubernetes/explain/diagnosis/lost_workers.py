@@ -13,10 +13,11 @@ from clusterproof.models.kubernetes.components import node_objects, scheduler
 from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_TAINT
 from clusterproof.models.kubernetes.decisions.taint_eviction import Action, process_pod_on_node
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, listed, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, setting, workload_of
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, NodeId
 from clusterproof.system import Diagnosis
+from clusterproof.wording import series
 
 
 def pods_stuck_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
@@ -26,7 +27,7 @@ def pods_stuck_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
         if pods and not machine.up and not node_objects.is_given_up(c, n):
             stay = "stays" if len(pods) == 1 else "stay"
             yield Diagnosis(
-                happened=(f"{listed(pods)} {stay} Terminating while {n} is down, and is not replaced",),
+                happened=(f"{series(pods)} {stay} Terminating while {n} is down, and is not replaced",),
                 change=(delete_node_advice(n),),
             )
 
@@ -81,7 +82,7 @@ def daemon_rollouts_blocked(c: Cluster) -> Iterator[Diagnosis]:
             text = setting(
                 field, f"set {field} to {len(down) + 1} or more, or {' and '.join(map(delete_node_advice, down))}"
             )
-            happened = f"the rollout of DaemonSet/{d} waits for its pods on lost workers: {listed(down)}"
+            happened = f"the rollout of DaemonSet/{d} waits for its pods on lost workers: {series(down)}"
             yield Diagnosis(happened=(happened,), change=(change(manifest.source, f"DaemonSet/{d}", text),))
 
 

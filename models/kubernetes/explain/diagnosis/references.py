@@ -7,12 +7,13 @@ from collections.abc import Collection, Iterator
 from clusterproof.models.kubernetes.api import Labels
 from clusterproof.models.kubernetes.components.endpoints import port_targets
 from clusterproof.models.kubernetes.decisions.service_ports import Target, ports_listened_on
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import change, listed, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change, setting, workload_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.missing_keys import missing_keys
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, ServiceId, StatefulSetId
 from clusterproof.system import Diagnosis
+from clusterproof.wording import series
 
 
 def pods_without_keys(c: Cluster) -> Iterator[Diagnosis]:
@@ -53,7 +54,7 @@ def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -
         text = f"set targetPort of port {port.port} to {_suggested_ports(c, pods[0], port.protocol)}"
         text += ", or let spec.selector leave these pods out" if among else ""
         yield Diagnosis(
-            happened=(f"Service/{s} leads to port {port.target_port}{protocol} of {listed(pods)}, where {why}",),
+            happened=(f"Service/{s} leads to port {port.target_port}{protocol} of {series(pods)}, where {why}",),
             change=(change(service.source, f"Service/{s}", setting("spec.selector" if among else "spec.ports", text)),),
         )
 

@@ -23,11 +23,12 @@ from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import I
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import STOP_FIRST, could_stop_first
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, listed, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, setting, workload_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.system import Diagnosis
+from clusterproof.wording import series
 
 _BY_REASON = {
     LABEL_MISSING: "label the nodes with the topologyKey of {field}",
@@ -58,7 +59,7 @@ def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
                 groups.setdefault((fit_error(reasons, nodes), changes), []).append(p)
     for (error, changes), pods in groups.items():
         fit = "fits" if len(pods) == 1 else "fit"
-        yield Diagnosis(happened=(f"{listed(pods)} {fit} no node: {error}",), change=changes)
+        yield Diagnosis(happened=(f"{series(pods)} {fit} no node: {error}",), change=changes)
 
 
 def _changes(

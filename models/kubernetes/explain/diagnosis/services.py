@@ -16,10 +16,10 @@ from clusterproof.models.kubernetes.explain.diagnosis.references import pods_wit
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import paused_deployments
 from clusterproof.models.kubernetes.explain.diagnosis.scheduling import pods_without_node
 from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_never_started
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import listed
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, ServiceId
 from clusterproof.system import Diagnosis
+from clusterproof.wording import series
 
 
 def service_unanswered(c: Cluster, s: ServiceId, blamed: Sequence[object]) -> Iterator[Diagnosis]:
@@ -28,7 +28,7 @@ def service_unanswered(c: Cluster, s: ServiceId, blamed: Sequence[object]) -> It
     down = [n for n in mapped if n in c.machines and not c.machines[n].up]
     if down:
         yield Diagnosis(
-            happened=(f"the port of the host leads only to {listed(down)}, which is down",),
+            happened=(f"the port of the host leads only to {series(down)}, which is down",),
             change=("kind configuration: add extraPortMappings to a second node, or use a load balancer",),
         )
         return
@@ -44,7 +44,7 @@ def service_unanswered(c: Cluster, s: ServiceId, blamed: Sequence[object]) -> It
     by_state: dict[str, list[PodId]] = {}
     for p in pods:
         by_state.setdefault(_pod_state(c, p), []).append(p)
-    states = "; ".join(f"{fate}: {listed(names)}" for fate, names in by_state.items())
+    states = "; ".join(f"{fate}: {series(names)}" for fate, names in by_state.items())
     happened = f"no pod of Service/{s} answers ({states})" if states else f"Service/{s} has no pods"
     unscheduled, broken = (
         list(pods_without_node(c)),

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import LabelSelector, Source
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
@@ -13,6 +11,7 @@ from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.workload_scopes import ControllerRevisionScope, JobScope, ReplicaSetScope
 from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.wording import series
 
 
 @frozen
@@ -41,7 +40,7 @@ def inline(fields: Yaml) -> str:
     >>> inline({"maxSurge": 1, "selector": {"matchLabels": {"app": "web"}}})
     'maxSurge: 1 and selector: {matchLabels: {app: web}}'
     """
-    return listed(yaml_line({name: value})[1:-1] for name, value in fields.items())
+    return series(yaml_line({name: value})[1:-1] for name, value in fields.items())
 
 
 def change(source: Source, name: str, *parts: str) -> SuggestedChange:
@@ -84,13 +83,3 @@ def workload_of_job(name: str, job: JobScope) -> PodOwner:
     if job.cron_job is not None:
         name, pod_spec = f"CronJob/{job.cron_job}", "spec.jobTemplate.spec.template.spec"
     return PodOwner(name, job.manifests[-1].source, LabelSelector(match_labels=job.template.labels), pod_spec)
-
-
-def listed(names: Iterable[str]) -> str:
-    """Names as part of a sentence.
-
-    >>> listed(["a"]), listed(["a", "b", "c"])
-    ('a', 'a, b and c')
-    """
-    *first, last = names
-    return f"{', '.join(first)} and {last}" if first else last

@@ -7,12 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.components.kubectl import rollback
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.client.client import Client, KubectlOutput
 from clusterproof.models.kubernetes.kubectl.client.rollout import RolloutStatus, answer_for_each
 from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject
-from clusterproof.models.kubernetes.state.names import DeploymentId, qualified
+from clusterproof.models.kubernetes.state.names import DeploymentId
 
 
 def rollout_undo(

@@ -7,20 +7,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from clusterproof import Map
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import Webhook
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.decisions.webhooks import namespace_labels, rule_matches
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.selected_pods import PossiblePod
 from clusterproof.models.kubernetes.state.admission_scope import QuotaScope, WebhookScope
 from clusterproof.models.kubernetes.state.admission_state import Resource, ResourceQuota, WebhookConfiguration
-from clusterproof.models.kubernetes.state.names import (
-    NamespaceId,
-    PodId,
-    QuotaId,
-    ServiceId,
-    WebhookConfigurationId,
-    qualified,
-)
+from clusterproof.models.kubernetes.state.names import NamespaceId, PodId, QuotaId, ServiceId, WebhookConfigurationId
 
 
 def build_quotas(applied: Sequence[api.Manifests], pods: Iterable[PossiblePod]) -> dict[QuotaId, QuotaScope]:

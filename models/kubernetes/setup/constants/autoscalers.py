@@ -11,6 +11,7 @@ from clusterproof import Map, Timer
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.autoscalers import CpuMetric
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler as Manifest
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.state.autoscaler_scope import AutoscalerScope
@@ -22,7 +23,7 @@ from clusterproof.models.kubernetes.state.autoscaler_state import (
     RecentChange,
     Size,
 )
-from clusterproof.models.kubernetes.state.names import AutoscalerId, qualified
+from clusterproof.models.kubernetes.state.names import AutoscalerId
 
 Scalable = api.Deployment | api.StatefulSet | api.ReplicaSet
 Target = tuple[str, str]

@@ -11,6 +11,7 @@ from attrs import Factory
 
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.components.initialization import is_sidecar, stages
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.decisions.node_lifecycle import node_monitor_grace_seconds, zone_key
@@ -77,7 +78,6 @@ from clusterproof.models.kubernetes.state.names import (
     ServiceId,
     StatefulSetId,
     ZoneId,
-    qualified,
 )
 from clusterproof.models.kubernetes.state.scope import ClusterScope, SchedulerChoice
 from clusterproof.models.kubernetes.state.static_pods import static_pods_of

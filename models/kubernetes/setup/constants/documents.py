@@ -8,7 +8,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
-from clusterproof.models.kubernetes.state.names import qualified
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.state.workload_scopes import Document, DocumentKind
 
 Named = (

@@ -9,6 +9,7 @@ import attrs
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
+from clusterproof.models.kubernetes.api.refs import unqualified
 from clusterproof.models.kubernetes.decisions.cron_schedule import next_time, parse_schedule
 from clusterproof.models.kubernetes.manifests.jobs import JOB_NAME_LABELS
 from clusterproof.models.kubernetes.manifests.limits import pool_size
@@ -60,14 +61,10 @@ def build_cron_jobs(
         cron_jobs[k] = CronJobScope(manifests=tuple(found), jobs=ids, times=times, seconds_between=tuple(seconds))
         for j, each in zip(ids, names, strict=True):
             created = [
-                attrs.evolve(v.job, metadata=attrs.evolve(v.job.metadata, name=_without_namespace(each))) for v in found
+                attrs.evolve(v.job, metadata=attrs.evolve(v.job.metadata, name=unqualified(each)[1])) for v in found
             ]
             jobs[j] = attrs.evolve(_job(each, created, taken), cron_job=k)
     return cron_jobs, jobs
-
-
-def _without_namespace(name: str) -> str:
-    return name.rpartition("/")[2]
 
 
 def scheduled_times(cron_job: CronJob) -> tuple[datetime, ...]:

@@ -10,6 +10,7 @@ from attrs import Factory
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
 from clusterproof.models.kubernetes.decisions.daemonset import (
     add_or_update_daemon_pod_tolerations,
@@ -25,7 +26,6 @@ from clusterproof.models.kubernetes.state.names import (
     Ordinal,
     PodId,
     StatefulSetId,
-    qualified,
 )
 from clusterproof.models.kubernetes.state.workload_scopes import (
     ControllerRevisionScope,

@@ -10,12 +10,13 @@ from attrs import Factory
 from clusterproof import Map
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import term_matches
 from clusterproof.models.kubernetes.setup.constants.selected_pods import PossiblePod
-from clusterproof.models.kubernetes.state.names import ClaimId, NodeId, PodId, VolumeId, qualified
+from clusterproof.models.kubernetes.state.names import ClaimId, NodeId, PodId, VolumeId
 from clusterproof.models.kubernetes.state.storage_scope import ClaimScope, VolumeScope
 from clusterproof.models.kubernetes.state.storage_state import Claim
 

@@ -19,6 +19,7 @@ from attrs import Factory
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, is_constrained_by, may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import pod_requests, room_of
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
@@ -281,10 +282,10 @@ def _workload(
 
 def _at_rest(scope: ClusterScope, name: ObjectName) -> int:
     """How many pods a Deployment has while none is replaced; 0 for other kinds, and for one that can be scaled."""
-    kind, _, own_name = name.partition("/")
-    if kind != "Deployment" or any("/".join(a.target) == name for a in scope.autoscalers.values()):
+    ref = Ref.named(name)
+    if ref.kind != "Deployment" or any("/".join(a.target) == name for a in scope.autoscalers.values()):
         return 0
-    return max(manifest.replicas for manifest in scope.deployments[DeploymentId(own_name)])
+    return max(manifest.replicas for manifest in scope.deployments[DeploymentId(ref.qualified_name)])
 
 
 def _shares(

@@ -1,11 +1,14 @@
-"""Typed references to the objects and addresses that a result is about."""
+"""The names of objects: `Ref`, and its two forms as text.
+
+A full name has the kind, as in `Deployment/shop/web`. The ids of the model lack it, as in `shop/web`. Both leave out
+the namespace `default`. Stored traces and reports contain these texts, so they cannot change.
+"""
 
 from __future__ import annotations
 
 from typing import Any
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.state.names import qualified
 
 ADDRESS = "address"
 """The kind of a host with a path, under which clients reach a Service."""
@@ -30,7 +33,7 @@ class Ref:
 
     @classmethod
     def named(cls, full_name: str) -> Ref:
-        """The reference with a full name, as the rows of a drill have it.
+        """The reference with a full name.
 
         >>> Ref.named("Service/shop/web"), Ref.named("example.com/api").kind
         (Ref(kind='Service', name='web', namespace='shop'), 'address')
@@ -40,5 +43,25 @@ class Ref:
             return cls(ADDRESS, full_name)
         return cls(kind, rest[-1], *rest[:-1])
 
+    @property
+    def qualified_name(self) -> str:
+        """The name without the kind, which is the object's id in the model."""
+        return qualified(self.namespace, self.name)
+
     def __str__(self) -> str:
-        return self.name if self.kind in (ADDRESS, PART) else f"{self.kind}/{qualified(self.namespace, self.name)}"
+        return self.name if self.kind in (ADDRESS, PART) else f"{self.kind}/{self.qualified_name}"
+
+
+def qualified(namespace: str, name: str) -> str:
+    """The name of an object in the model: with its namespace, unless that is `default`."""
+    return name if namespace == "default" else f"{namespace}/{name}"
+
+
+def unqualified(name: str) -> tuple[str, str]:
+    """The namespace and the bare name in a name of the model.
+
+    >>> unqualified("shop/web"), unqualified("web")
+    (('shop', 'web'), ('default', 'web'))
+    """
+    namespace, _, bare = name.rpartition("/")
+    return namespace or "default", bare

@@ -1,0 +1,35 @@
+"""Counts and lists, as every message of the language, the models and the checker writes them."""
+
+from collections.abc import Iterable
+
+
+def counted(number: int, noun: str) -> str:
+    """A number with its noun.
+
+    >>> counted(1, "state"), counted(12345, "state")
+    ('1 state', '12,345 states')
+    """
+    return f"{number:,} {noun}{'s' * (number != 1)}"
+
+
+def listed(names: Iterable[str], limit: int = 4) -> str:
+    """A list of at most `limit` items. If there are more names, its last item is the number of the others.
+
+    >>> listed("abc", 3), listed("abcd", 3)
+    ('a, b, c', 'a, b and 2 more')
+    """
+    given = [name for name in names if name]
+    between = "; " if any(", " in name for name in given) else ", "
+    if len(given) <= limit:
+        return between.join(given)
+    return f"{between.join(given[: limit - 1])} and {len(given) - limit + 1} more"
+
+
+def series(names: Iterable[str], conjunction: str = "and") -> str:
+    """All names, as part of a sentence.
+
+    >>> series("a"), series("abc"), series("ab", "or")
+    ('a', 'a, b and c', 'a or b')
+    """
+    *first, last = names
+    return f"{', '.join(first)} {conjunction} {last}" if first else last
