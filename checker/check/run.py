@@ -28,8 +28,7 @@ from clusterproof.checker.check.selection import (
     selected,
     with_traces,
 )
-from clusterproof.checker.check.single_faults import TIME_SHARE, SingleFaults
-from clusterproof.checker.check.stepwise import Results, search_stepwise
+from clusterproof.checker.check.single_faults import TIME_SHARE, Results, SingleFaults, search_stepwise
 from clusterproof.checker.check.summary import SearchSummary, unused_symmetry
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.stop_reason import (

@@ -8,7 +8,6 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.check.fewer_faults import with_fewer_faults
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace
@@ -16,15 +15,19 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.building import build_trace
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, alternatives, plain
+from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.claims import Property
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.runtime.instances import PropertyInstance, Step
 from clusterproof.system import Representatives, System
 
 OnRefuted = Callable[[Sequence[PropertyResult]], object]
 """A callback that gets refuted properties before the check has ended."""
+
+MAX_STEPS = 100
+"""The maximum length of the new counterexample."""
 
 
 def report_refuted(results: Iterable[PropertyResult], on_refuted: OnRefuted | None) -> None:
@@ -114,6 +117,56 @@ def _reductions_of(part: Compiled) -> set[Reduction]:
 
 
 def _trace(part: Compiled, found: Counterexample, states_seen: int, *, fewer_faults: bool) -> Trace:
-    shown = with_fewer_faults(part, found) if fewer_faults else found
+    shown = _with_fewer_faults(part, found) if fewer_faults else found
     trace = build_trace(part, shown, states_seen)
     return trace if shown is found and found.shortest else attrs.evolve(trace, shortest=False)
+
+
+# ---------------------------------------------------------------- fewer faults
+# Readers take every fault for a cause, so faults that only make a counterexample shorter are removed.
+# For example, fewer steps follow a crash while the control plane is down, so the shortest trace has both faults.
+def _with_fewer_faults(compiled: Compiled, found: Counterexample) -> Counterexample:
+    """A counterexample to the same claim with fewer different faults; the given one if none is found."""
+    if found.instance.prop.kind not in ("always", "step"):
+        return found
+    kept_steps = [one for one in found.path.steps if not (one[0].urgent or one[0] is compiled.clock)]
+    faults = {instance for instance, _ in kept_steps if instance.fault}
+    for fault in sorted(faults, key=lambda each: each.number):
+        others = [kept for kept in kept_steps if kept[0] is not fault]
+        path = _path_with(compiled, found, others) if len(faults) > 1 else None
+        if path is not None:
+            found, kept_steps, faults = attrs.evolve(found, path=path), others, faults - {fault}
+    return found
+
+
+def _path_with(compiled: Compiled, found: Counterexample, kept_steps: Sequence[StepName]) -> Path | None:
+    """A path from the same initial state to the violation; None if there is none.
+
+    The path takes each given step as soon as it is enabled. In between it takes urgent steps and lets time pass.
+    """
+    path = Path(steps=(), rows=found.path.rows[:1])
+    left = list(kept_steps)
+    for _ in range(MAX_STEPS):
+        row = path.rows[-1]
+        steps = compiled.steps(row).steps
+        kept = next((step for step in steps if left and (step.instance, step.label) == left[0]), None)
+        step = kept or next((s for s in steps if s.instance is compiled.clock or compiled.is_awaited(row, s)), None)
+        if step is None:
+            return None
+        if kept is not None:
+            left.pop(0)
+        path = path.then((step.instance, step.label), step.row)
+        if _is_broken(compiled, found, row, step):
+            return path
+    return None
+
+
+def _is_broken(compiled: Compiled, found: Counterexample, before: str, step: Step) -> bool:
+    """Whether the claim is false for a step, or in the state after it."""
+    instance = found.instance
+    if instance.prop.kind == "step":
+        info = step.instance.info if instance.prop.wants_step else None
+        claims = compiled.judge(instance, before, step.raw, info).claims
+    else:
+        claims = compiled.judge(instance, step.row).claims
+    return any(not made.holds and made.says == found.says for made, _ in claims)

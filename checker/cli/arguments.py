@@ -18,11 +18,11 @@ from clusterproof.checker.cli.help_texts import (
     KUBECTL_HELP,
     NEEDS_HELP,
     SERVE_HELP,
+    VALIDATE_HELP,
 )
 from clusterproof.checker.cli.input_options import add_input_options, input_fields
 from clusterproof.checker.cli.part_option import add_part_option
 from clusterproof.checker.cli.ray_option import add_ray_option
-from clusterproof.checker.cli.validate_options import VALIDATE_HELP, add_validate_options
 from clusterproof.checker.inputs.targets import request as requests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import DRAIN, ActionChoice, Request
@@ -135,7 +135,7 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     validate = commands.add_parser(
         "validate", help="find out whether a log fits a specification", epilog=VALIDATE_HELP, formatter_class=raw
     )
-    add_validate_options(validate)
+    _add_validate_options(validate)
 
 
 def _add_init(commands: argparse._SubParsersAction[Parser]) -> None:
@@ -379,3 +379,26 @@ def request_of(options: argparse.Namespace) -> Request:
         symmetry=None if symmetry is None else symmetry == "on",
         reductions=getattr(options, "reductions", "on") == "on",
     )
+
+
+def _add_validate_options(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("target", metavar="TARGET", help="the specification: FILE.py:system, or a built-in system")
+    parser.add_argument("log", metavar="FILE", help="the log; - is standard input")
+    reading = parser.add_argument_group("how to read the log")
+    reading.add_argument("--parse", metavar="FILE.py:FUNCTION", help="a function from a line to an event, or to None")
+    reading.add_argument(
+        "--order",
+        choices=("position", "time", "process"),
+        help="what orders the lines; default: time if every line has one, else position",
+    )
+    reading.add_argument("--split-by", metavar="KEY", default="", help="validate each value of a key or argument alone")
+    search = parser.add_argument_group("how to search")
+    for option, name, text in (
+        ("--hidden", "ACTION", "this action may happen without a line; may be repeated"),
+        ("--set", "KEY=VALUE", "set a parameter of the specification"),
+        ("--bound", "NAME=N", "states=N (default: 100000), or steps=N hidden ones between two lines (default: 1000)"),
+    ):
+        search.add_argument(option, metavar=name, action="append", default=[], help=text)
+    results = parser.add_argument_group("results")
+    results.add_argument("--json", metavar="FILE", help="write the result as JSON; - is standard output")
+    results.add_argument("--out", metavar="DIR", help="save the longest explained prefix as a trace and a page")

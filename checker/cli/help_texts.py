@@ -101,3 +101,21 @@ Save the script where your shell looks for it, and open a new shell:
   clusterproof completion zsh > "${fpath[1]}/_clusterproof"
   clusterproof completion fish > ~/.config/fish/completions/clusterproof.fish
 """
+
+
+VALIDATE_HELP = """\
+A line of the log is a JSON object, in which every key is optional:
+  {"action": "acquire", "args": {"c": "ann"}, "result": 7, "after": {"holder": "ann"}, "start": 12.0, "end": 12.3}
+"ok": false is a refusal, and "ok": null a call without an answer.
+
+examples:
+  clusterproof validate lock.py:system service.jsonl --hidden expire
+  kubectl logs lock-0 | clusterproof validate lock.py:system - --parse logs.py:event
+
+exit codes:
+  0  EXPLAINED: an execution of the specification fits the log
+  1  UNEXPLAINED: none does; or REFUTED: each that does breaks a property
+  2  wrong arguments or specification, or a line cannot be read
+  3  UNDETERMINED: a bound stopped the search
+  4  an internal error, or your specification raised an exception or is impure
+"""

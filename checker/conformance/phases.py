@@ -24,9 +24,8 @@ from clusterproof.checker.conformance.moves import (
     moves_written,
     require_method,
 )
-from clusterproof.checker.conformance.oracle import Oracle
+from clusterproof.checker.conformance.oracle import Explanations, Oracle
 from clusterproof.checker.conformance.overlapping import MAX_THREADS, try_overlapping
-from clusterproof.checker.conformance.pairs import try_pairs
 from clusterproof.checker.conformance.random_runs import can_shorten, shortened, try_at_random
 from clusterproof.checker.conformance.reports import Failure, Mismatch, Reached
 from clusterproof.checker.conformance.runs import Tester
@@ -35,6 +34,8 @@ from clusterproof.checker.search.shared.answers import has_clock
 from clusterproof.checker.search.shared.marks import marks_named_by
 from clusterproof.stepping import Machine
 from clusterproof.system import System
+
+Path = tuple[Move, ...]
 
 
 def conforms(
@@ -158,7 +159,7 @@ def _search(tester: Tester, threads: int, steps: int, seed: int) -> Mismatch | N
         if database:
             database.delete(key, saved)
     share = max(steps // (2 if threads == 1 else 3), 1)
-    failure, found = try_pairs(tester, share), "among the pairs of steps"
+    failure, found = _try_pairs(tester, share), "among the pairs of steps"
     if failure is None:
         failure, found = try_at_random(tester, 2 * share, seed), f"in a random run, with seed={seed}"
     if failure is None and threads > 1 and (race := try_overlapping(tester, threads, steps, seed)) is not None:
@@ -215,3 +216,39 @@ def _not_reached(tester: Tester, threads: int) -> Iterator[str]:
     functions = {move.call.action.function for move in tester.moves if move.call and move.call.action}
     if marks := [mark for mark in marks_named_by(functions) if mark not in reached.marks]:
         yield f"marks: {', '.join(marks)}"
+
+
+# ---------------------------------------------------------------- pairs of steps
+# Every call is tried in every state, shortest runs first, once for each action that leads to the state.
+# Once for each state is not enough: an expired lease and a released one may be one state of the specification, and
+# different rows in the code's database.
+def _try_pairs(tester: Tester, until: int) -> Failure | None:
+    """The first failure; None if there is none before the test has made `until` calls."""
+    reached, machine = tester.reached, tester.oracle.machine
+    start = tester.along(())
+    if start.failure is not None:
+        return start.failure
+    level: list[tuple[Path, Explanations, str]] = [((), start.now, "")]
+    seen: set[object] = set()
+    while level:
+        following = []
+        for path, now, last in level:
+            for move in dict.fromkeys((*tester.moves, *tester.waiting(now))):
+                if max(reached.calls, reached.runs) >= until:
+                    return None
+                if not tester.oracle.can_check(now, move):
+                    continue
+                run = tester.along((*path, move))
+                if run.failure is not None:
+                    return run.failure
+                states = frozenset(each.state for each in run.now)
+                changed = states != {each.state for each in now}
+                key = (states, move.method) if changed else (states, last, move.method)
+                is_new = (changed or move.call is None) and key not in seen
+                if is_new and not all(map(machine.is_beyond, states)):
+                    seen.add(key)
+                    following.append(((*path, move), run.now, move.method if changed else last))
+        level = following
+        reached.depth += 1
+    reached.complete = True
+    return None

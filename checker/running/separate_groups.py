@@ -1,26 +1,42 @@
-"""Checks independent groups of objects separately, several at a time."""
+"""Checks independent groups of objects separately, several at a time, and then together if the cluster is small."""
 
 from __future__ import annotations
 
+import math
 import time
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from functools import partial
 
 import attrs
 
+from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.check.selection import report_refuted
+from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_origin, with_relative_paths
-from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.running.all_groups import with_groups_together
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.stop_reason import StoppedBy
+from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.joined_groups import GroupResult, joined_groups, stopped
+from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
 from clusterproof.checker.search.shared.parallel import ParallelSearches
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.checker.search.shared.time_left import TimeLeft
+from clusterproof.system import Bounds
+
+MAX_PLACEMENTS, MAX_STATES_IN_GROUPS = 64, 20_000
+"""With more initial states together, or more states in the groups, the whole cluster is too large to try."""
+
+MAX_STATES = 300_000
+"""How many states the search of the whole cluster may find."""
+OWN_TIMERS = SpecificAssumption(
+    "faults and users strike a workload only when one of its own timers is due; --slicing off adds those of the others"
+)
+"""The assumption of a proof that was only made for a group, if the groups may notice each other's timers."""
 
 
 def check_groups(
@@ -54,7 +70,9 @@ def check_groups(
         found[number] = stopped(left_out, groups.reason(number))
     results = [found[number] for number in sorted(found)]
     result, subject = joined_groups(results, subject)
-    result = with_groups_together(result, results, subject, check, attrs.evolve(bounds, seconds=limit.left()), progress)
+    result = _with_groups_together(
+        result, results, subject, check, attrs.evolve(bounds, seconds=limit.left()), progress
+    )
     result = attrs.evolve(result, seconds=time.monotonic() - limit.started)
     if not check.audit:
         result = with_audit(result, subject.system, attrs.evolve(bounds, seconds=limit.left()))
@@ -70,3 +88,64 @@ def _checked(groups: Sequence[Group], check: OneCheck, share: Share, progress: S
     kept = check.checkpoints and check.checkpoints.of_part(share.number + 1)
     check = attrs.evolve(check, checkpoints=kept, workers=share.workers)
     return GroupResult.of(subject, check.result(subject, progress))
+
+
+# ---------------------------------------------------------------- the whole cluster
+# Faults happen only when a timer is due. So a group has more behaviours beside the timers of other groups than alone.
+def _with_groups_together(
+    result: CheckResult,
+    found: Sequence[GroupResult],
+    subject: Subject,
+    check: OneCheck,
+    bounds: Bounds,
+    progress: ProgressLine,
+) -> CheckResult:
+    """Replace the proofs of the groups by the verdicts of the whole cluster, as far as its search decides them.
+
+    If a group's proof remains, the result has the assumption OWN_TIMERS.
+    found: the results of the groups.
+    bounds: the bounds, with the time that is left.
+    """
+    unconfirmed = {_key(one) for one in result.properties if one.rests_on_every_state}
+    if subject.prepare_together is None or not unconfirmed:
+        return result
+    is_over = any(one.is_stopped_by(StoppedBy.USER) or (check.stop_at_first and one.refuted) for one in found)
+    if not is_over and not subject.elsewhere and _is_small(found, subject):
+        whole = _checked_together(subject, {name for name, _ in unconfirmed}, check, bounds, progress)
+        is_late = whole.is_stopped_by(StoppedBy.SECONDS) or whole.is_stopped_by(StoppedBy.USER)
+        taken = {  # a slow machine must not keep a proof that a fast one refutes
+            _key(one): one
+            for one in joined(whole.result).properties
+            if _key(one) in unconfirmed and (is_late or one.verdict is not Verdict.UNDETERMINED)
+        }
+        unconfirmed -= taken.keys()
+        result = attrs.evolve(
+            result,
+            properties=tuple(taken.get(_key(one), one) for one in result.properties),
+            explorations=(*result.explorations, *(() if unconfirmed else whole.result.explorations)),
+        )
+    return attrs.evolve(result, assumptions=(OWN_TIMERS, *result.assumptions)) if unconfirmed else result
+
+
+def _checked_together(
+    subject: Subject, names: Collection[str], check: OneCheck, bounds: Bounds, progress: ProgressLine
+) -> GroupResult:
+    """Prepare the whole cluster, and check these properties."""
+    assert subject.prepare_together is not None
+    bounds = attrs.evolve(bounds, states=min(bounds.states or MAX_STATES, MAX_STATES))
+    preparation = Preparation(bounds=bounds)
+    with deferred_interrupts() as preparation.interrupted:
+        whole = with_only_properties(subject.prepare_together(preparation), names)
+    whole = attrs.evolve(with_time_left(whole, bounds, preparation), request=subject.request, named=())
+    check = attrs.evolve(check, checkpoints=None, verify=0, audit=False)
+    return GroupResult.of(whole, check.result(whole, progress.search, progress.on_refuted))
+
+
+def _key(one: PropertyResult) -> tuple[str, str]:
+    return one.name, one.object_name
+
+
+def _is_small(found: Sequence[GroupResult], subject: Subject) -> bool:
+    groups = zip(found, subject.groups, strict=True)
+    placements = math.prod(one.initial_states for one, group in groups if not group.only_services)
+    return placements <= MAX_PLACEMENTS and sum(one.result.states for one in found) <= MAX_STATES_IN_GROUPS

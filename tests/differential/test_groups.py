@@ -10,7 +10,7 @@ import pytest
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.running import all_groups
+from clusterproof.checker.running import separate_groups
 
 NO_FAULTS = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0")
 TWO = (workload("web"), service("web"), workload("db"))
@@ -109,7 +109,7 @@ def test_a_fault_strikes_at_a_moment_of_another_group(hanging, tmp_path):
 @pytest.mark.parametrize(("bound", "most"), [("MAX_PLACEMENTS", 0), ("MAX_STATES", 500)])
 def test_a_large_cluster_names_the_missing_moments(bound, most, hanging, tmp_path, monkeypatch, capsys):
     """If the whole cluster is too large, the proofs of its groups stay, and the first screen says what they assume."""
-    monkeypatch.setattr(all_groups, bound, most)
+    monkeypatch.setattr(separate_groups, bound, most)
     (answer,) = check(tmp_path, *hanging)["properties"]
     assert answer["verdict"] == "PROVED"
     assert "assumed   faults and users strike a workload only when one of its own timers" in capsys.readouterr().out

@@ -125,7 +125,7 @@ LAYERS = {
         engine
     """,
     "checker/cli": """
-        cores_option from_option help_texts input_options part_option ray_option reports validate_options
+        cores_option from_option help_texts input_options part_option ray_option reports
         drill_options local_server
         arguments
         command_line

@@ -12,7 +12,7 @@ from threading import Thread
 import pytest
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.cli.explorer.server import Explorer
+from clusterproof.checker.cli.explorer.command import Explorer
 from clusterproof.checker.cli.explorer.session import Session
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import resolve

@@ -59,8 +59,7 @@ def _get(asked: argparse.Namespace) -> Callable[[Any], Any]:
 
 def _rollout(asked: argparse.Namespace) -> Callable[[Any], Any]:
     """The answer to `rollout status`, or to `rollout undo` with a dry run."""
-    from clusterproof.models.kubernetes.kubectl.client.rollout import rollout_status
-    from clusterproof.models.kubernetes.kubectl.client.rollout_undo import rollout_undo
+    from clusterproof.models.kubernetes.kubectl.client.rollout import rollout_status, rollout_undo
 
     verb, words = asked.words[:1], asked.words[1:]
     if verb == ["undo"] and asked.dry_run == "server":

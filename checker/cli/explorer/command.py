@@ -1,15 +1,26 @@
-"""`clusterproof explorer`: serve the explorer on this machine until Ctrl-C."""
+"""`clusterproof explorer`: a web server that listens only on this machine, and answers only its own page."""
 
 from __future__ import annotations
 
 import argparse
+import json
+from collections.abc import Callable, Mapping
+from http import HTTPStatus
 from pathlib import Path
+from threading import Lock
+from typing import Any
 
-from clusterproof.checker.cli.explorer.server import Explorer
 from clusterproof.checker.cli.explorer.session import Session
 from clusterproof.checker.cli.explorer.start import start_of
-from clusterproof.checker.cli.local_server import port_of
+from clusterproof.checker.cli.explorer.visits import Choices, NoSuchStep
+from clusterproof.checker.cli.local_server import LocalHandler, LocalServer, Refused, port_of
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.html.page import harmless, html
+from clusterproof.checker.reports.output import not_written
+from clusterproof.errors import SpecError, UserCodeError
+
+TOKEN = "X-Clusterproof-Token"  # noqa: S105  (the name of a header)
+MAX_CHOICES = 5_000
 
 
 def run(options: argparse.Namespace) -> int:
@@ -22,3 +33,91 @@ def run(options: argparse.Namespace) -> int:
         title, address = printable(start.subject.title), server.address_of(choices)
         server.serve_until_interrupted(f"{title}: open {address} in a browser; Ctrl-C ends it")
     return 0
+
+
+# ---------------------------------------------------------------- the web server
+class Explorer(LocalServer):
+    """Serves one session. command: what the user typed. port: 0 for any free one. Raises UsageError if it is in use."""
+
+    def __init__(self, *, session: Session, command: str, port: int) -> None:
+        super().__init__(port, _Handler)
+        self.session = session
+        self.lock = Lock()
+        data = {"token": self.token, "title": session.subject.title, "command": command}
+        self.page = html(
+            f"clusterproof explorer: {session.subject.title}", data, ("view.js", "explorer.js"), connect=True
+        )
+
+    def address_of(self, choices: Choices) -> str:
+        """The address that opens the page after some choices."""
+        return f"{self.address}/" + (f"#{'.'.join(map(str, choices))}" if len(choices) > 1 else "")
+
+    def answer(self, path: str, asked: Mapping[str, Any]) -> dict[str, Any]:
+        """Answer a request of the page. Raises Refused and NoSuchStep."""
+        answers: Mapping[str, Callable[[Choices, Mapping[str, Any]], dict[str, Any]]] = {
+            "/view": self._view,
+            "/run": self._run,
+            "/save": self._save,
+        }
+        if path not in answers:
+            raise Refused("there is no such question")
+        choices = asked.get("choices")
+        if not isinstance(choices, list) or not all(type(each) is int for each in choices):
+            raise Refused("choices should be a list of numbers")
+        if not 0 < len(choices) <= MAX_CHOICES:
+            raise Refused(f"choices should have from 1 to {MAX_CHOICES} numbers")
+        with self.lock:
+            return answers[path](tuple(choices), asked)
+
+    def _view(self, choices: Choices, asked: Mapping[str, Any]) -> dict[str, Any]:
+        at = asked.get("at")
+        if type(at) is not int or not 0 <= at < len(choices):
+            raise Refused("at should be the number of a step")
+        return self.session.view(choices, at)
+
+    def _run(self, choices: Choices, asked: Mapping[str, Any]) -> dict[str, Any]:
+        until = asked.get("until")
+        if until not in ("time", "rest"):
+            raise Refused("until should be time or rest")
+        further = self.session.run_on(choices, until)
+        return self.session.view(further, len(further) - 1)
+
+    def _save(self, choices: Choices, asked: Mapping[str, Any]) -> dict[str, Any]:
+        broken = asked.get("property")
+        try:
+            return self.session.save(choices, broken if type(broken) is int else None)
+        except OSError as error:
+            raise Refused(not_written(error)) from None
+
+
+class _Handler(LocalHandler):
+    server: Explorer
+
+    def answer(self) -> None:
+        """GET returns the page; other methods call its JSON API."""
+        if self.command == "GET":
+            self._send_page()
+        else:
+            self._answer_question()
+
+    def _send_page(self) -> None:
+        if not self.is_ours():
+            self.send(HTTPStatus.FORBIDDEN, "text/plain", "open the address that clusterproof printed")
+        elif self.path != "/":
+            self.send(HTTPStatus.NOT_FOUND, "text/plain", "there is only one page, /")
+        else:
+            self.send(HTTPStatus.OK, "text/html", self.server.page)
+
+    def _answer_question(self) -> None:
+        if not self.is_ours() or not self.knows(self.headers.get(TOKEN, "")):
+            self.close_connection = True  # the body is not read
+            self._send_json(HTTPStatus.FORBIDDEN, {"error": "the server was started again: reload the page"})
+            return
+        try:
+            answer, status = self.server.answer(self.path, self.json_body()), HTTPStatus.OK
+        except (Refused, NoSuchStep, SpecError, UserCodeError) as error:
+            answer, status = {"error": str(error)}, HTTPStatus.BAD_REQUEST
+        self._send_json(status, answer)
+
+    def _send_json(self, status: HTTPStatus, data: Mapping[str, Any]) -> None:
+        self.send(status, "application/json", json.dumps(harmless(data)))

@@ -8,7 +8,7 @@ from math import ceil
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity
 from clusterproof.checker.drill.rules.pods_left import max_left
 from clusterproof.checker.drill.rules.rule import Facts, rule
-from clusterproof.checker.inputs.clusters.room import shortage
+from clusterproof.checker.inputs.clusters.capacity import shortage
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.checker.inputs.clusters.workloads import (
     Workload,

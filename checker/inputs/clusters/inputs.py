@@ -11,8 +11,8 @@ from typing import Any
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_room
 from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_labels
-from clusterproof.checker.inputs.clusters.assumed_room import with_room
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.checker.inputs.clusters.parameters import (
     SIZES,

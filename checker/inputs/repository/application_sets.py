@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from functools import partial
 from itertools import islice
@@ -17,8 +17,9 @@ from typing import Any, cast
 from attrs import evolve
 
 from clusterproof.checker.inputs.repository.argo import Argo, merged
-from clusterproof.checker.inputs.repository.go_templates import evaluated, first_action
+from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.units import NotRenderedError
+from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.api.yaml_nodes import Node, ScalarNode
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_lines_of, with_scalars, with_text
@@ -31,6 +32,8 @@ _THIS_CLUSTER = {"name": "in-cluster", "nameNormalized": "in-cluster", "server":
 
 Parameters = Mapping[str, Any]
 """The parameters of a generator, nested as with `goTemplate`."""
+
+_RESULTS = re.compile(r"^results: (.*)$", re.MULTILINE)
 
 
 def applications_of(argo: Argo, generating: Resource) -> list[Resource]:
@@ -55,7 +58,7 @@ def applications_of(argo: Argo, generating: Resource) -> list[Resource]:
         else:
             return [_patched(_with_texts(template, partial(_result, each)), each[patch]) for each in results]
     if unfilled:
-        raise NotRenderedError(Reason.GENERATOR, first_action(unfilled[0]))
+        raise NotRenderedError(Reason.GENERATOR, _first_action(unfilled[0]))
     return applications
 
 
@@ -164,3 +167,36 @@ def _with_texts(template: Resource, change: Callable[[str], str]) -> Resource:
         return scalar if text == scalar.text else ScalarNode(text, text, scalar.line)
 
     return evolve(template, node=with_scalars(template.node, changed))
+
+
+# ---------------------------------------------------------------- Go templates
+def evaluated(
+    workspace: Workspace, templates: Sequence[str], contexts: Sequence[Mapping[str, object]]
+) -> list[dict[str, str]]:
+    """The result of each template for each context. Raises NotRenderedError, also for a missing value."""
+    command, folder = workspace.command(("helm", "template")), workspace.new_folder()
+    definitions = "".join(f'{{{{ define "{number}" }}}}{text}{{{{ end }}}}' for number, text in enumerate(templates))
+    calls = " ".join(f'(include "{number}" .)' for number in range(len(templates)))
+    files = {
+        CHART_FILE: "{apiVersion: v2, name: templates, version: 1.0.0}",
+        "values.yaml": json.dumps({"contexts": contexts}, ensure_ascii=False),
+        "templates/_all.tpl": definitions,
+        "templates/results.yaml": f"{{{{ range .Values.contexts }}}}\n---\nresults: {{{{ list {calls} | toJson }}}}\n"
+        "{{ end }}",
+    }
+    (folder / "templates").mkdir()
+    for name, text in files.items():
+        (folder / name).write_text(text, encoding="utf-8")
+    try:
+        printed = _RESULTS.findall(workspace.run([*command, "."], folder))
+    except NotRenderedError as error:
+        raise NotRenderedError(Reason.GENERATOR, f"a template ({error.detail.rpartition(': ')[2]})") from None
+    results = [dict(zip(templates, json.loads(each), strict=True)) for each in printed]
+    for template in (template for each in results for template, text in each.items() if "<no value>" in text):
+        raise NotRenderedError(Reason.GENERATOR, _first_action(template))
+    return results
+
+
+def _first_action(template: str) -> str:
+    """A template from its first braces to the end of that line."""
+    return template[template.find("{{") :].partition("\n")[0]

@@ -6,14 +6,17 @@ https://fluxcd.io/flux/components/helm/helmreleases/
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from functools import reduce
+from itertools import takewhile
 from pathlib import Path, PurePosixPath
+from typing import Any
 
 from clusterproof.checker.inputs.repository.charts import RemoteChart, pulled
-from clusterproof.checker.inputs.repository.flux_values import layers_of
 from clusterproof.checker.inputs.repository.git_sources import checkout, folder_in
 from clusterproof.checker.inputs.repository.globs import is_ignored
 from clusterproof.checker.inputs.repository.helm import Release, render_release
+from clusterproof.checker.inputs.repository.helm_values import Key, assignments, key_of, merged_values, set_value
 from clusterproof.checker.inputs.repository.kustomizations import Kustomizations
 from clusterproof.checker.inputs.repository.kustomize import post_rendered, render_kustomization
 from clusterproof.checker.inputs.repository.overlays import components_in, overlay
@@ -21,8 +24,9 @@ from clusterproof.checker.inputs.repository.units import NotRenderedError, Rende
 from clusterproof.checker.inputs.repository.variables import Variables
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource, with_metadata
-from clusterproof.models.kubernetes.manifests.secret_values import decoded
+from clusterproof.models.kubernetes.manifests.secret_values import SecretValues, decoded
 
 KUSTOMIZATION = ("kustomize.toolkit.fluxcd.io", "Kustomization")
 HELM_RELEASE = ("helm.toolkit.fluxcd.io", "HelmRelease")
@@ -34,6 +38,9 @@ _SECRET_MAKERS = ("ExternalSecret", "SealedSecret")
 
 Lookup = Callable[[str, str, str], Resource | None]
 """Finds a deployed object by kind, namespace and name."""
+
+_QUOTES = "'\""
+_MISSING = object()
 
 
 def artifacts_of(generator: Resource) -> list[tuple[str, str, str]]:
@@ -85,7 +92,7 @@ class Flux:
             or (f"{target}-{deployer.name}" if target else deployer.name)[:53].rstrip("-"),
             namespace=target or deployer.namespace,
             defaults=[*self._values_files(self._chart_spec(deployer), root or chart)] or None,
-            values=layers_of(spec.part("values"), referred, workspace.secrets),
+            values=_layers_of(spec.part("values"), referred, workspace.secrets),
             options=[flag for flag, is_set in flags.items() if is_set],
             secrets=sorted({f"Secret/{each.text('name')}" for each, _ in referred if each.kind == "Secret"}),
             declared=deployer.source,
@@ -240,3 +247,61 @@ def _keys(holder: Resource, section: str) -> Iterator[tuple[str, Resource]]:
             yield key, value
         elif (text := decoded(value.text())) is not None:
             yield key, Resource.of_value(text, value.source)
+
+
+# ---------------------------------------------------------------- the values of a HelmRelease
+# Source: fluxcd/pkg, chartutil/values.go
+def _layers_of(
+    inline: Resource, referred: Iterable[tuple[Resource, Resource]], secrets: SecretValues
+) -> list[Resource]:
+    """The values in rising precedence, each with its place. Raises ManifestError.
+
+    referred: each entry of `valuesFrom` with the text that it names.
+    """
+    own, result = inline.value() if inline.keys() else {}, dict[str, Any]()
+    layers, targets = list[Resource](), list[tuple[Key, Resource]]()
+    for reference, text in referred:
+        if reference.text("targetPath"):
+            # As in Flux, the result shares mappings and lists with the inline values, so a target in those beats them.
+            result = merged_values(result, own)
+            parts: list[Resource] = []
+            for key, value in _assignments(reference, text.text()):
+                set_value(result, key, value)
+                targets.append((key, text))
+                parts.append(Resource.of_value(value, text.source))
+        else:
+            parts = [each for each in text.embedded()[:1] if each.keys()]
+            result = reduce(merged_values, (each.value() for each in parts), result)
+            layers += parts
+        for each in parts if reference.kind == "Secret" else ():
+            secrets.inject(each)
+    layers.append(inline)
+    return [*layers, *_differences(merged_values(result, own), layers, targets)]
+
+
+def _assignments(reference: Resource, text: str) -> list[tuple[Key, object]]:
+    path = reference.text("targetPath")
+    is_quoted = text[:1] in ("'", '"') and text[-1] == text[0]
+    try:
+        if reference.value("literal") is True:
+            return [(key_of(path), text)]
+        return assignments(f"{path}={text.strip(_QUOTES) if is_quoted else text}", as_strings=is_quoted)
+    except ValueError as error:
+        message = f"Flux cannot set {path}: {error}; add literal: true, or correct the value"
+        raise ManifestError(reference.file, reference.node.line, "targetPath", message) from None
+
+
+def _differences(result: Any, layers: list[Resource], targets: list[tuple[Key, Resource]]) -> Iterator[Resource]:
+    """A layer for each target that has an effect on the result. It has whole lists, because Helm merges none."""
+    without: Any = reduce(merged_values, (each.value() for each in layers if each.keys()), {})
+    for key, text in targets:
+        names = [*takewhile(lambda each: isinstance(each, str), key)]
+        value = reduce(_below, names, result)
+        if value is not _MISSING and repr(value) != repr(reduce(_below, names, without)):
+            layer: dict[str, Any] = {}
+            set_value(layer, names, value)
+            yield Resource.of_value(layer, text.source)
+
+
+def _below(values: Any, name: str | int) -> Any:
+    return values.get(name, _MISSING) if isinstance(values, dict) else _MISSING

@@ -20,7 +20,8 @@ from typing import Any
 
 from attrs import Factory, evolve, field
 
-from clusterproof.checker.inputs.repository.helm import render_release
+from clusterproof.checker.inputs.repository.charts import RemoteChart, pulled
+from clusterproof.checker.inputs.repository.helm import Release, render_release, values_in
 from clusterproof.checker.inputs.repository.kustomizations import (
     INCLUDES,
     NAMES,
@@ -29,9 +30,7 @@ from clusterproof.checker.inputs.repository.kustomizations import (
     Kustomizations,
     with_paths,
 )
-from clusterproof.checker.inputs.repository.kustomize_charts import release_of
 from clusterproof.checker.inputs.repository.kustomize_origins import Origins
-from clusterproof.checker.inputs.repository.kustomize_secrets import learn_generator, learn_secrets
 from clusterproof.checker.inputs.repository.units import CHART, NotRenderedError, Rendered, Unit
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
@@ -182,7 +181,7 @@ class _Build:
         """A kustomization as the copy has it. Copies the files that it names."""
         if kustomization.broken is not None:
             raise kustomization.broken
-        learn_secrets(self.workspace, kustomization)
+        _learn_secrets(self.workspace, kustomization)
         value = kustomization.written.value()
         fields: dict[str, Any] = value if isinstance(value, dict) else {}
         for key in (*INCLUDES, *PLUGINS):
@@ -267,7 +266,7 @@ class _Build:
             if kustomization.broken is not None:
                 raise kustomization.broken
             if plugin.kind == "SecretGenerator":
-                learn_generator(self.workspace, kustomization, plugin)
+                _learn_generator(self.workspace, kustomization, plugin)
             yield json.dumps(with_paths(plugin.value(), partial(self._copied, kustomization)), ensure_ascii=False)
 
     def _plugins_of(self, maker: Kustomization) -> list[Resource]:
@@ -299,7 +298,7 @@ class _Build:
             rendered = Rendered(Unit(CHART, chart.text("name")))
             try:
                 render_release(
-                    self.workspace, release_of(self.workspace, kustomization, chart, top.capabilities), rendered
+                    self.workspace, _release_of(self.workspace, kustomization, chart, top.capabilities), rendered
                 )
             except NotRenderedError as error:
                 rendered.omitted.append(error.omission(rendered.unit, chart.source))
@@ -328,3 +327,77 @@ def _optional_replicas(entry: Resource) -> object:
     patch = [{"op": "add", "path": "/spec/replicas", "value": entry.value("count") or 0}]
     target = {"kind": "Deployment|ReplicaSet|ReplicationController|StatefulSet", "name": re.escape(entry.text("name"))}
     return {"patch": json.dumps(patch), "target": target}
+
+
+# ---------------------------------------------------------------- charts
+# Source: https://kubectl.docs.kubernetes.io/references/kustomize/builtins/#_helmchartinflationgenerator_
+def _release_of(workspace: Workspace, kustomization: Kustomization, chart: Resource, capabilities: Resource) -> Release:
+    """The release of one entry. Raises NotRenderedError and ManifestError.
+
+    capabilities: a `kubeVersion` and `apiVersions` that replace those of the entry.
+    """
+    name, version = chart.text("name"), chart.text("version")
+    home = kustomization.folder / (
+        chart.text("chartHome") or kustomization.written.text("helmGlobals", "chartHome") or "charts"
+    )
+    places = map(workspace.inside, (home / f"{name}-{version}" / name, home / name))
+    folder = next(filter(Path.is_dir, places), None) or pulled(
+        workspace, RemoteChart(chart.text("repo"), name, version)
+    )
+
+    def in_file(text: str) -> list[Resource]:
+        if "://" in text:
+            raise NotRenderedError(Reason.REMOTE, text)
+        return values_in(workspace, workspace.inside(kustomization.folder / text))
+
+    values = in_file(chart.text("valuesFile")) if chart.text("valuesFile") else []
+    if (inline := chart.part("valuesInline")).keys():
+        if chart.text("valuesMerge") == "merge":  # the file wins, even if it is the chart's own
+            values = [inline, *(values or [workspace.document(folder / "values.yaml")])[:1]]
+        else:
+            values = [inline] if chart.text("valuesMerge") == "replace" else [*values[:1], inline]
+    return Release(
+        chart=folder,
+        name=chart.text("releaseName") or "release-name",
+        namespace=chart.text("namespace") or kustomization.written.text("namespace"),
+        values=(*values, *(each for file in chart.items("additionalValuesFiles") for each in in_file(file.text()))),
+        options=["--no-hooks"] if chart.value("skipHooks") is True else [],
+        kube_version=capabilities.text("kubeVersion") or chart.text("kubeVersion"),
+        api_versions=[each.text() for each in capabilities.items("apiVersions") or chart.items("apiVersions")],
+        keeps_hooks=True,
+        declared=chart.source,
+    )
+
+
+# ---------------------------------------------------------------- Secrets
+# These values have to be known, because kustomize quotes its input in errors.
+def _learn_secrets(workspace: Workspace, kustomization: Kustomization) -> None:
+    """Remember the values in the generators and patches of a kustomization."""
+    for generator in kustomization.written.items("secretGenerator"):
+        _learn_generator(workspace, kustomization, generator)
+    for key in ("patches", "patchesJson6902", "patchesStrategicMerge"):
+        for entry in kustomization.written.items(key):
+            patches = kustomization.documents_in(entry, workspace)
+            workspace.secrets.learn(patches)
+            for operation in (each for patch in patches for each in patch.items()):
+                if (
+                    operation.text("path").startswith(("/data", "/stringData"))
+                    and entry.text("target", "kind") == "Secret"
+                ):
+                    workspace.secrets.add_all(operation.part("value"))
+
+
+def _learn_generator(workspace: Workspace, kustomization: Kustomization, generator: Resource) -> None:
+    """Remember the values of a generator of Secrets. A line without `=` is a mistake, and counts as a value."""
+
+    def text_of(entry: Resource) -> str:
+        file = kustomization.files.get(entry.text().split("=", 1)[-1])
+        return workspace.text_or_nothing(file) if file else ""
+
+    lines = [each.text() for each in generator.items("literals")]
+    lines += (line for each in (*generator.items("envs"), generator.part("env")) for line in text_of(each).splitlines())
+    for line in lines:
+        workspace.secrets.add(line)
+        workspace.secrets.add(line.partition("=")[2].strip("'\""))
+    for each in generator.items("files"):
+        workspace.secrets.add(text_of(each))

@@ -2,21 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 
 import attrs
+from attrs import field
 
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.search.replay.building import build_trace
+from clusterproof.checker.search.replay.building import build_trace, seconds_of
 from clusterproof.checker.search.replay.replay import ReplayError, replay_steps, steps_written
-from clusterproof.checker.search.replay.sliced_steps import completed
 from clusterproof.checker.search.replay.violation import claims_at_the_end, require_violation
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
+from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.runtime.instances import Instance, PropertyInstance, Step
+
+MAX_STEPS = 10_000
+"""The maximum length of a completed run."""
 
 
 def properties_named(whole: Compiled, name: str, object_name: str) -> list[PropertyInstance]:
@@ -113,3 +118,91 @@ def _taken(compiled: Compiled, start: str, steps: Sequence[StepName]) -> list[st
         except ReplayError:
             break
     return rows
+
+
+# ---------------------------------------------------------------- from a slice to the whole system
+# Earlier releases searched slices of large systems. Their traces and pinned tests lack the steps of all actions that
+# could not affect the property, although time waits for some of these, and fairness demands others.
+def completed(
+    whole: Compiled, start: str, steps: Sequence[StepName], loop_from: int | None, *, endless: bool
+) -> Iterator[tuple[list[StepName], int | None]]:
+    """Yield two runs that add the missing steps as far as possible, each with the start of its loop.
+
+    In the first run, other actions run as late as possible. In the second they run early, because a stale report may
+    keep the name of a deleted object from being used again.
+
+    endless: the steps show what happens forever.
+    """
+    for eager in (False, True):
+        run, loop = _Completion(whole, start, frozenset(instance for instance, _ in steps), eager=eager), None
+        with suppress(ReplayError):
+            for step_name in steps[:loop_from]:
+                run.take(step_name)
+            if endless:
+                loop = run.repeat(() if loop_from is None else steps[loop_from:])
+        yield run.steps, loop
+
+
+@define(eq=False)
+class _Completion:
+    """A run of the whole system that is being built."""
+
+    whole: Compiled
+    row: str
+    named: frozenset[Instance]
+    """The instances that act in the slice."""
+    eager: bool = field(kw_only=True)
+    """Whether reports outside the slice are written as early as possible."""
+    steps: list[StepName] = field(init=False, factory=list)
+
+    def take(self, step_name: StepName) -> None:
+        """Take a step of the slice, after those that have to come first. Raises ReplayError if it is not possible."""
+        while self.eager and self._take_first(lambda step: self._is_report(step) and self._is_awaited(step)):
+            pass
+        if step_name[0] is not self.whole.clock:
+            self._take_when_possible(lambda step: (step.instance, step.label) == step_name)
+            return
+        left = seconds_of(step_name)
+        while left > 0:  # the timers of others stop the clock on the way
+            self._take_when_possible(lambda step: step.instance is self.whole.clock)
+            left -= seconds_of(self.steps[-1])
+
+    def repeat(self, loop: Sequence[StepName]) -> int | None:
+        """Repeat a loop until a state recurs. Returns the number of steps before the cycle; None if it is empty."""
+        seen: dict[str, int] = {}
+        while self.row not in seen:
+            seen[self.row] = len(self.steps)
+            for step_name in loop:
+                self.take(step_name)
+            if self.eager or not loop:
+                self._keep_promises({instance for instance, _ in loop})
+        return None if seen[self.row] == len(self.steps) else seen[self.row]
+
+    def _keep_promises(self, done: set[Instance]) -> None:
+        """Let each fair instance take one step if it can, except those that are done."""
+        while self._take_first(lambda step: step.instance not in done and self.whole.is_fair(step.instance)):
+            done.add(self.steps[-1][0])
+
+    def _take_when_possible(self, is_wanted: Callable[[Step], bool]) -> None:
+        while not self._take_first(is_wanted):
+            by_others = self._take_first(lambda step: step.instance not in self.named and self._is_awaited(step))
+            if not by_others and not self._take_first(self._is_awaited):
+                raise ReplayError("a step of the slice is not possible")
+
+    def _take_first(self, is_wanted: Callable[[Step], bool]) -> bool:
+        """Take the first possible step of some kind. Returns whether there was one."""
+        step = next(filter(is_wanted, self.whole.steps(self.row).steps), None)
+        if step is None:
+            return False
+        if len(self.steps) >= MAX_STEPS:
+            raise ReplayError("the steps outside the slice do not end")
+        self.steps.append((step.instance, step.label))
+        self.row = step.row
+        return True
+
+    def _is_awaited(self, step: Step) -> bool:
+        return step.instance is not self.whole.clock and self.whole.is_awaited(self.row, step)
+
+    def _is_report(self, step: Step) -> bool:
+        action = step.instance.action
+        return step.instance not in self.named and action is not None and bool(action.recomputes)

@@ -2,32 +2,41 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption, UnmodelledObject
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, ObjectMeta, PodDisruptionBudget, PodSpec, Service, Source
-from clusterproof.models.kubernetes.api.admission import Namespace, ResourceQuota
+from clusterproof.models.kubernetes.api.admission import Namespace, ResourceQuota, Webhook, WebhookConfiguration
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.api.jobs import CronJob
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader
 from clusterproof.models.kubernetes.components.initialization import is_sidecar
-from clusterproof.models.kubernetes.explain.admission_assumptions import admission_assumptions
-from clusterproof.models.kubernetes.explain.autoscaler_assumptions import autoscaler_assumptions
+from clusterproof.models.kubernetes.components.webhooks import REQUESTS
+from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
+from clusterproof.models.kubernetes.decisions.webhooks import rule_matches
 from clusterproof.models.kubernetes.explain.probe_assumptions import probe_assumptions
-from clusterproof.models.kubernetes.explain.storage_assumptions import storage_assumptions
-from clusterproof.models.kubernetes.explain.traffic_assumptions import traffic_assumptions
 from clusterproof.models.kubernetes.manifests.topology import node_size
+from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
+from clusterproof.models.kubernetes.setup.constants.autoscalers import target_of
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.jobs import CRON_JOB_RUNS, scheduled_times
+from clusterproof.models.kubernetes.setup.constants.storage import claims_given
 from clusterproof.models.kubernetes.setup.initial.equal_nodes import reducible_node_classes
 from clusterproof.models.kubernetes.setup.initial.equal_pods import equal_pods
 from clusterproof.models.kubernetes.setup.initial.placements import why_in_any_placement
+from clusterproof.models.kubernetes.state.autoscaler_scope import AutoscalerScope
+from clusterproof.models.kubernetes.state.names import AutoscalerId, DeploymentId, ReplicaSetId, StatefulSetId, VolumeId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.models.kubernetes.state.traffic_scope import TrafficScope
 
 _NOWHERE = Source(file="", line=0)
+
+
+NODE_DISK, NETWORK_DISK = VolumeId("local disk"), VolumeId("network disk")
 
 
 @frozen
@@ -84,7 +93,7 @@ def assumptions(
     any_node, *first, last = (each.says for each in ALWAYS)
     scores_decide = scope.scheduler == "highest-score"
     scheduler = HIGHEST_SCORE.says.format(room=node_size(list(scope.nodes.values()))) if scores_decide else any_node
-    lines: list[str] = [scheduler, *first, *_control_planes(scope), last, *traffic_assumptions(scope.traffic)]
+    lines: list[str] = [scheduler, *first, *_control_planes(scope), last, *_traffic_assumptions(scope.traffic)]
     if start == "deployed":
         lines.append("the check begins when all pods run, in the placements that were found for kubectl apply")
         lines += [
@@ -106,9 +115,9 @@ def assumptions(
     others = [o for manifests in applied for o in manifests.others]
     lines += [UnmodelledObject(f"not modelled: {o.kind}/{o.metadata.name} ({o.source})") for o in others]
     lines += [line for manifests in applied for line in manifests.not_modelled]
-    lines += autoscaler_assumptions(scope, applied)
-    lines += admission_assumptions(scope, applied)
-    lines += storage_assumptions(scope, applied)
+    lines += _autoscaler_assumptions(scope, applied)
+    lines += _admission_assumptions(scope, applied)
+    lines += _storage_assumptions(scope, applied)
     specific = _read_but_without_effect(applied)
     specific += [] if scores_decide else _preferences(applied)
     specific += _probes(scope, applied)
@@ -269,3 +278,134 @@ def _changed_later(applied: Sequence[Manifests]) -> list[str]:
             if before != value:
                 lines.append(f"{kind}/{metadata.name} changes in a later manifest, which is used from the beginning")
     return lines
+
+
+# ---------------------------------------------------------------- admission
+def _admission_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) -> list[str]:
+    """One line for each part of the quotas and webhooks in these manifests that is not modelled."""
+    lines: list[str] = []
+    for quota in (quota for manifests in applied for quota in manifests.resource_quotas):
+        who = f"ResourceQuota/{quota.metadata.name} ({quota.source})"
+        if quota.scoped:
+            lines.append(f"{who}: is ignored, because it counts only some pods")
+            continue
+        lines += [f"{who}: {resource} is assumed to be within the quota" for resource in quota.other_resources]
+    for manifests in applied:
+        for configuration in manifests.webhook_configurations:
+            lines += [_webhook_assumption(scope, configuration, webhook) for webhook in configuration.webhooks]
+        for limit_range in manifests.limit_ranges:
+            who = f"LimitRange/{limit_range.metadata.name} ({limit_range.source})"
+            lines.append(f"{who}: exists from the beginning")
+            lines += [f"{who}: {other} is ignored" for other in limit_range.other_limits]
+        for namespace in manifests.namespaces:
+            lines.append(f"Namespace/{namespace.metadata.name} ({namespace.source}): exists from the beginning")
+    order = "kubectl apply creates webhooks last; with --start apply in the order of the files"
+    return [*([order] if scope.webhooks_come_last and scope.webhooks else []), *map(SpecificAssumption, lines)]
+
+
+def _webhook_assumption(scope: ClusterScope, configuration: WebhookConfiguration, webhook: Webhook) -> str:
+    who = f"{configuration.kind}/{configuration.metadata.name} ({configuration.source}): {webhook.name}"
+    if can_refuse(webhook, scope.services):
+        return f"{who} accepts everything when it answers; it is asked when {', '.join(_matched_requests(webhook))}"
+    if webhook.failure_policy == "Ignore":
+        return f"{who} accepts everything, even when it fails"
+    return f"{who} always answers and accepts everything"
+
+
+def _matched_requests(webhook: Webhook) -> list[str]:
+    """The requests for which the model calls a webhook. Other requests that match its rules are accepted."""
+    return [
+        f"a {kind} is {'created' if operation == 'CREATE' else 'deleted'}"
+        for (operation, kind), request in REQUESTS.items()
+        if any(rule_matches(rule, request) for rule in webhook.rules)
+    ]
+
+
+# ---------------------------------------------------------------- autoscalers
+def _autoscaler_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) -> list[str]:
+    """One line for each assumption about an autoscaler in these manifests."""
+    lines: list[str] = []
+    if scope.autoscalers:
+        lines.append("the ready pods of a workload share its CPU load equally, and metrics have no delay")
+    for a, autoscaler in scope.autoscalers.items():
+        lines += map(SpecificAssumption, _assumptions_of(scope, a, autoscaler))
+    manifests = {AutoscalerId(name_of(each)): each for m in applied for each in m.autoscalers}
+    for a, manifest in manifests.items():
+        if a not in scope.autoscalers:
+            target = "/".join(target_of(manifest))
+            who = f"HorizontalPodAutoscaler/{a} ({manifest.source})"
+            lines.append(SpecificAssumption(f"{who}: scales nothing, because {target} does not exist"))
+    return lines
+
+
+def _assumptions_of(scope: ClusterScope, a: AutoscalerId, autoscaler: AutoscalerScope) -> list[str]:
+    manifest, target = autoscaler.manifest, "/".join(autoscaler.target)
+    who = f"HorizontalPodAutoscaler/{a} ({manifest.source})"
+    if autoscaler.ambiguous:
+        return [f"{who}: scales nothing, because another autoscaler also scales {target}"]
+    lines = [f"{who}: its metric {name} is ignored" for name in manifest.other_metrics]
+    asks = any(metric.average_utilization is not None for metric in manifest.metrics)
+    if asks and calculate_pod_requests(_spec(scope, autoscaler)) is None:
+        lines.append(f"{who}: cannot scale by CPU utilization, because a container of {target} requests no CPU")
+    levels = ", ".join(f"{level}m" for level in autoscaler.demands)
+    later = f", and may become {levels}" if levels else " all the time"
+    if manifest.metrics and (autoscaler.demand or levels):
+        lines.append(f"{who}: the CPU demand of {target} is {autoscaler.demand}m{later}")
+    if autoscaler.long_periods:
+        lines.append(f"{who}: the period of a scaling policy ends after its last change")
+    return lines
+
+
+def _spec(scope: ClusterScope, autoscaler: AutoscalerScope) -> PodSpec:
+    kind, name = autoscaler.target
+    if kind == "Deployment":
+        return scope.deployments[DeploymentId(name)][0].template.spec
+    if kind == "StatefulSet":
+        return scope.stateful_sets[StatefulSetId(name)].manifests[0].template.spec
+    return scope.replica_sets[ReplicaSetId(name)].template.spec
+
+
+# ---------------------------------------------------------------- volumes
+def _storage_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) -> Iterator[str]:
+    """The assumed places of volumes, and the claims and classes that are assumed to exist."""
+    made = {v for claim in scope.claims.values() for v in claim.volumes} & {NODE_DISK, NETWORK_DISK}
+    if made == {NODE_DISK}:
+        yield "default StorageClass: it makes volumes on the disk of the pod's node, as kind's does"
+    elif made == {NETWORK_DISK}:
+        yield "default StorageClass: it makes network disks, which one node at a time can attach"
+    elif made:
+        yield SpecificAssumption(
+            "default StorageClass: unknown without --cluster or --nodes, so volumes are local disks of one node, as on "
+            "kind, or network disks, which one node at a time can attach"
+        )
+    given = claims_given(applied, scope.claims)
+    yield from (
+        SpecificAssumption(f"PersistentVolumeClaim/{claim} is not in the manifests: taken to exist, with ReadWriteOnce")
+        for claim in scope.claims
+        if claim not in given
+    )
+    classes = {each.metadata.name for manifests in applied for each in manifests.storage_classes}
+    yield from (
+        SpecificAssumption(f"StorageClass/{name} is not in the manifests: taken to be like the default one")
+        for name in _unique(claim.storage_class for claim in given.values())
+        if name not in classes
+    )
+
+
+def _unique(names: Iterable[str | None]) -> list[str]:
+    return [name for name in dict.fromkeys(names) if name]
+
+
+# ---------------------------------------------------------------- proxies and load balancers
+def _traffic_assumptions(traffic: TrafficScope) -> Iterator[str]:
+    """The delays of each sender, and the readiness gates that are unknown."""
+    for sender in dict.fromkeys(group.sender for group in traffic.groups.values()):
+        new = f", and to a new one after {sender.registration} s" if sender.registration else ""
+        yield f"{sender.name} sends to a pod for {sender.delay} s after it was ready{new}"
+    for sender in traffic.load_balancers.values():
+        yield f"{sender.name} drops a lost node after {sender.health_check} s, and a drained one in time"
+    if traffic.groups:
+        yield f"applications listen for {traffic.keeps_listening} s after SIGTERM, and unknown preStop hooks suffice"
+    for group in traffic.groups.values():
+        if group.gate == "unknown":
+            yield f"the Namespace of Service/{group.service} is in no manifest, so its pods may have a readiness gate"

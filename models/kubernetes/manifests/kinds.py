@@ -37,11 +37,10 @@ from clusterproof.models.kubernetes.manifests.disruption_budgets import read_dis
 from clusterproof.models.kubernetes.manifests.errors import shortened
 from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
 from clusterproof.models.kubernetes.manifests.jobs import read_cron_job, read_job
-from clusterproof.models.kubernetes.manifests.limit_ranges import read_limit_range
 from clusterproof.models.kubernetes.manifests.metadata import read_unchecked_metadata
 from clusterproof.models.kubernetes.manifests.pods import read_pod
 from clusterproof.models.kubernetes.manifests.priorities import read_priority_class
-from clusterproof.models.kubernetes.manifests.quotas import read_resource_quota
+from clusterproof.models.kubernetes.manifests.quotas import read_limit_range, read_resource_quota
 from clusterproof.models.kubernetes.manifests.services import read_service
 from clusterproof.models.kubernetes.manifests.sets import read_daemon_set, read_stateful_set
 from clusterproof.models.kubernetes.manifests.storage import read_claim, read_storage_class, read_volume

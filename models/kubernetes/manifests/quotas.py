@@ -1,4 +1,4 @@
-"""ResourceQuotas.
+"""ResourceQuotas and LimitRanges.
 
 Source: https://kubernetes.io/docs/reference/kubernetes-api/policy-resources/resource-quota-v1/ and
 pkg/apis/core/validation/validation.go (ValidateResourceQuotaSpec)
@@ -6,11 +6,15 @@ pkg/apis/core/validation/validation.go (ValidateResourceQuotaSpec)
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.api.admission import ResourceQuota
+from clusterproof.models.kubernetes.api.admission import LimitRange, LimitRangeItem, ResourceQuota
+from clusterproof.models.kubernetes.api.quantity import rounded_amount
 from clusterproof.models.kubernetes.decisions.resource_quota import is_counted
-from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
+from clusterproof.models.kubernetes.manifests.containers import read_container_amounts, read_resource_amounts
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
+from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
+
+TYPES = ("Container", "Pod", "PersistentVolumeClaim")
 
 
 def read_resource_quota(top: Fields) -> ResourceQuota:
@@ -28,3 +32,58 @@ def read_resource_quota(top: Fields) -> ResourceQuota:
     spec.close()
     top.close(("status",))
     return quota
+
+
+# ---------------------------------------------------------------- LimitRanges
+# Source: https://kubernetes.io/docs/reference/kubernetes-api/policy-resources/limit-range-v1/,
+# pkg/apis/core/v1/defaults.go (SetDefaults_LimitRangeItem), pkg/apis/core/validation (ValidateLimitRange)
+def read_limit_range(top: Fields) -> LimitRange:
+    """A LimitRange with its defaults. Limits for volumes, and ratios of limits to requests, are only reported."""
+    metadata = read_metadata(top)
+    spec = top.fields_or_empty("spec")
+    items: list[LimitRangeItem] = []
+    others: list[str] = []
+    for fields in spec.items("limits"):
+        custom = fields.text("type", "")
+        if "/" in custom:  # Kubernetes does not enforce a custom type
+            others.append(f"limits of type {custom}")
+            continue
+        kind = fields.choice("type", TYPES, None)
+        if kind is None:
+            fields.fail("type", "is missing; write Container or Pod")
+        ratio = read_resource_amounts(fields, "maxLimitRequestRatio", rounded_amount)
+        others += [f"maxLimitRequestRatio of a {kind}"] if ratio else []
+        item = _read_item(fields, kind)
+        if kind == "PersistentVolumeClaim":
+            others.append("limits of a PersistentVolumeClaim")
+        else:
+            items.append(item)
+        fields.close()
+    refuse_repeats(((fields, fields.text("type", "")) for fields in spec.items("limits")), "type")
+    spec.close()
+    top.close()
+    return LimitRange(metadata=metadata, items=tuple(items), other_limits=tuple(others), source=top.source)
+
+
+def _read_item(fields: Fields, kind: str) -> LimitRangeItem:
+    """A missing default is the maximum; a missing default request is the default, or the minimum."""
+    read = read_resource_amounts if kind == "PersistentVolumeClaim" else read_container_amounts
+    amounts = {name: read(fields, name, rounded_amount) for name in ("default", "defaultRequest", "min", "max")}
+    minimum, maximum = amounts["min"], amounts["max"]
+    for resource, amount in minimum.items():
+        if amount > maximum.get(resource, amount):
+            fields.fail("min", f"the minimum of {resource} exceeds its maximum; write at most the maximum")
+    if kind != "Container":
+        for name in ("default", "defaultRequest"):
+            if amounts[name] and kind == "Pod":
+                fields.fail(name, f"a limit of type {kind} has none; remove it or write type: Container")
+        return LimitRangeItem(type=kind, minimum=minimum, maximum=maximum)
+    default = {**maximum, **amounts["default"]}
+    request = {**minimum, **default, **amounts["defaultRequest"]}
+    for name, given in (("default", default), ("defaultRequest", request)):
+        for resource, amount in given.items():
+            if not minimum.get(resource, amount) <= amount <= maximum.get(resource, amount):
+                fields.fail(name, f"{resource} is not between min and max; write an amount between them")
+            if name == "defaultRequest" and amount > default.get(resource, amount):
+                fields.fail(name, f"{resource} exceeds the default limit; write at most the default")
+    return LimitRangeItem(type=kind, default=default, default_request=request, minimum=minimum, maximum=maximum)

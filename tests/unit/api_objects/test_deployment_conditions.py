@@ -31,8 +31,7 @@ from clusterproof.models.kubernetes.kubectl.api_objects.deployments import deplo
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_objects.replica_sets import replica_sets
 from clusterproof.models.kubernetes.kubectl.client.client import KubectlOutput
-from clusterproof.models.kubernetes.kubectl.client.rollout import rollout_status
-from clusterproof.models.kubernetes.kubectl.client.rollout_undo import rollout_undo
+from clusterproof.models.kubernetes.kubectl.client.rollout import rollout_status, rollout_undo
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import ReplicaSetId
 

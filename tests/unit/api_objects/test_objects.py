@@ -65,8 +65,7 @@ from clusterproof.models.kubernetes.kubectl.api_objects.replica_sets import repl
 from clusterproof.models.kubernetes.kubectl.api_objects.services import services
 from clusterproof.models.kubernetes.kubectl.api_objects.stateful_sets import stateful_sets
 from clusterproof.models.kubernetes.kubectl.api_server.resources import RESOURCES
-from clusterproof.models.kubernetes.kubectl.client.get import get
-from clusterproof.models.kubernetes.kubectl.client.output import as_json, as_yaml
+from clusterproof.models.kubernetes.kubectl.client.get import as_json, as_yaml, get
 from clusterproof.models.kubernetes.kubectl.client.request import request
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.state import Cluster

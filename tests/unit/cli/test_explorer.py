@@ -17,7 +17,7 @@ from typing import Any
 import pytest
 
 from clusterproof.checker.cli.arguments import parse
-from clusterproof.checker.cli.explorer.server import TOKEN, Explorer
+from clusterproof.checker.cli.explorer.command import TOKEN, Explorer
 from clusterproof.checker.cli.explorer.session import Session
 from clusterproof.checker.cli.explorer.start import start_of, with_choices
 from clusterproof.checker.cli.local_server import HOST

@@ -22,11 +22,9 @@ from support.kubernetes.clusters import WORKER, changed, deployment, disruption_
 from support.kubernetes.runs import Run
 
 from clusterproof import Timer
-from clusterproof.checker.cli.clusters.api_http import TraceServer
-from clusterproof.checker.cli.clusters.kubeconfig import kubeconfig, written
+from clusterproof.checker.cli.clusters.serve import TraceServer, kubeconfig, written
 from clusterproof.models.kubernetes.components import faults, kubectl, node_lifecycle
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl.api_server import watching
 from clusterproof.models.kubernetes.kubectl.api_server.server import ApiServer
 from clusterproof.models.kubernetes.kubectl.api_server.store import RunStore
 from clusterproof.models.kubernetes.kubectl.client.get import get
@@ -212,7 +210,7 @@ def test_an_error_does_not_end_the_connection(client: Client) -> None:
 @pytest.fixture
 def quick(monkeypatch: pytest.MonkeyPatch) -> None:
     """Play the trace without pauses."""
-    monkeypatch.setattr(watching, "STEP_SECONDS", 0.001)
+    monkeypatch.setattr("clusterproof.models.kubernetes.kubectl.api_server.server.STEP_SECONDS", 0.001)
 
 
 @pytest.mark.usefixtures("quick")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from clusterproof.checker.inputs.clusters.assumed_room import with_room
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_room
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 

@@ -13,7 +13,7 @@ from clusterproof.checker.drill.model.outcome import Grade
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application, applications
 from clusterproof.checker.drill.simulate.building import drilled_cluster
-from clusterproof.checker.inputs.clusters.room import shortage
+from clusterproof.checker.inputs.clusters.capacity import shortage
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts

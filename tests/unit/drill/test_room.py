@@ -6,7 +6,7 @@ from textwrap import dedent
 
 import pytest
 
-from clusterproof.checker.inputs.clusters.room import shortage
+from clusterproof.checker.inputs.clusters.capacity import shortage
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 

@@ -26,10 +26,8 @@ from clusterproof.models.kubernetes.components import faults, kubectl
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_server.resources import ALL, BY_NAME, RESOURCES
 from clusterproof.models.kubernetes.kubectl.client.client import KubectlOutput
-from clusterproof.models.kubernetes.kubectl.client.get import get
-from clusterproof.models.kubernetes.kubectl.client.other_kinds import is_other_kind
-from clusterproof.models.kubernetes.kubectl.client.output import as_json, as_yaml
-from clusterproof.models.kubernetes.kubectl.client.request import KubectlError, request, wanted
+from clusterproof.models.kubernetes.kubectl.client.get import as_json, as_yaml, get
+from clusterproof.models.kubernetes.kubectl.client.request import KubectlError, is_other_kind, request, wanted
 from clusterproof.models.kubernetes.kubectl.client.rollout import (
     daemon_set_status,
     deployment_status,

@@ -1,8 +1,8 @@
 """Guesses what a folder deploys, if no check file says it.
 
 `search.py` is the entry point. `candidates.py` finds the units, `chart_values.py` and `recipes.py` look for the values
-of charts, `other_tools.py` names what is not run, and `weights.py` tells the main part from side files. `proposal.py`
-turns a guess into the sources that `clusterproof init` writes.
+of charts, and `other_tools.py` names what is not run. `proposal.py` turns a guess into the sources that
+`clusterproof init` writes.
 
 A guess must stay timid: the report calls it a guess, and it names what it leaves out. A repository that it gets wrong
 needs a clusterproof.yaml, and no further folder name or reader here.

@@ -20,7 +20,6 @@ from clusterproof.checker.inputs.repository.gitops import UnitTree, rendered
 from clusterproof.checker.inputs.repository.guessing.candidates import Candidate, Candidates, values_of
 from clusterproof.checker.inputs.repository.guessing.chart_values import ChartValues
 from clusterproof.checker.inputs.repository.guessing.other_tools import Tool, tool_of, unit_of
-from clusterproof.checker.inputs.repository.guessing.weights import doubtful_units, essential_units, weights_of
 from clusterproof.checker.inputs.repository.kustomizations import NAMES, Kustomizations
 from clusterproof.checker.inputs.repository.kustomize import render_kustomization
 from clusterproof.checker.inputs.repository.plain_files import PlainFiles
@@ -275,7 +274,7 @@ class Search:
         """The number of workloads of each top-level unit."""
         failed = {unit: each.files for unit, each in self.read.items() if unit.omitted}
         texts = {unit: map(self.workspace.text_or_nothing, files) for unit, files in failed.items()}
-        return weights_of(self.tree, {unit: len(_WORKLOAD.findall("\n".join(each))) for unit, each in texts.items()})
+        return _weights_of(self.tree, {unit: len(_WORKLOAD.findall("\n".join(each))) for unit, each in texts.items()})
 
     def _result(self) -> Deployed:
         tree, environments, weights = self.tree, self.tree.environments, self.weights()
@@ -292,7 +291,48 @@ class Search:
             has_requested_environment=environments.has_requested_environment
             or any(map(self._is_wanted, self.candidates.found)),
             guessed_in=None if units and is_plain and not tree.skipped else self.workspace.given_path,
-            essential=essential_units(tree, weights) if self.workspace.settings.programs else (),
-            doubtful=doubtful_units(tree, weights),
+            essential=_essential_units(tree, weights) if self.workspace.settings.programs else (),
+            doubtful=_doubtful_units(tree, weights),
             is_repository=self.workspace.folder == self.workspace.root,
         )
+
+
+# ---------------------------------------------------------------- the weights of units
+def _weights_of(tree: UnitTree, written: Mapping[Rendered, int]) -> Counter[Rendered]:
+    """The workloads of each top-level unit and of all that it deploys.
+
+    written: the number of workloads in the files of a unit, which counts if none could be rendered.
+    """
+    weights = _rendered_workloads(tree)
+    for top, units in _failed(tree).items():
+        weights[top] = max(written.get(top, 0), sum(len(each.omitted) for each in units))
+    return weights
+
+
+def _essential_units(tree: UnitTree, weights: Mapping[Rendered, int]) -> list[Rendered]:
+    """The units that gave no workload, the largest first, if at least as much is missing as was rendered."""
+    failed = _failed(tree)
+    partial = sum(len(each.omitted) for each, above in tree.parents.items() if above is None and each not in failed)
+    if sum(weights[each] for each in failed) + partial < _rendered_workloads(tree).total():
+        return []
+    return [unit for top in sorted(failed, key=lambda each: -weights[each]) for unit in failed[top]]
+
+
+def _doubtful_units(tree: UnitTree, weights: Counter[Rendered]) -> set[Rendered]:
+    """The top-level units that nothing deploys, except one that has most workloads or is all there is."""
+    tops = [each for each, above in tree.parents.items() if above is None]
+    found = {each for each in tops if each.resources or each.omitted or each.errors}
+    certain = {*tree.parents.values(), *(each for each in tops if weights[each] > weights.total() / 2)}
+    return found - certain if len(found) + len(tree.parents) - len(tops) > 1 else set()
+
+
+def _rendered_workloads(tree: UnitTree) -> Counter[Rendered]:
+    return Counter(tree.top(unit) for unit in tree.parents for each in unit.resources if each.kind in WORKLOADS)
+
+
+def _failed(tree: UnitTree) -> dict[Rendered, list[Rendered]]:
+    """The units with omissions, by their top-level unit, where that gave no workload at all."""
+    working, found = _rendered_workloads(tree), dict[Rendered, list[Rendered]]()
+    for unit in (each for each in tree.parents if each.omitted and not working[tree.top(each)]):
+        found.setdefault(tree.top(unit), []).append(unit)
+    return found

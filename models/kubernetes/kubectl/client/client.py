@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from attrs import field
 
@@ -11,7 +11,6 @@ from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_server.outages import ETCD_UNAVAILABLE, Outage, outage
 from clusterproof.models.kubernetes.kubectl.api_server.resources import Resource
 from clusterproof.models.kubernetes.kubectl.client import messages
-from clusterproof.models.kubernetes.kubectl.client.log import log_lines
 from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject
 
 API_SERVER = "127.0.0.1:6443"
@@ -19,6 +18,13 @@ PAGE = 500
 """How many objects kubectl requests at a time."""
 DISCOVERY_SECONDS = 32
 """How long kubectl waits for the list of kinds."""
+
+SHOWS_REQUESTS = 6
+SHOWS_HEADERS = 7
+AS_TABLE = ",".join(
+    [*(f"application/json;as=Table;v={version};g=meta.k8s.io" for version in ("v1", "v1beta1")), "application/json"]
+)
+AS_OBJECTS = "application/json"
 
 
 @frozen(kw_only=True)
@@ -92,4 +98,21 @@ class Client:
     def _log(self, path: str, status: str) -> None:
         version = self.instant.cluster.scope.kubernetes_version
         url = f"https://{API_SERVER}{path}"
-        self.stderr += log_lines(self.verbosity, url, status, as_table=self.as_table, version=version)
+        self.stderr += _log_lines(self.verbosity, url, status, as_table=self.as_table, version=version)
+
+
+# ---------------------------------------------------------------- the requests that -v 6 shows
+# Requests take no time in the model. Source: staging/src/k8s.io/client-go/transport/round_trippers.go
+def _log_lines(verbosity: int, url: str, status: str, *, as_table: bool, version: str) -> Iterator[str]:
+    """A request and its answer; status is empty without an answer. version: kubectl's."""
+    answered = f"{status} in 0 milliseconds"
+    if verbosity < SHOWS_REQUESTS:
+        return
+    if verbosity < SHOWS_HEADERS:
+        yield f"GET {url} {answered}"
+        return
+    yield f"GET {url}"
+    yield "Request Headers:"
+    yield f"    Accept: {AS_TABLE if as_table else AS_OBJECTS}"
+    yield f"    User-Agent: kubectl/v{version}"
+    yield f"Response Status: {answered}"

@@ -6,16 +6,44 @@ Source: staging/src/k8s.io/cli-runtime/pkg/resource/builder.go (ResourceTypeOrNa
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import chain
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.kubectl.api_server.resources import ALL, BY_NAME, Resource
 from clusterproof.models.kubernetes.kubectl.client import messages
-from clusterproof.models.kubernetes.kubectl.client.other_kinds import is_other_kind
 from clusterproof.models.kubernetes.kubectl.jsonpath.parse import parse_template
 from clusterproof.models.kubernetes.kubectl.jsonpath.template import Part, TemplateError
 
 FORMATS = ("json", "jsonpath", "name", "wide", "yaml")
 DEFAULT_NAMESPACE = "default"
+
+OTHER_KINDS: Mapping[str, tuple[str, ...]] = {
+    "clusterrolebindings": ("clusterrolebinding",),
+    "clusterroles": ("clusterrole",),
+    "componentstatuses": ("componentstatus", "cs"),
+    "controllerrevisions": ("controllerrevision",),
+    "customresourcedefinitions": ("customresourcedefinition", "crd", "crds"),
+    "endpoints": ("ep",),
+    "ingressclasses": ("ingressclass",),
+    "ingresses": ("ingress", "ing"),
+    "limitranges": ("limitrange", "limits"),
+    "mutatingwebhookconfigurations": ("mutatingwebhookconfiguration",),
+    "networkpolicies": ("networkpolicy", "netpol"),
+    "persistentvolumeclaims": ("persistentvolumeclaim", "pvc"),
+    "persistentvolumes": ("persistentvolume", "pv"),
+    "priorityclasses": ("priorityclass", "pc"),
+    "replicationcontrollers": ("replicationcontroller", "rc"),
+    "resourcequotas": ("resourcequota", "quota"),
+    "rolebindings": ("rolebinding",),
+    "roles": ("role",),
+    "secrets": ("secret",),
+    "serviceaccounts": ("serviceaccount", "sa"),
+    "storageclasses": ("storageclass", "sc"),
+    "validatingwebhookconfigurations": ("validatingwebhookconfiguration",),
+}
+"""Plural -> singular and short names."""
+
+_NAMES = frozenset(chain(OTHER_KINDS, *OTHER_KINDS.values()))
 
 
 class KubectlError(Exception):
@@ -141,3 +169,11 @@ def _resource(word: str, served: Mapping[str, Resource]) -> Resource:
     if found is None:
         raise KubectlError(messages.unknown_resource(word))
     return found
+
+
+# ---------------------------------------------------------------- kinds that the model does not show
+# Answering that there are no such objects would be wrong.
+# Source: https://kubernetes.io/docs/reference/kubectl/#resource-types
+def is_other_kind(word: str) -> bool:
+    """Whether a word, with or without a group, names one of these kinds."""
+    return word.lower().partition(".")[0] in _NAMES

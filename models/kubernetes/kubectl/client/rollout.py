@@ -1,4 +1,4 @@
-"""`kubectl rollout status --watch=false`: the progress of a rollout.
+"""`kubectl rollout status --watch=false`: the progress of a rollout, and `undo --dry-run=server`.
 
 Source: staging/src/k8s.io/kubectl/pkg/polymorphichelpers/rollout_status.go, pkg/cmd/rollout/rollout_status.go
 """
@@ -8,12 +8,15 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.refs import qualified
+from clusterproof.models.kubernetes.components.kubectl import rollback
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_server.resources import served_by
 from clusterproof.models.kubernetes.kubectl.client import messages
 from clusterproof.models.kubernetes.kubectl.client.client import Client, KubectlOutput
 from clusterproof.models.kubernetes.kubectl.client.request import KubectlError, wanted
 from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject
+from clusterproof.models.kubernetes.state.names import DeploymentId
 
 ROLLING_UPDATE = "RollingUpdate"
 
@@ -152,3 +155,25 @@ VIEWERS: Mapping[str, Viewer] = {
     "statefulset": stateful_set_status,
 }
 """Resource -> the function that describes its rollout."""
+
+
+# ---------------------------------------------------------------- undo
+# Source: staging/src/k8s.io/kubectl/pkg/cmd/rollout/rollout_undo.go, pkg/polymorphichelpers/rollback.go
+def rollout_undo(
+    instant: Instant, words: Sequence[str], *, namespace: str, to_revision: int = 0, verbosity: int = 0
+) -> KubectlOutput:
+    """The answer of kubectl in a state. words: `deployment/web`; to_revision: 0 for the previous revision.
+
+    StatefulSets and DaemonSets are not supported.
+    """
+    client = Client(instant=instant, namespace=namespace, verbosity=verbosity)
+
+    def view(deployment: ApiObject) -> RolloutStatus:
+        name = deployment["metadata"]["name"]
+        d = DeploymentId(qualified(deployment["metadata"]["namespace"], name))
+        found = rollback(instant.cluster, d, to_revision)
+        if found.is_error:
+            return RolloutStatus(error=found.says)
+        return RolloutStatus(message=f"deployment.apps/{name} {found.says} (server dry run)\n", done=True)
+
+    return answer_for_each(client, words, {"deployment": view}, 'rollbacker has been implemented for "{}"')

@@ -7,16 +7,12 @@ from itertools import chain
 
 from clusterproof import Map, SetOf, Table, Timer
 from clusterproof.models.kubernetes.components.leases import first_leases
+from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.setup.constants.admission import (
     initial_quotas,
     initial_webhook_configurations,
 )
 from clusterproof.models.kubernetes.setup.constants.autoscalers import initial_autoscaler_states
-from clusterproof.models.kubernetes.setup.constants.deployments import (
-    initial_finalizers,
-    initial_ownership,
-    initial_progress,
-)
 from clusterproof.models.kubernetes.setup.constants.storage import initial_claims
 from clusterproof.models.kubernetes.state import (
     Cluster,
@@ -36,10 +32,13 @@ from clusterproof.models.kubernetes.state import (
     WorkItem,
 )
 from clusterproof.models.kubernetes.state.admission_state import Namespace
+from clusterproof.models.kubernetes.state.deployment_state import DeploymentFinalizers, OwnedReplicaSet, RolloutProgress
 from clusterproof.models.kubernetes.state.names import (
     REGISTRY,
     ConfigMapId,
+    DeploymentId,
     PodId,
+    ReplicaSetId,
 )
 from clusterproof.models.kubernetes.state.needs import Presence
 from clusterproof.models.kubernetes.state.nodes import NodeMemory, Registry
@@ -62,9 +61,9 @@ def empty_cluster(scope: ClusterScope) -> Cluster:
     return Cluster(
         scope=scope,
         deployments=Table(scope.deployments),
-        rollout_progress=initial_progress(scope),
-        deployment_finalizers=initial_finalizers(scope),
-        owned_replica_sets=initial_ownership(scope),
+        rollout_progress=_initial_progress(scope),
+        deployment_finalizers=_initial_finalizers(scope),
+        owned_replica_sets=_initial_ownership(scope),
         replica_sets=Table(scope.replica_sets),
         pods=Table(pods),
         services=Map((s, Service(endpoints=Table(scope.pods_of_service[s]))) for s in scope.services),
@@ -122,3 +121,19 @@ def _may_be_refused(scope: ClusterScope, document: Document) -> bool:
 def _is_applied(scope: ClusterScope, m: ConfigMapId) -> bool:
     folders = (folder for o in scope.custom_objects.values() for folder in o.folders)
     return any(d.kind == "ConfigMap" and d.name == m for d in chain(scope.documents, *folders))
+
+
+def _initial_progress(scope: ClusterScope) -> Map[DeploymentId, RolloutProgress]:
+    """The Progressing condition of each Deployment that sets progressDeadlineSeconds."""
+    return Map((d, RolloutProgress()) for d in scope.deployments_with_deadline)
+
+
+def _initial_finalizers(scope: ClusterScope) -> Map[DeploymentId, DeploymentFinalizers]:
+    """The finalizers of Deployments that may be deleted with --cascade=orphan."""
+    return Map((d, DeploymentFinalizers()) for d in scope.deployments_deleted(PropagationPolicy.ORPHAN))
+
+
+def _initial_ownership(scope: ClusterScope) -> Map[ReplicaSetId, OwnedReplicaSet]:
+    """The owner metadata of ReplicaSets whose Deployment may be deleted with --cascade=orphan or foreground."""
+    policies = (PropagationPolicy.FOREGROUND, PropagationPolicy.ORPHAN)
+    return Map(dict.fromkeys((r for how in policies for r in scope.replica_sets_deleted(how)), OwnedReplicaSet()))
