@@ -87,7 +87,8 @@ def _revision(options: argparse.Namespace, request: Request) -> Generator[Earlie
             return Path(scratch, *Path(name).resolve().parts[1:])
 
         def existing(names: list[str]) -> list[str]:
-            return [os.path.relpath(Path(each).resolve()) for each in names if mirrored(each).exists()]
+            found = (repository.earlier_path(Path(each).resolve(), mirrored(repository.root)) for each in names)
+            return [os.path.relpath(each) for each in found if each is not None]
 
         repository.copy(commit, mirrored(repository.root))
         for each in request.declarations:  # a check file that is new says how to read the old version, too
@@ -95,7 +96,7 @@ def _revision(options: argparse.Namespace, request: Request) -> Generator[Earlie
                 shutil.copyfile(each.file, mirrored(each.file))
         fields: dict[str, Any] = {name: existing(getattr(options, name)) for name in ("filename", "kustomize")}
         fields["target"] = "".join(existing([options.target] if options.target else []))
-        is_new = not any(mirrored(each.removeprefix(KUSTOMIZE)).exists() for each in request.manifests)
+        is_new = not existing([each.removeprefix(KUSTOMIZE) for each in request.manifests])
         fields["values"] = [next(iter(existing([each])), str(Path(each).resolve())) for each in options.values]
         here = mirrored(".")
         here.mkdir(parents=True, exist_ok=True)

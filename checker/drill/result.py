@@ -65,7 +65,7 @@ class DrillResult:
     is_change: bool = False
     """Whether it covers only what a change can reach, which may be nothing."""
     unrendered: Sequence[Omission] = ()
-    """The units that a change keeps from rendering."""
+    """The units that render in only one of two versions."""
 
     @property
     def new_refusals(self) -> list[Omission]:

@@ -47,7 +47,7 @@ def new_side(request: Request) -> Side:
 def old_side(new: Side, requested: Callable[[], Request] | None, *, may_fail: bool) -> Side:
     """The old version, with the settings of the new one. requested: None if it is empty.
 
-    may_fail: whether a version that cannot be read counts as unknown, so that the change which repairs it can pass.
+    may_fail: whether a version that cannot be read counts as unknown, so that the new one is still drilled.
     """
     if requested is None:
         return _without_objects(new)

@@ -22,7 +22,7 @@ from clusterproof.checker.inputs.targets.omissions import sentence, summary
 from clusterproof.checker.reports.answers import alerts, all_findings, findings
 from clusterproof.checker.reports.baseline import Baseline, differences
 from clusterproof.checker.reports.comment import Item, Summary, item_of
-from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.wording import counted, listed
 
@@ -64,11 +64,17 @@ def change_summary(found: ChangeResult) -> Summary:
         *(item_of("stuck", each) for each in alerts(a for a in cells if a.name == CHANGE.name and a.is_stuck)),
         *_notes(explaining),
         *(item_of("new", each) for each in alerts(a for a in cells if a.name != CHANGE.name)),
-        *(Item("unread", sentence(each)) for each in result.unrendered),
+        *(Item("unread", _unread(each, found)) for each in result.unrendered),
         *_notes(each for each in notes if not each.is_failure and each not in explaining),
     ]
     context = " ".join([_extent(found.change, found.since), *_deletions(found.change), *_restarts(found)])
     return Summary(headline=_headline(found), context=context, items=items, footer=" ".join(_limits(found)))
+
+
+def _unread(omission: Omission, found: ChangeResult) -> str:
+    if omission not in found.change.old.manifests.omitted:
+        return sentence(omission)
+    return f"{found.since} cannot be read: {sentence(omission) if omission.name else omission.detail}"
 
 
 def _refusals(result: DrillResult) -> Iterator[Item]:
@@ -103,6 +109,8 @@ def _headline(found: ChangeResult) -> str:
         return f"The rollout of {some_names([names[row.name] for row in rows if not row.is_address])} {gets} stuck."
     if refused or failing:
         return refused or f"This change brings {counted(len(alerts(failing)), 'new finding')}."
+    if result.unrendered and not found.change.old.objects:
+        return f"No answer, because nothing of {found.since} could be read."
     is_partial = (
         result.exit_code or found.change.uncompared or found.change.new.gaps.keys() != found.change.old.gaps.keys()
     )
@@ -170,8 +178,6 @@ def _limits(found: ChangeResult) -> Iterator[str]:
         yield result.coverage.headline
     elif unread:
         yield f"Not compared: {summary(unread)}."
-    for each in (each for each in change.before.omitted if each.kind == "revision"):
-        yield f"{found.since} cannot be read: {each.detail.removesuffix('.')}."
     if namespace := change.old.assumed_namespace or change.new.assumed_namespace:
         yield f"Objects without a namespace are assumed to be in {namespace}."
     if change.uncompared:

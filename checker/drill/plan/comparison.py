@@ -66,6 +66,11 @@ class Version:
                 found[each.kind, self._relative(each.name), deployer and str(deployer.value("spec"))] = each
         return found
 
+    def gaps_beside(self, other: Version) -> list[Omission]:
+        """The units and files that were read only in the other version."""
+        theirs = {key[:2] for key in other.gaps}
+        return [each for key, each in self.gaps.items() if key[:2] not in theirs]
+
     def may_hide(self, ref: Ref, other: Version) -> bool:
         """Whether an object of the other version may exist here, too, although it was not read."""
         unit = other.objects[ref].unit
@@ -134,10 +139,12 @@ class Change:
 
     @property
     def unrendered(self) -> list[Omission]:
-        """The units that rendered before the change, and fail now."""
-        failed = {key[:2] for key in self.old.gaps}
-        new = (each for key, each in self.new.gaps.items() if key[:2] not in failed and self.uncompared)
-        return [each for each in new if each.reason is Reason.FAILED]
+        """The units that fail in only one version, so that it is unknown what the change does."""
+        old, new = self.old.gaps_beside(self.new), self.new.gaps_beside(self.old)
+        found = [each for each in new if each.reason is Reason.FAILED and self.uncompared]
+        if not any(Ref.to(each) in self.uncompared for each in workloads_of(self.new.manifests)):
+            return found
+        return found + [each for each in old if each.reason is Reason.FAILED or not self.old.objects]
 
     def changes(self, ref: Ref, *field: str) -> bool:
         """Whether a field of an object, or something inside it, is updated."""

@@ -23,7 +23,8 @@ def gaps_of(result: DrillResult) -> Iterator[Gap]:
     if result.is_idle:
         yield Gap(kind="no answer", text="None of the events can happen here, so nothing was simulated.")
     omitted = (each for each in coverage.omitted if each.reason is not Reason.INTERRUPTED)
-    new = (each for each in omitted if each not in result.known_refusals)
+    new = [each for each in omitted if each not in result.known_refusals]
+    new += [each for each in result.unrendered if each not in coverage.omitted]
     yield from omission_gaps(new, is_strict=result.is_strict, failing=(*coverage.missing, *result.unrendered))
     for each in omission_gaps(result.known_refusals):
         yield attrs.evolve(each, kind="left out", fails=result.is_strict)

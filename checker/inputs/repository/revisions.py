@@ -12,6 +12,7 @@ import shlex
 import shutil
 import subprocess
 import tempfile
+from collections import Counter
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -93,6 +94,29 @@ class Repository:
         for path in [each for each in links if border.holds(each.parent) and not border.holds(each)]:
             with suppress(OSError):
                 path.unlink()
+
+    def earlier_path(self, path: Path, copy: Path) -> Path | None:
+        """The path that a file or folder of the work tree has in the copy of a revision; None if it is new.
+
+        It was renamed if it has half of the lines of another one, in which no manifest is left. Unlike git, this also
+        sees moves that are not staged.
+        """
+        if not path.is_relative_to(self.root):
+            return None
+        if (copy / path.relative_to(self.root)).exists():
+            return path
+        common, total, staying = Counter[Path](), Counter[Path](), set[Path]()
+        for old in _manifests(copy):
+            was = self.root / old.relative_to(copy)
+            if os.path.lexists(was):
+                staying.update(was.parents)
+                continue
+            lines = _lines(old)
+            for top in (each for each in (was, *was.parents) if each.is_relative_to(self.root)):
+                new = path / was.relative_to(top)
+                common[top] += len(lines & _lines(new)) if new.is_file() and Border(self.root).holds(new) else 0
+                total[top] += len(lines)
+        return next((top for top, n in common.most_common() if 2 * n >= total[top] > 0 and top not in staying), None)
 
     def _add_subcharts(self, folder: Path) -> None:
         """Copy the archives of `helm dependency build` from the work tree, if the revision names their versions."""
@@ -176,3 +200,13 @@ class Repository:
             said = " ".join(done.stderr.decode(errors="replace").split()).removeprefix("fatal: ")
             raise UsageError(f"--from: git {words[0]} failed in {self.root}: {said}")
         return os.fsdecode(done.stdout or b"")
+
+
+def _manifests(folder: Path) -> list[Path]:
+    return sorted(each for each in folder.rglob("*") if each.suffix in (".yaml", ".yml", ".json") and each.is_file())
+
+
+def _lines(file: Path) -> set[bytes]:
+    with suppress(OSError), file.open("rb") as opened:
+        return {*opened.read(MAX_FILE_BYTES).splitlines()}
+    return set()

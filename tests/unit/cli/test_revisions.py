@@ -145,3 +145,22 @@ def test_a_chart_that_renders_at_random_or_not_at_all(root: Path, command: Calla
 
     assert (same.code, "No object that was read differs" in same.out) == (0, True)
     assert (failing.code, "eleted" in failing.out) == (3, False)
+
+
+@pytest.mark.parametrize(("old", "new"), [("k8s", "deploy/web"), ("k8s/web.yaml", "k8s/app.yaml")])
+def test_a_renamed_input_is_compared(root: Path, command: Callable[..., Any], old: str, new: str) -> None:
+    """Its objects are not new, also before git knows of the move."""
+    Path(new).parent.mkdir(exist_ok=True)
+    Path(old).rename(new)
+    ran = command("drill", "-f", new, "--from", "main", *QUICK)
+
+    assert (ran.code, "No object that was read differs" in ran.out) == (0, True)
+
+
+def test_a_revision_that_cannot_be_read_gives_no_answer(root: Path, command: Callable[..., Any]) -> None:
+    """Nothing shows that the findings are old."""
+    commit({"k8s/web.yaml": "apiVersion: v1\nkind: [\n"})
+    commit({"k8s/web.yaml": READER})
+    ran = command("drill", "-f", "k8s/web.yaml", "--from", "HEAD~", *QUICK)
+
+    assert (ran.code, "HEAD~ cannot be read" in ran.out) == (3, True)
