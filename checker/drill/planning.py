@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 import attrs
 
+from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.events import EVENTS, Event, with_place, with_zone_count
+from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling
 from clusterproof.checker.drill.outcomes.unsimulated import too_large, with_dead_ends
 from clusterproof.checker.drill.outcomes.wrong_selectors import never_answering
@@ -19,12 +21,14 @@ from clusterproof.checker.drill.plan.grouping import Application, applications, 
 from clusterproof.checker.drill.plan.leaders import with_leaders
 from clusterproof.checker.drill.plan.present import present_of
 from clusterproof.checker.drill.plan.second_pods import ALL
+from clusterproof.checker.drill.rules import certificates
 from clusterproof.checker.drill.rules.rule import Facts, Setting
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES
@@ -90,7 +94,7 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
     large = (row for each in applications if each not in cluster.applications for row in too_large(each, names))
     cluster = attrs.evolve(cluster, unsimulated=(*wrong, *large))
     accepted = accepted_by(request, written)
-    return DrillPlan(
+    plan = DrillPlan(
         are_named=bool(choice.events),
         applications=applications,
         cluster=cluster,
@@ -113,6 +117,17 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
         written=written,
         request=request,
     )
+    return plan.with_cuts(_expired(plan, [each.name for each in addresses]))
+
+
+def _expired(plan: DrillPlan, addresses: Sequence[str]) -> Iterator[Cut]:
+    """A cut for each address whose host has no other certificate than expired ones."""
+    expired = {each.objects for each in plan.failures(certificates.expired)}
+    for address in addresses if expired else ():
+        served = certificates.served_at(address, plan.facts)
+        if served and expired.issuperset(served):
+            why, remedy = (Reason(kind, served[0][1:]) for kind in (Why.EXPIRED, Why.RENEW))
+            yield Cut(address, Purpose.REQUESTS, why, remedy)
 
 
 def _cluster_and_setting(

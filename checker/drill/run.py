@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import Any
 
 import attrs
 from attrs import Factory
@@ -15,6 +16,7 @@ from clusterproof.checker.drill.fixes.confirmation import confirmed
 from clusterproof.checker.drill.fixes.memory_trial import with_memory_requests
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
 from clusterproof.checker.drill.fixes.trials import with_fixes
+from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
@@ -29,7 +31,8 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.drill.rules.rule import Facts
+from clusterproof.checker.drill.rules.present import down_now
+from clusterproof.checker.drill.rules.rule import Facts, Rule
 from clusterproof.checker.drill.rules.table import notes_of
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -71,6 +74,16 @@ class DrillPlan:
         """The addresses, the Services, and the workloads without a Service, that get answers."""
         drilled = (subject.name for subject in all_subjects(self.applications))
         return [*dict.fromkeys((*(row.name for row in self.cluster.unsimulated), *drilled))]
+
+    def failures(self, rule: Rule, **facts: Any) -> list[Note]:
+        """The notes of a rule that fail the run. A note that the user accepts changes no cell."""
+        notes = rule.notes(attrs.evolve(self.facts, **facts))
+        answers = with_accepted(map(note_answer, notes), self.accepted)
+        return [note for note, answer in zip(notes, answers, strict=True) if answer.state == "finding"]
+
+    def with_cuts(self, cuts: Iterable[Cut | None]) -> DrillPlan:
+        """The plan whose events know of further things that never work."""
+        return attrs.evolve(self, cluster=attrs.evolve(self.cluster, cuts=[*self.cluster.cuts, *filter(None, cuts)]))
 
     def rows_called(self, name: str, place: str) -> list[str]:
         """The rows that a user means by the name of a Service, a workload or an address. Raises UsageError."""
@@ -125,16 +138,16 @@ class DrillPlan:
         )
 
     def with_notes(self, result: DrillResult, notes: Sequence[Note]) -> DrillResult:
-        """Add notes to a result, and mark those that the user accepts."""
+        """Add notes to a result, and mark those that the user accepts. Who accepts `down-now` accepts its row."""
         found = [*zip(notes, with_accepted(map(note_answer, notes), self.accepted), strict=True)]
-        return attrs.evolve(
-            result,
-            notes=[
-                *(attrs.evolve(note, accepted=each.note) if each.state == "accepted" else note for note, each in found),
-                *result.notes,
-            ],
-            answers=[*result.answers, *(each for note, each in found if note.severity is Severity.ERROR)],
+        marked = [attrs.evolve(note, accepted=each.note) if each.state == "accepted" else note for note, each in found]
+        down = {str(each.objects[0]): each.accepted for each in marked if each.rule == down_now.name and each.accepted}
+        cells = (
+            attrs.evolve(e, state="accepted", note=down[e.about]) if e.about in down and e.state == "finding" else e
+            for e in result.answers
         )
+        errors = (each for note, each in found if note.severity is Severity.ERROR)
+        return attrs.evolve(result, notes=[*marked, *result.notes], answers=[*cells, *errors])
 
     def _without_fixes(self, rows: Sequence[tuple[ServiceResult, ...]]) -> list[ApplicationResult]:
         return [application_result(e, own, own, ()) for e, own in zip(self.cluster.applications, rows, strict=True)]

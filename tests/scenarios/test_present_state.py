@@ -333,3 +333,33 @@ def test_a_trace_starts_from_the_same_state(tmp_path: Path) -> None:
 
     (trace,) = (tmp_path / "traces").iterdir()
     assert main(["replay", str(trace)]) in (0, 1)
+
+
+def test_an_address_with_an_expired_certificate_never_answers(tmp_path: Path) -> None:
+    """Its Service does, and who accepts the certificate gets the cells without it."""
+    ingress, secret = tls("web", "shop.example.com", DAY)
+    paths = [{"path": "/", "pathType": "Prefix", "backend": ingress["spec"].pop("defaultBackend")}]
+    ingress["spec"]["rules"] = [{"host": "shop.example.com", "http": {"paths": paths}}]
+    words = [*workload("web"), ingress, secret], "--event=container-crash", f"--now={ago(0)}"
+
+    found, accepted = drill(tmp_path, *words), drill(tmp_path, *words, "--accept=certificate-expired")
+
+    cells = [each.data["entry_points"][0]["events"]["container-crash"]["outcome"] for each in (found, accepted)]
+    assert (cells, found.row("web")["broken"], accepted.data["exit_code"]) == (["never", "some"], None, 0)
+
+
+def test_a_service_that_is_down_can_be_accepted(tmp_path: Path) -> None:
+    """The rule stands for its whole row."""
+    dump = [*NODES, *workload("web"), CRASHING, pod("web-a", "n1", ready=False)]
+
+    found = [drill(tmp_path, dump, "--event=rollout", f"--accept={name}:down-now") for name in ("web", "n1")]
+
+    assert [each.data["exit_code"] for each in found] == [0, 1]
+
+
+def test_a_crashing_pod_is_to_be_repaired(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """Accepting its outages would also hide those of a later crash."""
+    drill(tmp_path, [*NODES, *WEB, CRASHING], "--event=container-crash", "-v")
+
+    said = " ".join(capsys.readouterr().out.split())
+    assert ("repair its pods" in said, "--accept" in said) == (True, False)

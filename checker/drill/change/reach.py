@@ -59,9 +59,9 @@ def _plans(plan: DrillPlan) -> Iterator[tuple[str, str]]:
         names = _names(each)
         own = [
             (each.manifests, each.addresses),
-            [(each.scalers.get(name), cluster.needs.get(name), cluster.failing_starts.get(name)) for name in names],
+            [(each.scalers.get(name), cluster.needs.get(name)) for name in names],
             [edge for edge in cluster.dependencies if edge.workload in names and edge.is_certain],
-            [cut for cut in cluster.cuts if cut.client in names],
+            [cut for cut in cluster.all_cuts if cut.client in names],
             [(each.quorum(workload), [*cluster.invented.of(workload)]) for workload in each.workloads],
         ]
         yield from dict.fromkeys(names, canonical(_plain(own))).items()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 
 import attrs
@@ -22,10 +22,8 @@ from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.lost_names import LostName, Use, lost_names
 from clusterproof.checker.drill.planning import nothing_to_drill, plan_of
 from clusterproof.checker.drill.report.answers import drill_answers
-from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules import changes
-from clusterproof.checker.drill.rules.rule import Rule
 from clusterproof.checker.drill.rules.table import notes_of_change
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -92,12 +90,14 @@ class ChangePlan:
     ) -> dict[str, ServiceResult]:
         """The rows with the cell of the event `change`."""
         change = self.change
-        held = applying.held_back(change, [each[0] for each in _failures(self.new, changes.refused_updates, change)])
+        refused = self.new.failures(changes.refused_updates, change=change)
+        held = applying.held_back(change, [each.objects[0] for each in refused])
         manifests = applying.manifests_to_play(change, held)
         lost = [each for each in self.missing if held.isdisjoint((each.lost, each.user))]
         plan = self.new
         if manifests is not change.after:
-            plan = _with_cuts(plan_of(plan.facts.request, attrs.evolve(self.inputs, applied=(manifests,))), lost)
+            plan = plan_of(plan.facts.request, attrs.evolve(self.inputs, applied=(manifests,)))
+            plan = plan.with_cuts(each.cut for each in lost)
         answered = [row for row in earlier.all_rows if not row.broken]
         dead = applying.dead_services(change, manifests, answered)
         missing = [str(each.lost) for each in lost if each.use is Use.ROUTE]
@@ -165,7 +165,7 @@ def planned_change(old: Side, new: Side, change: Change, since: str) -> ChangePl
     plan, lost = plan_of(request, attrs.evolve(inputs, applied=(change.after,))), lost_names(change, request)
     if not change.new.objects and (change.after.omitted or not change.old.objects):
         raise nothing_to_drill(plan.coverage)
-    failing = _failures(plan, changes.lost_names, change, lost)
+    failing = {each.objects[:2] for each in plan.failures(changes.lost_names, change=change, lost=lost)}
     missing = [each for each in lost if (each.user, each.lost) in failing]
     status = change.before.status
     if not (change.after.status.pods or change.after.status.workloads):  # only a dump has a state to compare with
@@ -176,24 +176,11 @@ def planned_change(old: Side, new: Side, change: Change, since: str) -> ChangePl
         since=since,
         inputs=inputs,
         old=plan_of(earlier, attrs.evolve(old.inputs, topology=inputs.topology, applied=(before,))),
-        new=_with_cuts(plan, missing),
+        new=plan.with_cuts(each.cut for each in missing),
         missing=missing,
         lost=lost,
         named_events=choice.events,
     )
-
-
-def _with_cuts(plan: DrillPlan, lost: Iterable[LostName]) -> DrillPlan:
-    """Let the events of a plan know that the lost objects are missing."""
-    cuts = [*plan.cluster.cuts, *filter(None, (each.cut for each in lost))]
-    return attrs.evolve(plan, cluster=attrs.evolve(plan.cluster, cuts=cuts))
-
-
-def _failures(plan: DrillPlan, rule: Rule, change: Change, lost: Sequence[LostName] = ()) -> set[tuple[Ref, ...]]:
-    """The objects of a rule's certain notes. The user may accept one, because git does not show all of the cluster."""
-    notes = rule.notes(attrs.evolve(plan.facts, change=change, lost=lost))
-    answers = with_accepted(map(note_answer, notes), plan.accepted)
-    return {note.objects[:2] for note, answer in zip(notes, answers, strict=True) if answer.state == "finding"}
 
 
 def _with_cause(answer: Answer, ordinary: DrillResult) -> Answer:

@@ -1,4 +1,4 @@
-"""The needs that certainly cannot be met: a policy blocks the connection, or a change has deleted the object."""
+"""What certainly never works: a policy blocks a connection, an object is gone, or a probe kills every start."""
 
 from __future__ import annotations
 
@@ -13,7 +13,19 @@ class Cut:
 
     client: str
     """The full name of the workload, or the address."""
-    needed: str
-    """The full name of the Service or the other object."""
     purpose: Purpose
     why: Reason
+    remedy: Reason
+    service: str = ""
+    """For an address, the one Service that it cannot reach; empty for all."""
+
+
+@frozen
+class Defect:
+    """A problem that a subject has in the deployed cluster, before any event."""
+
+    is_down: bool
+    """Whether it does not answer at all. Otherwise only some of its pods do not run."""
+    why: Reason
+    remedy: Reason | None = None
+    """None if only a simulation shows the problem."""

@@ -115,6 +115,7 @@ class Why(Enum):
     NEEDS_BROKEN = auto()
     PROXY_BROKEN = auto()
     BLOCKED = auto()
+    EXPIRED = auto()
     DELETED = auto()
     # Why there is no answer
     INTERRUPTED = auto()
@@ -146,6 +147,7 @@ class Why(Enum):
     CHANGE_LIMITS = auto()
     CORRECT_SELECTOR = auto()
     RESTORE_ACCESS = auto()
+    RENEW = auto()
     REPAIR_SERVICE = auto()
     REPAIR_PODS = auto()
     ADD_MEMORY = auto()

@@ -104,7 +104,7 @@ class RunOutcomes:
         if cluster.transition:
             return Reason(Why.REPAIR_RELEASE)
         if missing := next(filter(None, map(cluster.unstartable.get, workloads)), None):
-            return Reason(Why.RESTORE_ACCESS, missing.about)
+            return missing.remedy
         return remedy_for(self.run.event, self.world.part(workloads))
 
     def _why_waiting(self, workloads: Sequence[str]) -> Reason | None:
@@ -112,7 +112,7 @@ class RunOutcomes:
         cluster = self.world.cluster
         applied = [each for each in workloads if not cluster.transition or each in cluster.transition.applied]
         part = self.world.part(applied)
-        missing = next(filter(None, map(cluster.unstartable.get, applied)), None)
+        missing = next((cluster.unstartable[each].why for each in applied if each in cluster.unstartable), None)
         return missing or why_pending(part) or (why_not_ready(part) if cluster.transition else None)
 
     def _with_calls(self, name: str, own: Outcome) -> Outcome:

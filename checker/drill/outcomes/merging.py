@@ -7,6 +7,7 @@ from collections.abc import Collection, Mapping, Sequence
 import attrs
 from attrs import Factory
 
+from clusterproof.checker.drill.model.cuts import Defect
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.present import Eviction
@@ -15,7 +16,6 @@ from clusterproof.checker.drill.outcomes.excuses import with_excuses
 from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE, Fact
 from clusterproof.checker.drill.simulate.calls import Share
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.drill.simulate.defects import Defect
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.refs import Ref

@@ -17,7 +17,7 @@ from clusterproof.checker.drill.outcomes.merging import PlacementResult
 from clusterproof.checker.drill.outcomes.scenes import scenes_of
 from clusterproof.checker.drill.outcomes.story import story_of
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.drill.simulate.defects import defects_of, known_defects
+from clusterproof.checker.drill.simulate.defects import defects_of
 from clusterproof.checker.drill.simulate.present import evictions_in
 from clusterproof.checker.drill.simulate.strikes import Strike, strikes_of
 from clusterproof.checker.drill.simulate.subjects import all_subjects
@@ -99,7 +99,7 @@ class Player:
             subjects = all_subjects(self.cluster.simulated)
             keys = ((each.name, event, Fact.UNKNOWN) for each in subjects for event in assignment.wanted)
             outcomes = dict.fromkeys(keys, Outcome(unknown=why_unanswered(error)))
-            return PlacementResult(assignment.placement, known_defects(self.cluster), set(assignment.wanted), outcomes)
+            return PlacementResult(assignment.placement, self.cluster.defects, set(assignment.wanted), outcomes)
         playing = _AssignmentRun(world, assignment)
         for name in assignment.first:
             playing.strike(BY_NAME[name], (), frozenset())

@@ -17,7 +17,7 @@ from clusterproof.checker.inputs.clusters.workloads import (
     workloads_of,
 )
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.selectors import selects_a_leader
+from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, selects_a_leader
 from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
@@ -29,7 +29,7 @@ def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Wor
 
     It counts as a mistake if that workload has no Service, or has another value for a label of the selector. Other
     Services without a workload may lead to pods that something else makes, and an operator may set more
-    labels than are known.
+    labels than are known. The hash of a template is unknown, too.
     """
     idle, services = set(services_without_workload(manifests)), services_by_workload(manifests)
     workloads = {
@@ -42,6 +42,8 @@ def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Wor
         if workload is None or f"Service/{name_of(service)}" not in idle or selects_a_leader(service.selector or ()):
             continue
         labels, wanted = template_of(workload).labels, service.selector or {}
+        if REVISION_LABELS.get(kind_of(workload)) in wanted:
+            continue
         if not services[full_name(workload)] or any(labels.get(key, value) != value for key, value in wanted.items()):
             yield service, workload
 

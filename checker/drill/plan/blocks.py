@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from enum import Enum
-from itertools import product
+from itertools import islice, product
 
 from attrs import evolve
 
@@ -22,6 +22,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.network_policies import NetworkPolicy
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
+from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.decisions.network_policy import Decision, End, KnownLabels, Truth, connection
@@ -75,7 +76,7 @@ class Block:
         """What the block means for the simulation, if it is certain."""
         why = Reason(Why.BLOCKED, (Ref.to(self.policy), self.server))
         purpose = self.dependency.purpose if self.dependency else Purpose.REQUESTS
-        return Cut(str(self.client), str(self.server), purpose, why)
+        return Cut(str(self.client), purpose, why, Reason(Why.RESTORE_ACCESS, (self.server,)), str(self.server))
 
 
 def blocks_in(manifests: api.Manifests, backends: Sequence[Backend], needs: Sequence[Dependency]) -> list[Block]:
@@ -186,8 +187,8 @@ class _Network:
             return [End(ports=ports, is_outside=True)]
         are_all = (ref.kind, ref.namespace, ref.name) not in self._manifests.made  # an operator may set more
         namespace = self._namespace(ref.namespace)
-        labels = [*labels_of_pods(workload)]
-        return [End(pod=KnownLabels(each, are_all), namespace=namespace, ports=ports) for each in labels[:MAX_PODS]]
+        labels = (KnownLabels(each, are_all, REVISION_LABELS.get(ref.kind, "")) for each in labels_of_pods(workload))
+        return [End(pod=each, namespace=namespace, ports=ports) for each in islice(labels, MAX_PODS)]
 
     def _namespace(self, name: str) -> KnownLabels:
         return KnownLabels(namespace_labels(name, self._namespaces.get(name, {})), are_all=name in self._namespaces)

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import ceil
 
-from clusterproof.checker.drill.model.story import Why
+from clusterproof.checker.drill.model.cuts import Cut
+from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import LimitRange
@@ -16,15 +18,14 @@ from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
 from clusterproof.system import Diagnosis
 
 
-def failing_starts(application: Application, startup_seconds: int | None) -> Iterator[tuple[str, Diagnosis, Why]]:
-    """The full name of each such workload, with its diagnosis and its remedy. startup_seconds: None if unknown."""
-    for workload in application.workloads:
-        if found := _killed_while_starting(workload, startup_seconds):
-            yield full_name(workload), found, Why.ALLOW_SLOW_START
-    for limit_range in application.as_written.limit_ranges:
-        for workload in workloads_of(application.as_written):
-            if found := _refused(workload, limit_range):
-                yield full_name(workload), found, Why.CHANGE_LIMITS
+def failing_starts(application: Application, startup_seconds: int | None) -> Iterator[Cut]:
+    """A cut for each such workload. startup_seconds: None if unknown."""
+    written = application.as_written
+    killed = ((w, _killed_while_starting(w, startup_seconds), Why.ALLOW_SLOW_START) for w in application.workloads)
+    refused = ((w, _refused(w, by), Why.CHANGE_LIMITS) for by in written.limit_ranges for w in workloads_of(written))
+    for workload, why, remedy in (*killed, *refused):
+        if why is not None:
+            yield Cut(full_name(workload), Purpose.START, Reason(Why.DIAGNOSED, quoted=why), Reason(remedy))
 
 
 def _refused(workload: Workload, limit_range: LimitRange) -> Diagnosis | None:

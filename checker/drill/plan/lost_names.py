@@ -69,7 +69,8 @@ class LostName:
         """What it means for the simulation."""
         if self.purpose is None or not self.is_certain:
             return None
-        return Cut(str(self.user), str(self.lost), self.purpose, Reason(Why.DELETED, (self.lost,)))
+        why, remedy = (Reason(kind, (self.lost,)) for kind in (Why.DELETED, Why.RESTORE_ACCESS))
+        return Cut(str(self.user), self.purpose, why, remedy)
 
 
 def pods_in(manifests: Manifests) -> Iterator[tuple[Ref, Source, PodSpec]]:

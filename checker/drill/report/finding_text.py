@@ -133,6 +133,8 @@ class Wording:
             return [("Fix", fix.what_to_do + (f". That is safe, because {fix.evidence}." if fix.evidence else "."))]
         if harm.defect is not None:
             return [("Fix", each) for each in diagnosis_of(harm.defect).change]
+        if harm.row.lacks is not None and harm.row.lacks.kind is Why.FAILING_NOW:
+            return [("Fix", "repair its pods that are not ready. --healthy shows what remains then.")]
         if single is not None:
             reason = single.reason + f" ({single.detail})" * bool(single.detail)
             text = _NO_SECOND_POD[single.answer].format(reason=reason)

@@ -232,7 +232,7 @@ class Screen:
             if harm.fix is not None:
                 yield from self._code(wording.yaml(harm.fix))
                 yield from self._paragraph(f"Tried: {wording.tried(finding)}.", indent=INDENT)
-            elif not harm.expected and harm.outcome.is_outage and harm.row.broken is None:
+            elif not harm.expected and harm.outcome.is_outage and not (harm.row.broken or harm.row.lacks):
                 yield from self._paragraph(f"If this is fine, pass {acceptance(harm)}.", indent=INDENT)
         yield from self._commands(number, harm)
         if others and self._is_full:

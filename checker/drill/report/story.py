@@ -89,6 +89,7 @@ REASONS: Mapping[Why, str] = {
     Why.PROXY_BROKEN: "its proxy {0} never answers",
     Why.BLOCKED: "the NetworkPolicy {0} blocks the connection to {1}",
     Why.DELETED: "it needs {0}, which is missing after the change",
+    Why.EXPIRED: "clients refuse the expired certificate in the Secret {0}",
     Why.INTERRUPTED: "the drill was interrupted",
     Why.TOO_LARGE: "it has too many pods to be simulated",
     Why.OUT_OF_NAMES: "a workload needs more pods at once than the model has names for",
@@ -118,6 +119,7 @@ REASONS: Mapping[Why, str] = {
     Why.CHANGE_LIMITS: "change the LimitRange, or what its containers request",
     Why.CORRECT_SELECTOR: "correct its selector",
     Why.RESTORE_ACCESS: "let it reach {0}",
+    Why.RENEW: "renew the certificate in the Secret {0}",
     Why.REPAIR_SERVICE: "repair {0}",
     Why.ADD_MEMORY: "add a worker, because the others run out of memory",
     Why.REPAIR_PODS: "repair what keeps its pods from starting now",
@@ -164,6 +166,7 @@ def diagnosis_of(reason: Reason) -> Diagnosis:
     first, *others = reason.quoted.happened or (reason_text(reason),)
     often = "in {} of {} placements, ".format(*reason.placements) if reason.placements else ""
     advice = (_SHARE_VOLUME,) if reason.kind is Why.NOT_MOUNTED else ()
+    advice += (_filled(REASONS[Why.RENEW], reason),) if reason.kind is Why.EXPIRED else ()
     return Diagnosis(happened=(often + first, *others), change=(*reason.quoted.change, *advice))
 
 

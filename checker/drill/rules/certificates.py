@@ -117,6 +117,11 @@ def unknown(facts: Facts) -> Iterator[Note]:
     return (Note(objects=(each,)) for each in (*(address for address, _, found in served if found is None), *others))
 
 
+def served_at(address: str, facts: Facts) -> list[tuple[Ref, Ref]]:
+    """The hosts whose certificates may be valid for an address, each with its Secret."""
+    return [(host, secret) for host, secret, _ in _served(facts) if _is_among(address, [host.name])]
+
+
 def _is_among(address: str, hosts: Collection[str]) -> bool:
     wildcard = "*." + address.partition("/")[0].partition(".")[2]
     return wildcard in hosts or any(f"{address}/".startswith(f"{host}/") for host in hosts)

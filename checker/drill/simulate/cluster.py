@@ -10,7 +10,7 @@ from typing import Any
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.model.cuts import Cut
+from clusterproof.checker.drill.model.cuts import Cut, Defect
 from clusterproof.checker.drill.model.events import BY_NAME, Release
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.present import Present
@@ -51,7 +51,6 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
 from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.needs import Need
-from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
@@ -60,7 +59,6 @@ from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state.names import ServiceId, WorkloadId
-from clusterproof.system import Diagnosis
 
 RELEASED = "clusterproof/release"
 """The annotation that makes a template a new one."""
@@ -147,43 +145,38 @@ class DrilledCluster:
         return Calls([*self.unsimulated, *all_subjects(self.applications)], self.dependencies)
 
     @cached_property
-    def failing_starts(self) -> Mapping[str, tuple[Diagnosis, Why]]:
-        """The diagnosis and the remedy for each workload whose manifest shows that its pods never start."""
+    def all_cuts(self) -> Sequence[Cut]:
+        """The cuts, with those of the workloads whose manifests show that their pods never start."""
         seconds = self.startup_seconds if self.startup_given else None
-        return {
-            name: (why, remedy) for each in self.applications for name, why, remedy in failing_starts(each, seconds)
-        }
+        return [*self.cuts, *(cut for each in self.applications for cut in failing_starts(each, seconds))]
 
     @cached_property
-    def unstartable(self) -> Mapping[str, Reason]:
-        """The workloads whose pods run, although no new one can start, each with the reason."""
-        starts = (each for each in self.cuts if each.purpose is Purpose.START)
-        found = {each.client: each.why for each in starts if self.transition or each.why.kind is Why.DELETED}
-        failing = self.failing_starts.items() if self.transition else ()
-        return found | {name: Reason(Why.DIAGNOSED, quoted=why) for name, (why, _) in failing}
+    def unstartable(self) -> Mapping[str, Cut]:
+        """The workloads whose pods run, although no new one can start."""
+        starts = (each for each in self.all_cuts if each.purpose is Purpose.START)
+        return {each.client: each for each in starts if self.transition or each.why.kind is Why.DELETED}
 
     @cached_property
-    def cut_off(self) -> Mapping[str, Cut]:
-        """A cut for each subject of which no pod can be reached, or can work."""
-        found = {}
-        for subject in all_subjects(self.applications) if self.cuts else ():
-            cuts = [each for each in self.cuts if subject.takes_requests or each.purpose is not Purpose.REQUESTS]
-            cuts = [each for each in cuts if each.purpose is not Purpose.START or each.client not in self.unstartable]
-            on_the_way = {each.needed: each for each in cuts if each.client == subject.name and subject.services}
-            behind = {each.client: each for each in cuts if each.client in subject.workloads}
-            if len(behind) == len(subject.workloads) or (on_the_way and len(on_the_way) == len(subject.services)):
-                found[subject.name] = next(iter((behind or on_the_way).values()))
+    def defects(self) -> Mapping[str, Defect]:
+        """The subjects of which the manifests show that some or all pods never work."""
+        dead = (row for row in self.unsimulated if row.broken)
+        found = {row.name: Defect(True, Reason(Why.DIAGNOSED), Reason(Why.CORRECT_SELECTOR)) for row in dead}
+        cuts = [e for e in self.all_cuts if e.purpose is not Purpose.START or e.client not in self.unstartable]
+        for subject in all_subjects(self.applications) if cuts else ():
+            own = [each for each in cuts if subject.takes_requests or each.purpose is not Purpose.REQUESTS]
+            on_the_way = {each.service: each for each in own if each.client == subject.name and subject.services}
+            behind = {each.client: each for each in own if each.client in subject.workloads}
+            is_down = len(behind) == len(subject.workloads) or "" in on_the_way
+            is_down |= 0 < len(on_the_way) == len(subject.services)
+            for cut in (*on_the_way.values(), *behind.values()):
+                if is_down or cut.purpose is Purpose.START:
+                    found[subject.name] = Defect(is_down, cut.why, cut.remedy)
         return found
 
     @cached_property
     def dead(self) -> Mapping[str, Reason]:
         """The remedy for each subject of which the manifests show that it never answers."""
-        found = {row.name: Reason(Why.CORRECT_SELECTOR) for row in self.unsimulated if row.broken}
-        found |= {name: Reason(Why.RESTORE_ACCESS, (Ref.named(cut.needed),)) for name, cut in self.cut_off.items()}
-        for each in all_subjects(self.applications) if self.failing_starts and not self.transition else ():
-            if self.failing_starts.keys() >= {*each.workloads}:
-                found[each.name] = Reason(self.failing_starts[each.workloads[0]][1])
-        return found
+        return {name: each.remedy for name, each in self.defects.items() if each.is_down and each.remedy}
 
     @cached_property
     def site(self) -> Site:

@@ -2,33 +2,10 @@
 
 from __future__ import annotations
 
-from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.drill.model.cuts import Defect
 from clusterproof.checker.drill.simulate.obstacles import why_lacking, why_never_answered, workloads_lacking_pods
-from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.drill.simulate.world import World
-from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components.endpoints import Availability
-
-
-@frozen
-class Defect:
-    """A problem that a subject has in the deployed cluster, before any event."""
-
-    is_down: bool
-    """Whether it does not answer at all. Otherwise only some of its pods do not run."""
-    why: Reason
-
-
-def known_defects(cluster: DrilledCluster) -> dict[str, Defect]:
-    """The defects that the manifests show, by subject."""
-    failing = cluster.failing_starts
-    return {name: Defect(True, cut.why) for name, cut in cluster.cut_off.items()} | {
-        subject.name: Defect(subject.name in cluster.dead, Reason(Why.DIAGNOSED, quoted=failing[name][0]))
-        for subject in (all_subjects(cluster.applications) if failing else ())
-        for name in reversed(subject.workloads)
-        if name in failing
-    }
 
 
 def defects_of(world: World) -> dict[str, Defect]:
@@ -37,7 +14,7 @@ def defects_of(world: World) -> dict[str, Defect]:
         lacking = workloads_lacking_pods(world.state, world.workload_of)
         subjects = (each for each in world.subjects.values() if not lacking.isdisjoint(each.workloads))
         return {each.name: Defect(False, why_lacking(world.part(each.workloads))) for each in subjects}
-    found = known_defects(world.cluster)
+    found = dict(world.cluster.defects)
     for name, subject in world.subjects.items():
         if subject.availability(world.state) is Availability.NONE_ANSWERED:
             why = found[name].why if name in found else why_never_answered(world.part(subject.workloads), subject)

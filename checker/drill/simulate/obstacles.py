@@ -11,6 +11,7 @@ from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components import failing_pods, images, volumes, webhooks
+from clusterproof.models.kubernetes.components.admission import labels_of
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unreachable, services_out_of_reach
 from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refused
@@ -78,7 +79,7 @@ def _remedy_for_lost_workers(c: Cluster, lost: set[NodeId]) -> Why | None:
 
 def _is_refused_by_a_webhook(c: Cluster) -> bool:
     return any(
-        webhooks.refusals(c, "CREATE", "Pod", c.scope.namespace(p, owner), c.scope.template(p, owner).labels)
+        webhooks.refusals(c, "CREATE", "Pod", c.scope.namespace(p, owner), labels_of(c, p, owner))
         for _, p, owner in refusals(c)
     )
 

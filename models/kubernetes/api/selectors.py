@@ -11,6 +11,13 @@ from collections.abc import Iterable
 
 from clusterproof.models.kubernetes.api import Labels, LabelSelector, Requirement
 
+REVISION_LABELS = {
+    "Deployment": "pod-template-hash",
+    "Rollout": "rollouts-pod-template-hash",
+    "StatefulSet": "controller-revision-hash",
+    "DaemonSet": "controller-revision-hash",
+}
+"""The label that the controller of each kind adds to its pods. No manifest shows its value."""
 _LEADER_KEY = re.compile(r"(?:^|[./_-])(?:active|leader|master|primary|role|state)$", re.IGNORECASE)
 
 

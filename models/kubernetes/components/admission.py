@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.decisions.limit_range import pod_validate_li
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS, pod_compute_usage
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import OwnerId, PodId
+from clusterproof.models.kubernetes.state.template_hashes import hash_label
 
 
 def may_refuse(c: Cluster) -> bool:
@@ -30,8 +31,13 @@ def admit_pod(c: Cluster, p: PodId, owner: OwnerId | None) -> None:
     namespaces.admit(c, namespace)
     require(not pod_validate_limits(template.spec, c.scope.limit_ranges.get(namespace, ())))
     require(not _forbidden(c, template.spec, namespace))
-    webhooks.admit(c, "CREATE", "Pod", namespace, template.labels)
+    webhooks.admit(c, "CREATE", "Pod", namespace, labels_of(c, p, owner))
     quotas.charge(c, namespace, pod_compute_usage(template.spec), template.spec)
+
+
+def labels_of(c: Cluster, p: PodId, owner: OwnerId | None) -> Labels:
+    """The labels that the objectSelector of a webhook sees."""
+    return {**c.scope.template(p, owner).labels, **hash_label(c.scope, owner)}
 
 
 def _forbidden(c: Cluster, spec: PodSpec, namespace: str) -> str:
@@ -43,7 +49,7 @@ def admit_deletion(c: Cluster, p: PodId) -> None:
     """DELETE of a pod, including the last one by its kubelet. Quotas do not matter here."""
     if c.scope.webhooks:
         owner = c.pods[p].owner
-        webhooks.admit(c, "DELETE", "Pod", c.scope.namespace(p, owner), c.scope.template(p, owner).labels)
+        webhooks.admit(c, "DELETE", "Pod", c.scope.namespace(p, owner), labels_of(c, p, owner))
 
 
 def admit(c: Cluster, kind: str, namespace: str, labels: Labels) -> None:
@@ -71,6 +77,6 @@ def refusals_of_pod(c: Cluster, p: PodId, owner: OwnerId | None) -> list[str]:
         *([by_namespace] if by_namespace else []),
         *pod_validate_limits(template.spec, c.scope.limit_ranges.get(namespace, ())),
         *filter(None, [_forbidden(c, template.spec, namespace)]),
-        *webhooks.refusals(c, "CREATE", "Pod", namespace, template.labels),
+        *webhooks.refusals(c, "CREATE", "Pod", namespace, labels_of(c, p, owner)),
         *(reason for reason in by_quotas if reason),
     ]

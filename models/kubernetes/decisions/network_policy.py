@@ -36,6 +36,8 @@ class KnownLabels:
 
     labels: Labels = Factory(dict)
     are_all: bool = False
+    unknown_key: str = ""
+    """A further label, whose value is unknown."""
 
 
 @frozen(kw_only=True)
@@ -116,6 +118,8 @@ def _is_port(allowed: PolicyPort, server: End, port: Port) -> Truth:
 
 def _selects(selector: LabelSelector, known: KnownLabels) -> Truth:
     def holds(requirement: Requirement) -> Truth:
+        if requirement.key == known.unknown_key:
+            return {"Exists": Truth.YES, "DoesNotExist": Truth.NO}.get(requirement.operator, Truth.UNKNOWN)
         is_known = known.are_all or requirement.key in known.labels
         return _truth(holds=requirement_matches(requirement, known.labels)) if is_known else Truth.UNKNOWN
 

@@ -11,6 +11,7 @@ from functools import partial
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import Container, PodSpec
+from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
 from clusterproof.models.kubernetes.api.status import ContainerResources, ContainerStatus, PodStatus
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
@@ -20,7 +21,6 @@ from clusterproof.models.kubernetes.manifests.stored import workload_of
 from clusterproof.models.kubernetes.manifests.yaml_tree import Parts
 
 PHASES = ("Pending", "Running", "Succeeded", "Failed", "Unknown")
-REVISION_LABELS = ("pod-template-hash", "controller-revision-hash", "rollouts-pod-template-hash")
 
 _CONTAINER: Parts = dict.fromkeys(("name", "resources", "restartPolicy"), True)
 _STATE: Parts = {"waiting": {"reason": True}, "running": True, "terminated": {"reason": True, "finishedAt": True}}
@@ -48,7 +48,7 @@ def read_pod_status(top: Fields, namespace: str, reader: StatusFields) -> PodSta
         namespace=namespace,
         name=metadata.text("name", ""),
         workload=(kind, namespace, name),
-        revision=next((labels[key] for key in REVISION_LABELS if key in labels), ""),
+        revision=next((labels[key] for key in REVISION_LABELS.values() if key in labels), ""),
         labels=labels,
         node=spec.text("nodeName", ""),
         is_terminating=metadata.has("deletionTimestamp"),

@@ -17,6 +17,7 @@ PROXY = app("traefik", namespace="edge", service={"type": "LoadBalancer"})
 WEB = app("web", service={"ports": [{"port": 80, "targetPort": 8080}]})
 NAMESPACE = "namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %s}}"
 POD = "podSelector: {matchLabels: {app: %s}}"
+HASH = "podSelector: {matchLabels: {pod-template-hash: abc}}"
 TO_DB, TO_DNS = f"{{to: [{{{POD % 'db'}}}]}}", "{ports: [{port: 53, protocol: UDP}]}"
 
 
@@ -57,6 +58,8 @@ def verdict(rule: str, *documents: str) -> str:
         (f"ingress: [{{from: [{{{NAMESPACE % 'edge'}}}]}}]", "open", "question"),
         (f"ingress: [{{from: [{{{NAMESPACE % 'other'}}}]}}]", "mistake", "question"),
         ("ingress: [{from: [{namespaceSelector: {matchLabels: {unknown: label}}}]}]", "question", "question"),
+        ("podSelector: {matchExpressions: [{key: pod-template-hash, operator: DoesNotExist}]}", "open", "open"),
+        (f"ingress: [{{from: [{{{NAMESPACE % 'edge'}, {HASH}}}]}}]", "question", "question"),
         ("ingress: nonsense", "open", "open"),
     ],
 )

@@ -9,9 +9,10 @@ from attrs import evolve
 
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts
-from clusterproof.checker.inputs.clusters.workloads import bare_name, full_name, template_of, workloads_of
+from clusterproof.checker.inputs.clusters.workloads import bare_name, full_name, kind_of, template_of, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.manifests.routes import routes
@@ -69,7 +70,9 @@ def needs_of_webhooks(manifests: api.Manifests) -> Iterator[Dependency]:
     services = {ServiceId(Ref.to(each).qualified_name): each for each in manifests.services}
     for hook in build_webhooks([manifests], services, labels_of_namespaces([manifests])):
         for workload in workloads_of(manifests):
-            if hook.is_called(REQUESTS["CREATE", "Pod"], workload.metadata.namespace, template_of(workload).labels):
+            revision = {key: "" for kind, key in REVISION_LABELS.items() if kind == kind_of(workload)}
+            labels = {**template_of(workload).labels, **revision}
+            if hook.is_called(REQUESTS["CREATE", "Pod"], workload.metadata.namespace, labels):
                 yield Dependency(
                     workload=full_name(workload),
                     service=f"Service/{hook.service}",
