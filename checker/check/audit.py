@@ -215,7 +215,7 @@ class _Runs:
         try:
             way = fair_suffix(walk, chance, self.length)
             walk.context.steps += len(way.steps)
-            return liveness_violations(walk, way)
+            return liveness_violations(walk.context, walk.path, way)
         except (UserCodeError, ImpureError):  # a later run may meet it, and say after which steps
             return []
 

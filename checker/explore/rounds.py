@@ -8,7 +8,7 @@ number the values of a slot differently, so the report of a walk holds no rows.
 from __future__ import annotations
 
 import random
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from attrs import field
@@ -19,16 +19,11 @@ from clusterproof.checker.explore.scopes import ScopeContexts
 from clusterproof.checker.search.graphs.liveness import Starved
 from clusterproof.checker.search.shared.answers import Counterexample, located
 from clusterproof.checker.search.shared.breadth_first import Path
-from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.walks.context import WalkContext
-from clusterproof.checker.search.walks.fair_suffix import fair_suffix, liveness_violations
+from clusterproof.checker.search.walks.summaries import Walks
 from clusterproof.checker.search.walks.swarm import SwarmConfig
-from clusterproof.checker.search.walks.walk import Walk, Walker
 from clusterproof.data_classes import define
-from clusterproof.errors import ImpureError, UserCodeError, impure
-from clusterproof.runtime.plain_values import plain_identity
-from clusterproof.runtime.records import identity_of
-from clusterproof.runtime.schema import differing_slots
+from clusterproof.errors import impure
 
 FIRST_ROUND, LONGEST_ROUND = 4, 256
 """The number of configurations in a round. The upper limit bounds the memory."""
@@ -148,76 +143,60 @@ class Rounds:
         """Take the walks of a round. A process must finish or abandon one round before it begins the next."""
         self.contexts.forget_many_values()
         names = list(dict.fromkeys(f"{i.component}.{i.name}" for i in self.contexts.of(0).compiled.instances))
-        scopes: dict[int, _Walks] = {}
+        scopes: dict[int, _Reports] = {}
         drawn = drawn_configs([names] * len(self.contexts.scopes), self.sizes[number], self.seed << 20 | number)
         for example, config in enumerate(drawn):
             if config.scope not in scopes:
-                scopes[config.scope] = _Walks(self.contexts.of(config.scope), self.profile.steps, self.shows)
+                scopes[config.scope] = _Reports(self.contexts.walks_of(config.scope), self.profile.steps, self.shows)
             rng = random.Random(f"{self.seed} {number} {example} {config.seed}")  # noqa: S311  (a sample, not a secret)
             yield from scopes[config.scope].take(config, rng)
 
 
 @define(eq=False)
-class _Walks:
-    """The walks of one round in one scope."""
+class _Reports:
+    """Takes the walks of one round in one scope, and reports them."""
 
-    context: WalkContext
+    walks: Walks
     length: int
     """The maximum number of steps of a walk."""
     shows: bool
-    _walker: Walker = field(init=False)
     _claims_reported: list[int] = field(init=False)
-    _of_rows: dict[str, int] = field(init=False, factory=dict)
-    """The fingerprint of each row."""
-    _of_values: dict[tuple[int, str], int] = field(init=False, factory=dict)
-    """The hash of each value of each slot."""
 
     def __attrs_post_init__(self) -> None:
-        self.context.reset()
-        self._walker = Walker(self.context)
+        self.walks.begin_round()
         self._claims_reported = [0] * len(self.context.property_instances)
+
+    @property
+    def context(self) -> WalkContext:
+        """The context of the scope."""
+        return self.walks.context
 
     def take(self, config: SwarmConfig, rng: random.Random) -> Iterator[WalkReport]:
         """Take the walks of one configuration."""
-        context = self.context
+        context, steps = self.context, 0
         context.trim_caches()
-        until = context.steps + WALKS_PER_EXAMPLE * self.length
         for number in range(WALKS_PER_EXAMPLE**2):
-            before = context.steps
-            if before >= until:
+            if steps >= WALKS_PER_EXAMPLE * self.length:
                 return
-            walk = self._walker.walk(
-                config, rng, max(int(self.length ** rng.random()), 1) if config.brief else self.length
-            )
-            found = [*walk.found, *self._liveness_violations(walk, rng)]
-            is_shown = self.shows and number == 0 and not found and context.visited.is_start(walk.began)
+            length = max(int(self.length ** rng.random()), 1) if config.brief else self.length
+            walk = self.walks.take(config, rng, length, SUFFIX_FACTOR * self.length)
+            steps += walk.steps
+            is_shown = self.shows and number == 0 and not walk.found and walk.is_from_start
             yield WalkReport(
                 scope=config.scope,
                 begins_config=number == 0,
-                steps=context.steps - before,
-                taken=[instance.number for instance, _ in walk.steps],
+                steps=walk.steps,
+                taken=walk.taken,
                 marks=walk.marks,
-                states=self._fingerprints(walk),
+                states=walk.states,
                 claims=self._new_claims(),
-                found=[*map(self._without_rows, found)],
-                refutes=any(one.says and one.instance.prop.kind != "reachable" for one in found),
-                passing=PortablePath.of(context, walk.path, SHOWN_STEPS) if is_shown else None,
+                found=[*map(self._without_rows, walk.found)],
+                refutes=any(one.says and one.instance.prop.kind != "reachable" for one in walk.found),
+                passing=PortablePath.of(context, walk.path(), SHOWN_STEPS) if is_shown else None,
                 exhausted=tuple(context.exhausted),
                 warnings=context.compiled.schema.types.warnings,
-                error="" if walk.error is None else located(walk.error, walk.path.steps),
+                error="" if walk.error is None else located(walk.error, walk.path().steps),
             )
-
-    def _liveness_violations(self, walk: Walk, rng: random.Random) -> Sequence[Counterexample]:
-        """Counterexamples for the liveness properties that a walk violates if it continues fairly."""
-        statuses = self.context.monitor.statuses
-        if walk.error is None and any(
-            each.kind in LIVENESS and not each.broken and each.error is None for each in statuses
-        ):
-            try:
-                return liveness_violations(walk, fair_suffix(walk, rng, SUFFIX_FACTOR * self.length))
-            except (UserCodeError, ImpureError) as error:
-                walk.error = error
-        return ()
 
     def _new_claims(self) -> list[tuple[int, tuple[str, ...]]]:
         statuses, before = self.context.monitor.statuses, self._claims_reported
@@ -234,29 +213,3 @@ class _Walks:
         return PortableCounterexample(
             instance, example.says, route, example.loop_from, example.stutters, example.starved, raised
         )
-
-    def _fingerprints(self, walk: Walk) -> set[int]:
-        """The fingerprint of a state is the xor of a hash for the value in each slot (Zobrist hashing)."""
-        known, rows = self._of_rows, walk.rows
-        if rows[0] not in known:
-            known[rows[0]] = 0
-            for slot, character in enumerate(rows[0]):
-                known[rows[0]] ^= self._hash(slot, character)
-        before = rows[0]
-        for row in rows:
-            if row not in known:
-                fingerprint = known[before]
-                for slot in differing_slots(before, row):
-                    fingerprint ^= self._hash(slot, before[slot]) ^ self._hash(slot, row[slot])
-                known[row] = fingerprint
-            before = row
-        return set(map(known.__getitem__, rows if self.context.visited.is_start(walk.began) else rows[1:]))
-
-    def _hash(self, slot: int, character: str) -> int:
-        found = self._of_values.get((slot, character))
-        if found is None:
-            value = self.context.compiled.schema.decode[slot][ord(character)]
-            # Integers are hashed as text, because hash(-1) == hash(-2).
-            key = str(value) if type(value) is int else plain_identity(value) or identity_of(value)
-            found = self._of_values[slot, character] = hash((slot, key))
-        return found

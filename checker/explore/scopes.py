@@ -11,6 +11,7 @@ from attrs import Factory
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.search.symmetry.declared import check_symmetry
 from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.summaries import PythonWalks, Walks
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import UserCodeError
 from clusterproof.runtime.compiled import Compiled
@@ -40,6 +41,7 @@ class ScopeContexts:
     chosen: list[str] | None
     """The names of the properties to check; None for all."""
     _made: dict[int, WalkContext] = Factory(dict)
+    _walks: dict[int, Walks] = Factory(dict)
 
     def of(self, scope: int) -> WalkContext:
         """The context of a scope, created when it is first needed."""
@@ -51,11 +53,18 @@ class ScopeContexts:
             self._made[scope] = self._context(compiled)
         return self._made[scope]
 
+    def walks_of(self, scope: int) -> Walks:
+        """The walks in the context of a scope. They keep what they have learned from one round to the next."""
+        if scope not in self._walks:
+            self._walks[scope] = PythonWalks(self.of(scope))
+        return self._walks[scope]
+
     def forget_many_values(self) -> None:
         """Compile each system anew in which a slot has had many values."""
         for scope, context in self._made.items():
             if max(map(len, context.compiled.schema.decode), default=0) > MANY_VALUES:
                 self._made[scope] = self._context(Compiled(context.compiled.system))
+                self._walks.pop(scope, None)
 
     def _context(self, compiled: Compiled) -> WalkContext:
         return WalkContext(compiled, Obligations.of(compiled, self.chosen).open)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import gc
 import math
 import time
 from functools import partial
@@ -57,6 +58,7 @@ def run(options: argparse.Namespace) -> int:
         started = first.request.settings.get("start", "")
         makers = [partial(_system, attrs.evolve(scope, settings=_with_start(scope, started))) for scope in scopes]
         makers[0] = partial(_same, first.system)
+        gc.freeze()  # Hypothesis begins with a full collection, which would visit every module
         result = explore_scopes(
             [ScopeChoice(make=make, settings=given) for make, given in zip(makers, differing(scopes), strict=True)],
             properties=first.named or None,
@@ -73,6 +75,7 @@ def run(options: argparse.Namespace) -> int:
             progress=progress.walks,
         )
     finally:
+        gc.unfreeze()
         progress.close()
     result = with_whole_bound(result, _bounds(request, options, 0.0).seconds)
     result = joined(with_origin(result, attrs.evolve(request, settings=_with_start(request, started)), first))

@@ -21,6 +21,9 @@ MAX_MEMBERS = 64
 TRIED = 6
 """The number of random cells from which the one with the fewest restarts is chosen."""
 
+FEW_STATES = 1000
+"""Up to this many states are regrouped whenever another slot distinguishes cells."""
+
 
 @define(eq=False)
 class _Cell:
@@ -51,7 +54,7 @@ class Cells:
 
         Regrouping takes time, so with many states it waits until their number has doubled.
         """
-        if len(self.rows) < 2 * self._grouped_at and self._grouped_at > 1000:
+        if len(self.rows) < 2 * self._grouped_at and self._grouped_at > FEW_STATES:
             return
         if self._seen.widen(slots):
             self._cells, self._keys, self._grouped_at = {}, [], len(self.rows)

@@ -11,9 +11,10 @@ from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.shared.answers import fairness_of, has_clock
 from clusterproof.checker.search.shared.breadth_first import StepName
 from clusterproof.checker.search.shared.memo import Memo, Projection, remember
+from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
 from clusterproof.checker.search.walks.cells import Cells
 from clusterproof.checker.search.walks.enabled import Disabled, Enabled, Possible
-from clusterproof.checker.search.walks.monitor import PropertyStatus, WalkMonitor
+from clusterproof.checker.search.walks.monitor import PropertyStatus, Violation, WalkMonitor
 from clusterproof.checker.search.walks.schedule import Schedule
 from clusterproof.checker.search.walks.visited import VisitedStates
 from clusterproof.data_classes import define
@@ -153,6 +154,14 @@ class WalkContext:
     def is_stuck(self, row: str) -> bool:
         """Whether only faults are possible, and not even a step that needs an id from an exhausted pool."""
         return self.compiled.steps(row).is_deadlock(row)
+
+    def deadlocks(self, row: str) -> list[Violation]:
+        """Record and return the violation of `deadlock="forbidden"` in a row, unless one is known."""
+        for status in self.monitor.statuses:
+            if status.instance.prop is NO_DEADLOCK and not status.broken and self.is_stuck(row):
+                status.broken.update(status.claims)
+                return [Violation(instance=status.instance, says=NO_DEADLOCK_CLAIM)]
+        return []
 
     def trim_caches(self) -> None:
         """Clear the caches of actions and properties if they have grown too large."""

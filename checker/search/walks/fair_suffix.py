@@ -168,10 +168,10 @@ class SuffixGraph:
         return steps[::-1]
 
 
-def liveness_violations(walk: Walk, suffix: Path) -> list[Counterexample]:
-    """Counterexamples for the liveness properties that a walk violates if it continues with this suffix."""
-    context = walk.context
+def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> list[Counterexample]:
+    """Counterexamples for the liveness properties that a path from an initial state violates with this suffix."""
     at_rest = len(set(suffix.rows)) == len(suffix.rows)
+    tail = suffix.rows[-1:] if at_rest else _recurring(suffix.rows)
     graph: SuffixGraph | None = None
     found: list[Counterexample] = []
     for status in context.monitor.statuses:
@@ -179,33 +179,35 @@ def liveness_violations(walk: Walk, suffix: Path) -> list[Counterexample]:
             continue
         if status.kind not in LIVENESS or status.broken or status.error is not None:
             continue
-        status.claims.add(statement_of(status.instance))
+        if not status.claims:
+            status.claims.add(statement_of(status.instance))
         violation: Counterexample | None = None
         try:
-            if may_violate(context, status.instance, suffix.rows[-1:] if at_rest else _recurring(suffix.rows)):
+            if may_violate(context, status.instance, tail):
                 graph = graph or SuffixGraph(context, Path(steps=(), rows=suffix.rows[-1:]) if at_rest else suffix)
-                before = (*walk.path.rows, *suffix.rows[1 : suffix.rows.index(graph.rows[0]) + 1])
+                before = (*walked.rows, *suffix.rows[1 : suffix.rows.index(graph.rows[0]) + 1])
                 pending = status.kind == "leads_to" and is_pending_on(context, status.instance, before)
                 violation = graph.violation(status.instance, pending=pending)
         except (UserCodeError, ImpureError) as error:
-            raised = _path_to_error(walk, suffix, status.instance)
+            raised = _path_to_error(context, walked, suffix, status.instance)
             if raised is None:
                 raise  # raised by an action, not by the property
             status.error = error
             found.append(raised)
         if violation is not None:
             status.broken.add(violation.says)
-            found.append(_with_prefix(walk, suffix, violation))
+            found.append(_with_prefix(walked, suffix, violation))
     return found
 
 
-def _path_to_error(walk: Walk, suffix: Path, instance: PropertyInstance) -> Counterexample | None:
+def _path_to_error(
+    context: WalkContext, before: Path, suffix: Path, instance: PropertyInstance
+) -> Counterexample | None:
     """The path to the first state in which a property raises an exception, as a counterexample without a claim."""
-    before = walk.path
     steps, rows = (*before.steps, *suffix.steps), (*before.rows, *suffix.rows[1:])
     for number, row in enumerate(rows):
         try:
-            walk.context.memo.judge(instance, row)
+            context.memo.judge(instance, row)
         except (UserCodeError, ImpureError):
             return Counterexample(instance=instance, says="", path=Path(steps=steps[:number], rows=rows[: number + 1]))
     return None
@@ -237,9 +239,8 @@ def is_pending_on(context: WalkContext, instance: PropertyInstance, rows: Sequen
     return is_pending(context.memo.judge(instance, row).response for row in rows)
 
 
-def _with_prefix(walk: Walk, suffix: Path, violation: Counterexample) -> Counterexample:
+def _with_prefix(before: Path, suffix: Path, violation: Counterexample) -> Counterexample:
     """The counterexample, with the path to its first state in front."""
-    before = walk.path
     first = suffix.rows.index(violation.path.rows[0])
     steps = (*before.steps, *suffix.steps[:first])
     rows = (*before.rows, *suffix.rows[1 : first + 1])

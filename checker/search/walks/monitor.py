@@ -15,6 +15,7 @@ from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, NO
 from clusterproof.claims import Kind, StepInfo
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.runtime.evaluation import Judgement
 from clusterproof.runtime.instances import PropertyInstance, Step
 
 _NO_INSTANCES: set[int] = set()
@@ -52,6 +53,17 @@ class PropertyStatus:
         if may_claim_more(self.instance.prop):
             return False
         return bool(self.claims) and self.claims == self.broken
+
+    def add(self, judgement: Judgement) -> list[Violation]:
+        """Record the claims about a state or step, and return the new violations."""
+        found: list[Violation] = []
+        wanted = self.kind == "reachable"
+        for made, _ in judgement.claims:
+            self.claims.add(made.says)
+            if made.holds is wanted and made.says not in self.broken:
+                self.broken.add(made.says)
+                found.append(Violation(instance=self.instance, says=made.says))
+        return found
 
 
 @define(eq=False)
@@ -176,12 +188,7 @@ class WalkMonitor:
                 found.append(Violation(instance=status.instance, says=""))
                 continue
             reads.update(judgement.reads)
-            wanted = status.kind == "reachable"
-            for made, _ in judgement.claims:
-                status.claims.add(made.says)
-                if made.holds is wanted and made.says not in status.broken:
-                    status.broken.add(made.says)
-                    found.append(Violation(instance=status.instance, says=made.says))
+            found += status.add(judgement)
         return reads
 
 

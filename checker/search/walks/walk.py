@@ -9,7 +9,6 @@ from attrs import Factory
 
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
-from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.monitor import Violation
 from clusterproof.checker.search.walks.schedule import Schedule, Weights
@@ -102,7 +101,7 @@ class Walker:
         for _ in range(schedule.length):
             found = context.next_step(enabled, schedule)
             if found is None or found[0].instance.fault:
-                self._check_deadlock(walk, row)
+                walk.note(context.deadlocks(row))
             if found is None:
                 return
             step, changed = found
@@ -137,11 +136,3 @@ class Walker:
         if len(self.checked_steps) < MAX_STEPS_REMEMBERED:
             self.checked_steps.add(key)
         return True
-
-    def _check_deadlock(self, walk: Walk, row: str) -> None:
-        """Record a deadlock if only faults are enabled, and not even a step that the configuration excludes."""
-        for status in self.context.monitor.statuses:
-            wanted = status.instance.prop is NO_DEADLOCK and not status.broken
-            if wanted and self.context.is_stuck(row):
-                status.broken.update(status.claims)
-                walk.note([Violation(instance=status.instance, says=NO_DEADLOCK_CLAIM)])

@@ -1,0 +1,128 @@
+"""What a random search needs of each walk, and the walks in Python that give it. `native_walks` gives it faster."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Sequence
+from typing import NamedTuple, Protocol
+
+from attrs import field
+
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.shared.monitor import LIVENESS
+from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.fair_suffix import fair_suffix, liveness_violations
+from clusterproof.checker.search.walks.swarm import SwarmConfig
+from clusterproof.checker.search.walks.walk import Walk, Walker
+from clusterproof.data_classes import define
+from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.runtime.plain_values import plain_identity
+from clusterproof.runtime.records import identity_of
+from clusterproof.runtime.schema import Schema, differing_slots
+
+
+class Summary(NamedTuple):
+    """One walk, without the steps of its fair suffix."""
+
+    steps: int
+    taken: list[int]
+    """The instances of the steps that changed the state, by number."""
+    marks: list[str]
+    states: set[int]
+    """The fingerprints of its states, except the one in which it continued an earlier walk."""
+    is_from_start: bool
+    found: list[Counterexample]
+    error: Exception | None
+    """The exception that a function raised after the last step."""
+    path: Callable[[], Path]
+    """Returns the path from an initial state. It is valid until the next walk."""
+
+
+class Walks(Protocol):
+    """Takes the walks of a random search in one system, and updates the statuses of the context's monitor."""
+
+    context: WalkContext
+
+    def begin_round(self) -> None:
+        """Forget all earlier walks."""
+
+    def take(self, config: SwarmConfig, rng: random.Random, length: int, suffix_length: int) -> Summary:
+        """Take a walk of at most `length` steps, and a fair suffix if a liveness property is open."""
+
+
+def value_hash(schema: Schema, slot: int, code: int) -> int:
+    """The hash of a value in a slot. It is the same in forked processes, although these number values differently."""
+    value = schema.decode[slot][code]
+    # Integers are hashed as text, because hash(-1) == hash(-2).
+    return hash((slot, str(value) if type(value) is int else plain_identity(value) or identity_of(value)))
+
+
+@define(eq=False)
+class PythonWalks:
+    """`Walks` that need no machine code."""
+
+    context: WalkContext
+    _walker: Walker = field(init=False)
+    _of_rows: dict[str, int] = field(init=False)
+    """The fingerprint of each row."""
+    _of_values: dict[tuple[int, str], int] = field(init=False, factory=dict)
+    """The hash of each value of each slot."""
+
+    def begin_round(self) -> None:
+        """See `Walks`."""
+        self.context.reset()
+        self._walker, self._of_rows = Walker(self.context), {}
+
+    def take(self, config: SwarmConfig, rng: random.Random, length: int, suffix_length: int) -> Summary:
+        """See `Walks`."""
+        before = self.context.steps
+        walk = self._walker.walk(config, rng, length)
+        found = [*walk.found, *self._liveness_violations(walk, rng, suffix_length)]
+        is_from_start = self.context.visited.is_start(walk.began)
+        fingerprints = self._fingerprints(walk.rows)
+        return Summary(
+            steps=self.context.steps - before,
+            taken=[instance.number for instance, _ in walk.steps],
+            marks=walk.marks,
+            states=set(fingerprints if is_from_start else fingerprints[1:]),
+            is_from_start=is_from_start,
+            found=found,
+            error=walk.error,
+            path=lambda: walk.path,
+        )
+
+    def _liveness_violations(self, walk: Walk, rng: random.Random, length: int) -> Sequence[Counterexample]:
+        """Counterexamples for the liveness properties that a walk violates if it continues fairly."""
+        statuses = self.context.monitor.statuses
+        if walk.error is None and any(
+            each.kind in LIVENESS and not each.broken and each.error is None for each in statuses
+        ):
+            try:
+                return liveness_violations(self.context, walk.path, fair_suffix(walk, rng, length))
+            except (UserCodeError, ImpureError) as error:
+                walk.error = error
+        return ()
+
+    def _fingerprints(self, rows: Sequence[str]) -> list[int]:
+        """The fingerprint of a state is the xor of a hash for the value in each slot (Zobrist hashing)."""
+        known = self._of_rows
+        if rows[0] not in known:
+            known[rows[0]] = 0
+            for slot, character in enumerate(rows[0]):
+                known[rows[0]] ^= self._hash(slot, character)
+        before = rows[0]
+        for row in rows:
+            if row not in known:
+                fingerprint = known[before]
+                for slot in differing_slots(before, row):
+                    fingerprint ^= self._hash(slot, before[slot]) ^ self._hash(slot, row[slot])
+                known[row] = fingerprint
+            before = row
+        return [*map(known.__getitem__, rows)]
+
+    def _hash(self, slot: int, character: str) -> int:
+        found = self._of_values.get((slot, character))
+        if found is None:
+            found = self._of_values[slot, character] = value_hash(self.context.compiled.schema, slot, ord(character))
+        return found
