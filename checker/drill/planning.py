@@ -33,7 +33,6 @@ from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, rea
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
-from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_of
 from clusterproof.checker.inputs.targets.builtins import built_in_request
 from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
 from clusterproof.checker.inputs.targets.object_names import the_object
@@ -46,6 +45,7 @@ from clusterproof.checker.reports.acceptance import accepted_by
 from clusterproof.checker.stages import stage
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
+from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 
 EXAMPLE = "shop"
 """The built-in application that is drilled by default."""

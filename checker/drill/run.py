@@ -38,7 +38,6 @@ from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import all_subjects, subjects_of
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
-from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_of
 from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.request import Request
@@ -48,6 +47,7 @@ from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 
 
 @frozen(kw_only=True)

@@ -9,7 +9,6 @@ import attrs
 from observed.recording import Counts, Recording
 
 from clusterproof.checker.drill.model.script import EventStep
-from clusterproof.checker.inputs.clusters.workloads import FIELDS, template_of, with_template
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology
@@ -17,6 +16,7 @@ from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import COMPONENTS
 from clusterproof.models.kubernetes.manifests import load_manifests
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.models.kubernetes.setup.workloads import FIELDS, template_of, with_template
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, ServiceId
 

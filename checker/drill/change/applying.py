@@ -17,13 +17,13 @@ from clusterproof.checker.drill.plan.comparison import Change, with_objects
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader
 from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
 from clusterproof.models.kubernetes.manifests.backends import address_of
 from clusterproof.models.kubernetes.manifests.routes import routes
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 _PLAYED = ("Deployment", "StatefulSet", "DaemonSet")
 """The other workloads replace no pod by themselves, or in a way that is not modelled."""

@@ -11,8 +11,8 @@ from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
 from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE
 from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.inputs.clusters.workloads import full_name, workloads_of
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 
 
 def with_column(

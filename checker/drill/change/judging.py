@@ -12,9 +12,9 @@ from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import FOREVER, ServiceResult
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.reports.answers import Answer, all_findings
 from clusterproof.checker.reports.baseline import Baseline, with_known
+from clusterproof.models.kubernetes.setup.workloads import bare_name
 
 ROLLOUT = "rollout"
 LONGER_SECONDS = 60

@@ -11,11 +11,11 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.lost_names import named_by, pods_in
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.subjects import subjects_of
-from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import canonical
 from clusterproof.models.kubernetes.manifests.routes import routes
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 
 def reached(change: Change, old: DrillPlan, new: DrillPlan, *, is_whole: bool = False) -> set[str]:

@@ -10,7 +10,6 @@ import attrs
 from clusterproof.checker.drill.plan.comparison import Version
 from clusterproof.checker.drill.planning import drilled_inputs
 from clusterproof.checker.inputs.clusters.inputs import Inputs
-from clusterproof.checker.inputs.clusters.workloads import workloads_of
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
@@ -18,6 +17,7 @@ from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.setup.workloads import workloads_of
 from clusterproof.wording import listed
 
 

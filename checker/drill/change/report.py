@@ -17,13 +17,13 @@ from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import duration
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
-from clusterproof.checker.inputs.clusters.workloads import workloads_of
 from clusterproof.checker.inputs.targets.omissions import sentence, summary
 from clusterproof.checker.reports.answers import alerts, all_findings, findings
 from clusterproof.checker.reports.baseline import Baseline, differences
 from clusterproof.checker.reports.comment import Item, Summary, item_of
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.workloads import workloads_of
 from clusterproof.wording import counted, listed
 
 MAX_LISTED = 6

@@ -11,9 +11,9 @@ from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.second_pods import Evidence, may_run_twice
-from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
 
 
 @frozen(kw_only=True)

@@ -10,10 +10,10 @@ from clusterproof.checker.drill.fixes.fix import Fix, head_of, object_fix
 from clusterproof.checker.drill.fixes.replica_fixes import second_pod
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import selects
-from clusterproof.checker.inputs.clusters.workloads import Workload, replicas_of, selector_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.explain import catalogue
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, replicas_of, selector_of
 
 
 def one_budget(application: Application, workload: Workload) -> Fix | None:

@@ -20,7 +20,7 @@ from clusterproof.checker.drill.plan.independence import are_independent
 from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.inputs.clusters.workloads import bare_name
+from clusterproof.models.kubernetes.setup.workloads import bare_name
 
 MAX_ROUNDS = 5
 """The limit on drills of the whole cluster. If they do not confirm the fixes, all of them become questions."""

@@ -6,10 +6,10 @@ from collections.abc import Mapping
 from typing import Any
 
 from clusterproof.checker.drill.plan.argo_rollouts import API_VERSION
-from clusterproof.checker.inputs.clusters.workloads import Workload, kind_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.explain.catalogue import Yaml
+from clusterproof.models.kubernetes.setup.workloads import Workload, kind_of
 
 
 @frozen(kw_only=True, eq=False)

@@ -7,7 +7,7 @@ from typing import Any
 
 from clusterproof.checker.drill.fixes.fix import Fix, pod_fix
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of
 
 MEBIBYTE = 2**20
 STEP = 16 * MEBIBYTE

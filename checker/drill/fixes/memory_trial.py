@@ -16,7 +16,7 @@ from clusterproof.checker.drill.outcomes.cluster_drill import Sampling
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.inputs.clusters.workloads import full_name
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 RULE = RULES_BY_NAME["memory-request"]
 

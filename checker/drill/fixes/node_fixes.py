@@ -10,7 +10,6 @@ import attrs
 from clusterproof.checker.drill.fixes.fix import Fix, pod_fix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.second_pods import Twice, may_run_twice
-from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
@@ -18,6 +17,7 @@ from clusterproof.models.kubernetes.explain.catalogue import NOT_READY, SHORT_SE
 from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import tolerates_lost_node
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import toleration
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import node_selector_term
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
 
 PLACES = (HOSTNAME, ZONE)
 """The labels that say where a node is. They cannot be given to other nodes."""

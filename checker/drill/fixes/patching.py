@@ -16,11 +16,11 @@ from clusterproof.checker.drill.plan.addresses import Address
 from clusterproof.checker.drill.plan.documents import key_of
 from clusterproof.checker.drill.plan.grouping import Application, with_min_replicas
 from clusterproof.checker.drill.plan.scalers import scalers
-from clusterproof.checker.inputs.clusters.workloads import FIELDS, Workload, full_name, template_of
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
+from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, full_name, template_of
 
 
 def patched(application: Application, workload: Workload, fix: Fix) -> Application:

@@ -12,13 +12,13 @@ from clusterproof.checker.drill.model.proposals import MissingPause
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Sender, Traffic
 from clusterproof.models.kubernetes.api.versions import has
 from clusterproof.models.kubernetes.decisions.stop_race import containers_on_the_path, listening_seconds, pause_seconds
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 MAX_MARGIN = 15
 """The most seconds by which a pause exceeds the delay. Users have measured up to 35 s for a delay of 20 s."""

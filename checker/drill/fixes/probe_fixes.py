@@ -12,15 +12,15 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.plan.sidecars import application_containers
 from clusterproof.checker.drill.plan.undeclared_ports import is_side_port
-from clusterproof.checker.inputs.clusters.workloads import (
-    Workload,
-    template_of,
-)
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import SENDERS
 from clusterproof.models.kubernetes.decisions.ports import listening_port
 from clusterproof.models.kubernetes.explain.catalogue import tcp_probe
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    template_of,
+)
 
 
 def _targets(application: Application, workload: Workload) -> Iterator[tuple[api.Container, int]]:

@@ -11,12 +11,12 @@ from clusterproof.checker.drill.fixes.fix import Fix, head_of, object_fix
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.quotas import wanted_pods
-from clusterproof.checker.inputs.clusters.workloads import Workload, replicas_of, template_of
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.quantity import resource_amount
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
 from clusterproof.models.kubernetes.explain.catalogue import Yaml
 from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantity
+from clusterproof.models.kubernetes.setup.workloads import Workload, replicas_of, template_of
 
 Amounts = Counter[tuple[str, str, str]]
 """Amounts by namespace, quota and resource."""

@@ -12,8 +12,8 @@ from clusterproof.checker.drill.model.proposals import Effect
 from clusterproof.checker.drill.model.story import Clause, Reason
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.subjects import subjects_of
-from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.workloads import full_name
 from clusterproof.system import Diagnosis
 
 Record = TypeVar("Record", Clause, Reason)

@@ -10,8 +10,8 @@ from clusterproof.checker.drill.fixes.fix import Fix, head_of, object_fix, spec_
 from clusterproof.checker.drill.fixes.quota_fixes import raised_quotas
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.second_pods import ANNOTATION, Twice, may_run_twice
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name
 
 TWO_PODS = "run two pods"
 

@@ -9,9 +9,9 @@ from clusterproof.checker.drill.fixes.probe_fixes import add_readiness_probe
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.related_objects import disk_users
 from clusterproof.checker.drill.plan.second_pods import Twice, may_run_twice
-from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.explain import catalogue
+from clusterproof.models.kubernetes.setup.workloads import Workload
 
 
 def start_first(application: Application, workload: Workload) -> Fix | None:

@@ -28,12 +28,12 @@ from clusterproof.checker.drill.fixes.webhook_fixes import leave_out_own_namespa
 from clusterproof.checker.drill.model.events import Kind
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.invented import Invented, missing_claims
-from clusterproof.checker.inputs.clusters.workloads import (
-    Workload,
-)
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+)
 
 
 class Reach(Enum):

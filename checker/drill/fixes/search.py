@@ -13,8 +13,8 @@ from clusterproof.checker.drill.model.events import EVENTS, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 Drill = Callable[[Application, Iterable[Event]], tuple[ServiceResult, ...]]
 """Drills an application with some events."""

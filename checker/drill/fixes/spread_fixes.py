@@ -8,12 +8,12 @@ import attrs
 
 from clusterproof.checker.drill.fixes.fix import Fix, pod_fix
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.inputs.clusters.workloads import Workload, kind_of, replicas_of, selector_of, template_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.explain.catalogue import EACH_RELEASE, WITHOUT_TAINTED_NODES, Yaml, even_spread
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import spread_constraint
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
+from clusterproof.models.kubernetes.setup.workloads import Workload, kind_of, replicas_of, selector_of, template_of
 
 _VOLUMES_APART = "are its volumes spread over the zones, or yet to be made? A pod cannot leave the zone of its volume."
 """A trial deploys everything anew. In a running cluster, the rollout of the fix would leave such a pod waiting."""

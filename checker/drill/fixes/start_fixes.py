@@ -7,8 +7,8 @@ import attrs
 from clusterproof.checker.drill.fixes.fix import Fix, head_of_workload, pod_fix, spec_fix
 from clusterproof.checker.drill.model.scripts.releases import SYNC_OPTIONS, recreated_by
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
 
 
 def keep_in_releases(_: Application, workload: Workload) -> Fix | None:

@@ -27,10 +27,10 @@ from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import subjects_of
-from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
 
 SMALL_CLUSTER = 12
 """Up to this many nodes, a trial always includes the neighbours if room is short. In larger clusters that is slow."""

@@ -8,11 +8,11 @@ import attrs
 
 from clusterproof.checker.drill.fixes.fix import Fix, head_of, object_fix
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
+from clusterproof.models.kubernetes.setup.workloads import Workload
 
 
 def leave_out_own_namespace(application: Application, workload: Workload) -> Fix | None:

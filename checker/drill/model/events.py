@@ -14,10 +14,10 @@ from clusterproof.checker.drill.model.scripts.change import apply_change
 from clusterproof.checker.drill.model.scripts.nodes import REBOOT, START, replacement, upgrade
 from clusterproof.checker.drill.model.story import Happening
 from clusterproof.checker.inputs.clusters.workers import zones_of
-from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.components import faults
+from clusterproof.models.kubernetes.setup.workloads import Workload
 
 CONTROL_PLANE_SECONDS = 600
 """The time for which a stopped control plane is away."""

@@ -11,9 +11,9 @@ from clusterproof import Action
 from clusterproof.checker.drill.model.story import Happening
 from clusterproof.checker.drill.model.transition import Transition
 from clusterproof.checker.inputs.clusters.node_pools import Pools
-from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.setup.workloads import Workload
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import ConfigMap
+from clusterproof.models.kubernetes.setup.workloads import Workload
 
 
 @frozen(kw_only=True)

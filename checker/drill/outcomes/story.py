@@ -11,10 +11,10 @@ from clusterproof.checker.drill.simulate.calls import Call
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import Span
 from clusterproof.checker.drill.simulate.world import Run, World
-from clusterproof.checker.inputs.clusters.workloads import owners_of
 from clusterproof.checker.search.simulator.simulator import Taken
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.workloads import owners_of
 from clusterproof.models.kubernetes.state.names import pod_name
 
 MAX_LINES = 5

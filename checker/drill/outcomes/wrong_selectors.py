@@ -7,7 +7,12 @@ from collections.abc import Iterable, Iterator
 from clusterproof.checker.drill.model.outcome import ServiceResult, permanent_outage
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.plan.selecting import services_by_workload, services_without_workload
-from clusterproof.checker.inputs.clusters.workloads import (
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, selects_a_leader
+from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,
     kind_of,
@@ -16,11 +21,6 @@ from clusterproof.checker.inputs.clusters.workloads import (
     template_of,
     workloads_of,
 )
-from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, selects_a_leader
-from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
-from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.system import Diagnosis
 
 

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Mapping
 
 from clusterproof.checker.drill.plan import second_pods
 from clusterproof.checker.inputs.clusters.dependencies import declarations
-from clusterproof.checker.inputs.clusters.workloads import FIELDS
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.checker.reports import accepted
@@ -15,6 +14,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.backends import SENDER
+from clusterproof.models.kubernetes.setup.workloads import FIELDS
 
 _OWN, OF_PODS = "metadata.annotations", "spec.template.metadata.annotations"
 _WORKLOADS = (*FIELDS.values(), "Rollout")

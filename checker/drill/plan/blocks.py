@@ -17,7 +17,6 @@ from clusterproof.checker.drill.plan.selecting import selected
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import dns_service, uses_cluster_dns
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.network_policies import NetworkPolicy
@@ -30,6 +29,7 @@ from clusterproof.models.kubernetes.decisions.service_ports import Port
 from clusterproof.models.kubernetes.decisions.webhooks import namespace_labels
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY, network_policies
 from clusterproof.models.kubernetes.manifests.routes import routes
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 MAX_PODS = 10
 """The pods of a StatefulSet differ only in their names, so the first few stand for all."""

@@ -15,7 +15,6 @@ import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.plan.appliers import Delivery, deliveries, deployers_in
-from clusterproof.checker.inputs.clusters.workloads import replicas_of, workloads_of
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.repository.units import Skipped, Unit
 from clusterproof.checker.inputs.targets.live import LIVE
@@ -27,6 +26,7 @@ from clusterproof.models.kubernetes.api.operators import makes_pods
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, is_part_of, plain
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, refused_updates
+from clusterproof.models.kubernetes.setup.workloads import replicas_of, workloads_of
 
 Path = tuple[str, ...]
 """The keys that lead to a field, and the positions in lists."""

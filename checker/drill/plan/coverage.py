@@ -8,13 +8,13 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.inputs.clusters.workloads import workloads_of
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.targets.omissions import choices, fixtures, headline, sentence, summary, unit_rows
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import makes_pods
+from clusterproof.models.kubernetes.setup.workloads import workloads_of
 from clusterproof.wording import counted, listed
 
 MAX_DETAILS = 3

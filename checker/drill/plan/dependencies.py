@@ -10,10 +10,10 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose, service_name
 from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies, find_dependencies
 from clusterproof.checker.inputs.clusters.dependencies.modelled import needs_of
-from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import Need
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 
 def drilled_dependencies(

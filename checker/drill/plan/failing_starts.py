@@ -9,12 +9,12 @@ from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import LimitRange
 from clusterproof.models.kubernetes.decisions.limit_range import pod_validate_limits
 from clusterproof.models.kubernetes.decisions.probes import seconds_until_failure
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.system import Diagnosis
 
 

@@ -9,7 +9,6 @@ from math import ceil
 import attrs
 
 from clusterproof.checker.drill.plan.fewer_pods import counts_nodes
-from clusterproof.checker.inputs.clusters.workloads import replicas_of, template_of, workloads_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
@@ -17,6 +16,7 @@ from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint, tolerates_taint
+from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
 
 Nodes = Sequence[api.NodeSpec]
 

@@ -8,12 +8,12 @@ import attrs
 
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import selects
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.disruption import get_expected_pod_count
 from clusterproof.models.kubernetes.decisions.percent import resolve_fenceposts
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of
 
 MAX_PODS = 8
 

@@ -10,10 +10,10 @@ from collections.abc import Iterable, Iterator, Sequence
 import attrs
 
 from clusterproof.checker.drill.model.scripts.releases import leaves_its_pods
-from clusterproof.checker.inputs.clusters.workloads import Workload, selector_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.selectors import matches
+from clusterproof.models.kubernetes.setup.workloads import Workload, selector_of
 
 
 def finished_jobs(manifests: api.Manifests) -> Iterator[Job]:

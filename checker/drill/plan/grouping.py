@@ -32,13 +32,6 @@ from clusterproof.checker.drill.plan.sidecars import without_probes_of_sidecars
 from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.checker.drill.plan.undeclared_ports import with_undeclared_ports, without_idle_side_ports
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.inputs.clusters.workloads import (
-    FIELDS,
-    Workload,
-    full_name,
-    replicas_of,
-    workloads_of,
-)
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import Job
@@ -48,6 +41,13 @@ from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table, table_of
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
+from clusterproof.models.kubernetes.setup.workloads import (
+    FIELDS,
+    Workload,
+    full_name,
+    replicas_of,
+    workloads_of,
+)
 
 
 @frozen(kw_only=True, eq=False)

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of
 
 
 def are_independent(applications: Sequence[Application]) -> bool:

@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from clusterproof.checker.inputs.clusters.assumed_labels import asked_keys
-from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, workloads_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref, qualified
 from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.setup.constants.storage import claims_given
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, workloads_of
 from clusterproof.models.kubernetes.state.names import ClaimId
 
 CLAIM, LABEL = "PersistentVolumeClaim", "label"

@@ -9,10 +9,10 @@ import attrs
 
 from clusterproof.checker.drill.plan.selecting import selected
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.inputs.clusters.workloads import Workload, workloads_of
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER
+from clusterproof.models.kubernetes.setup.workloads import Workload, workloads_of
 
 FAILOVER_SECONDS = 30
 """The time until another pod replaces a lost leader, unless an annotation gives it. This is Patroni's lease."""

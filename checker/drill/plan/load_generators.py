@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
 
 _NAMES = re.compile(
     r"(?<!up)(?<!down)(?<!pay)load-?(gen|test)|(vote|traffic)-?(bot|gen)|(^|[/_-])(locust|jmeter|vegeta|fortio|k6)([:@/_-]|$)"

@@ -15,7 +15,6 @@ from clusterproof.checker.drill.plan.comparison import Change, with_objects
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin, Purpose
 from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
-from clusterproof.checker.inputs.clusters.workloads import replicas_of, template_of, workloads_of
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, PodSpec, Source
@@ -25,6 +24,7 @@ from clusterproof.models.kubernetes.manifests.certificates import served_secrets
 from clusterproof.models.kubernetes.manifests.filled_keys import targets_of
 from clusterproof.models.kubernetes.manifests.routes import Route, routes
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
+from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
 
 _OWNERS_OF_SECRETS = ("ExternalSecret", "SealedSecret")
 """Their Secrets are deleted with them. That of a Certificate stays."""

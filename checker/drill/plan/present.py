@@ -14,14 +14,6 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.real_workloads import Observer, pods_by_workload
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.inputs.clusters.workers import workers_of
-from clusterproof.checker.inputs.clusters.workloads import (
-    FIELDS,
-    Workload,
-    full_name,
-    replicas_of,
-    template_of,
-    with_template,
-)
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.live import LIVE
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
@@ -30,6 +22,14 @@ from clusterproof.models.kubernetes.api.status import NOT_READY, ClusterStatus, 
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.manifests.status_fields import parse_time
+from clusterproof.models.kubernetes.setup.workloads import (
+    FIELDS,
+    Workload,
+    full_name,
+    replicas_of,
+    template_of,
+    with_template,
+)
 
 DAY = 86_400
 TAINTS = {

@@ -11,10 +11,10 @@ from collections.abc import Iterable, Sequence
 from clusterproof.checker.drill.plan.programs import named, program_of, settings_of
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.plan.sidecars import application_containers
-from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import QUORUM, QUORUM_GROUP
+from clusterproof.models.kubernetes.setup.workloads import Workload
 
 _ALWAYS = named("etcd zookeeper cockroach cockroachdb consul galera xtradb-cluster redis-sentinel clickhouse-keeper pd")
 """Programs whose members always vote."""

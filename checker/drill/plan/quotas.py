@@ -7,7 +7,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.workloads import Workload, replicas_of, template_of, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.decisions.daemonset import (
@@ -15,6 +14,7 @@ from clusterproof.models.kubernetes.decisions.daemonset import (
     node_should_run_daemon_pod,
 )
 from clusterproof.models.kubernetes.decisions.resource_quota import constraints, pod_compute_usage
+from clusterproof.models.kubernetes.setup.workloads import Workload, replicas_of, template_of, workloads_of
 
 RemainingQuotas = Mapping[str, Sequence[tuple[ResourceQuota, Mapping[str, int]]]]
 """The quotas of each namespace, with their unused amounts."""

@@ -11,14 +11,6 @@ from statistics import median_high
 from typing import Literal
 
 from clusterproof.checker.drill.model.present import RealWorkload
-from clusterproof.checker.inputs.clusters.workloads import (
-    Workload,
-    full_name,
-    kind_of,
-    replicas_of,
-    selector_of,
-    template_of,
-)
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.pods import MemoryUse
@@ -26,6 +18,14 @@ from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import ClusterStatus, Identity, PodStatus
 from clusterproof.models.kubernetes.components.initialization import long_running
 from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    full_name,
+    kind_of,
+    replicas_of,
+    selector_of,
+    template_of,
+)
 
 STARTING = ("", "ContainerCreating", "PodInitializing")
 """The reasons for which the containers of a sound pod wait."""

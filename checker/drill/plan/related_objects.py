@@ -7,10 +7,10 @@ from typing import Any, TypeVar
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.workloads import Workload, template_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
 from clusterproof.models.kubernetes.api.storage import PersistentVolume
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
 
 Item = TypeVar("Item")
 

@@ -9,10 +9,10 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.programs import named, program_of, settings_of
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.plan.sidecars import application_containers
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of
 
 ANNOTATION = "clusterproof/may-run-twice"
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections import defaultdict
 
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.selectors import matches, matches_labels
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, workloads_of
 
 Selecting = api.Service | api.PodDisruptionBudget
 

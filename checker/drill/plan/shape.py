@@ -9,10 +9,10 @@ import attrs
 
 from clusterproof.checker.drill.model.scripts.releases import recreated_by
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.inputs.clusters.workloads import full_name, template_of
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import ContainerPort, ServicePort
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.workloads import full_name, template_of
 
 _NAMED = {
     "config_map",

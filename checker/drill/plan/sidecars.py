@@ -5,9 +5,9 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.checker.drill.plan.programs import named, program_of
-from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, with_template
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.ports import probe_port
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, with_template
 
 _WEB_SERVERS = named("nginx httpd apache caddy envoy haproxy varnish")
 """A request to these usually reaches the application behind them; a mere connection does not."""

@@ -8,12 +8,12 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, with_template
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.decisions.pod_security_admission import ENFORCE
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, with_template
 
 DEFAULT_GRACE_SECONDS = 30
 

@@ -16,10 +16,10 @@ from clusterproof.checker.drill.report.places import places_of_fix
 from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, reason_text
 from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import cell, circumstances, duration
-from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.reports.answers import Answer, State, name_of
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.setup.workloads import bare_name
 from clusterproof.system import Diagnosis
 
 _STATES: Mapping[Grade, State] = {

@@ -18,9 +18,9 @@ from clusterproof.checker.drill.report.values_to_set import values_to_set
 from clusterproof.checker.drill.report.words import circumstances, duration, length
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
-from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.checker.reports.accepted import FOR_GOOD
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
+from clusterproof.models.kubernetes.setup.workloads import bare_name
 from clusterproof.wording import counted
 
 HOUR = 3600

@@ -9,7 +9,7 @@ from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.report.table import some_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
-from clusterproof.checker.inputs.clusters.workloads import bare_name
+from clusterproof.models.kubernetes.setup.workloads import bare_name
 
 NEEDED_FOR = {
     Purpose.REQUESTS: "for requests",

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.drill.model.proposals import MissingPause
 from clusterproof.checker.drill.report.words import duration
-from clusterproof.checker.inputs.clusters.workloads import bare_name
+from clusterproof.models.kubernetes.setup.workloads import bare_name
 
 
 def pause_title(pauses: Sequence[MissingPause]) -> str:

@@ -12,11 +12,11 @@ from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.drill.simulate.failover import SWITCHOVER_SECONDS
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
-from clusterproof.checker.inputs.clusters.workloads import (
-    full_name,
-)
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.workloads import (
+    full_name,
+)
 
 
 @rule(

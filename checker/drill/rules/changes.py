@@ -12,12 +12,12 @@ from clusterproof.checker.drill.plan.lost_names import LostName, Use, named_by, 
 from clusterproof.checker.drill.plan.selecting import selects, services_by_workload
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
-from clusterproof.checker.inputs.clusters.workloads import workloads_of
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, plain
 from clusterproof.models.kubernetes.manifests.routes import routes
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate
+from clusterproof.models.kubernetes.setup.workloads import workloads_of
 
 _RELOADERS = ("reloader.stakater.com/", "wave.pusher.com/")
 """The annotations of controllers that restart a workload when its settings change."""

@@ -12,7 +12,6 @@ from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import dns_service
 from clusterproof.checker.inputs.clusters.dependencies.modelled import readiness_needs_quorum
-from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule
 from clusterproof.models.kubernetes.api.refs import PART, Ref
@@ -24,6 +23,7 @@ from clusterproof.models.kubernetes.decisions.webhooks import (
     rule_matches,
     should_call_hook,
 )
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 _LEASES, _CONFIG_MAPS, _NODES = (
     [AdmissionRequest(operation=operation, group=group, resource=resource) for operation in ("CREATE", "UPDATE")]

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.rules.rule import Facts, rule
-from clusterproof.checker.inputs.clusters.workloads import (
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.workloads import (
     full_name,
     workloads_of,
 )
-from clusterproof.models.kubernetes.api.refs import Ref
 
 
 def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:

@@ -9,8 +9,8 @@ from clusterproof.checker.drill.plan.invented import CLAIM, LABEL
 from clusterproof.checker.drill.plan.selecting import services_without_workload
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
-from clusterproof.checker.inputs.clusters.workloads import full_name, template_of, workloads_of
 from clusterproof.models.kubernetes.api.refs import PART, Ref
+from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 
 def _feared(facts: Facts, kind: str) -> Iterator[Note]:

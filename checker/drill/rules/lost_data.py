@@ -10,10 +10,10 @@ from clusterproof.checker.drill.model.notes import Basis, Note, Severity
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.rules.rule import Facts, rule
-from clusterproof.checker.inputs.clusters.workloads import Workload, template_of, workloads_of
 from clusterproof.models.kubernetes.api import StatefulSet
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, workloads_of
 
 CLAIM = "PersistentVolumeClaim"
 

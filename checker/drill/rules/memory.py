@@ -11,11 +11,11 @@ from clusterproof.checker.drill.fixes.memory_fixes import MEBIBYTE, request_for
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
 from clusterproof.checker.drill.plan.present import memory_use_of
 from clusterproof.checker.drill.rules.rule import Facts, rule
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import at, items_of
 from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 _JAVA = re.compile(r"(?<![\w-])(?:-Xmx|-XX:MaxHeapSize=)(\d{1,15})([kmgt]?)\b", re.IGNORECASE)
 _NODE = re.compile(r"(?<![\w-])--max[-_]old[-_]space[-_]size[= ](\d{1,9})\b")

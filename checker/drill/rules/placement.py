@@ -10,16 +10,16 @@ from clusterproof.checker.drill.rules.pods_left import max_left
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.capacity import shortage
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
-from clusterproof.checker.inputs.clusters.workloads import (
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,
     replicas_of,
     template_of,
 )
-from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
-from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 
 
 @rule(

@@ -12,12 +12,12 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workers import workers_of
-from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import host_ports
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 
 def max_left(application: Application, nodes: Sequence[api.NodeSpec], key: str) -> Mapping[str, int]:

@@ -15,16 +15,16 @@ from clusterproof.checker.drill.plan.undeclared_ports import (
 )
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.inputs.clusters.workloads import (
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import PART, Ref
+from clusterproof.models.kubernetes.decisions.ports import listening_port, listens_on
+from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
+from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,
     template_of,
     workloads_of,
 )
-from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.refs import PART, Ref
-from clusterproof.models.kubernetes.decisions.ports import listening_port, listens_on
-from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
 
 
 def _undeclared(manifests: api.Manifests, guess: PortGuess) -> Iterator[tuple[Workload, UndeclaredPort]]:

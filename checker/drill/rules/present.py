@@ -11,10 +11,10 @@ from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.plan.real_workloads import CRASHING, STARTING
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.workers import workers_of
-from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import NOT_READY, ContainerStatus, PodStatus
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 HOUR, DAY, WEEK = 3600, 86_400, 604_800
 MANY_RESTARTS = 3

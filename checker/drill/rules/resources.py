@@ -11,11 +11,11 @@ from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import DNS_SERVICES
-from clusterproof.checker.inputs.clusters.workloads import full_name, template_of, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.quantity import memory_bytes
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import at, items_of
+from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 DISK = "ephemeral-storage"
 MIN_LIMIT = 2**12

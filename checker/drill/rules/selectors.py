@@ -9,14 +9,14 @@ from clusterproof.checker.drill.plan.scalers import idle_autoscalers
 from clusterproof.checker.drill.plan.selecting import budgets_without_workload
 from clusterproof.checker.drill.rules.rule import Facts, rule
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, placed_pod
-from clusterproof.checker.inputs.clusters.workloads import (
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.selectors import matches, selects_a_leader
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import constraint_selector
+from clusterproof.models.kubernetes.setup.workloads import (
     full_name,
     replicas_of,
     workloads_of,
 )
-from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.selectors import matches, selects_a_leader
-from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import constraint_selector
 
 
 @rule(

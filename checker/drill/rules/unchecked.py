@@ -7,13 +7,13 @@ from collections.abc import Iterator
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
 from clusterproof.checker.drill.plan.selecting import services_of_members, services_without_workload
 from clusterproof.checker.drill.rules.rule import Facts, rule
-from clusterproof.checker.inputs.clusters.workloads import (
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.workloads import (
     template_of,
     waits_for_deletion,
     workloads_of,
 )
-from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.refs import Ref
 
 PUBLIC_PORTS = {80, 443}
 """Host ports by which clients from outside reach a cluster; others are for agents."""

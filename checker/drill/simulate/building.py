@@ -17,8 +17,8 @@ from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.checker.drill.simulate.capacity import ROLLING, with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.assumed_labels import contested_labels, with_wanted_labels
-from clusterproof.checker.inputs.clusters.workloads import FIELDS, full_name, replicas_of
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.setup.workloads import FIELDS, full_name, replicas_of
 
 MAX_PODS = 500
 """An application gets no answer if it still has more pods after `with_fewer_pods`."""

@@ -7,7 +7,6 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.workloads import replicas_of, template_of, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
@@ -17,6 +16,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit impo
     room_of,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
 
 UNLIMITED_UNLESS_STATED = (*STANDARD_RESOURCES, "pods")
 MANY_DEVICES = 10**15

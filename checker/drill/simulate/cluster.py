@@ -37,14 +37,6 @@ from clusterproof.checker.inputs.clusters.dependencies.modelled import with_need
 from clusterproof.checker.inputs.clusters.node_pools import Pools
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.inputs.clusters.workloads import (
-    FIELDS,
-    Workload,
-    full_name,
-    replicas_of,
-    template_of,
-    with_template,
-)
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import FixedPod
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
@@ -58,6 +50,14 @@ from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE, REPLA
 from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.models.kubernetes.setup.workloads import (
+    FIELDS,
+    Workload,
+    full_name,
+    replicas_of,
+    template_of,
+    with_template,
+)
 from clusterproof.models.kubernetes.state.names import ServiceId, WorkloadId
 
 RELEASED = "clusterproof/release"

@@ -11,7 +11,6 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 
 from clusterproof.checker.drill.model.present import Eviction, Present, RealWorkload
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, pods_of, replicas_of, template_of
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.checker.search.simulator.memory import Cell
 from clusterproof.checker.search.simulator.simulator import Taken
@@ -19,6 +18,7 @@ from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.components import container_runtime, eviction_manager, faults
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, pods_of, replicas_of, template_of
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DaemonSetId, NodeId, PodId, pod_name
 

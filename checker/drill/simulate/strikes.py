@@ -12,10 +12,10 @@ from clusterproof.checker.drill.model.script import Script, Site
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.inputs.clusters.workloads import full_name, template_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.faults import APPLICATION, SIDECARS
+from clusterproof.models.kubernetes.setup.workloads import full_name, template_of
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 

@@ -10,19 +10,19 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.quorums import Quorum
 from clusterproof.checker.drill.plan.selecting import pods_selected, selects
 from clusterproof.checker.drill.simulate.failover import Candidates, Leader
-from clusterproof.checker.inputs.clusters.workloads import (
-    Workload,
-    full_name,
-    pods_of,
-    replicas_of,
-    waits_for_deletion,
-)
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.components.addresses import address_availability
 from clusterproof.models.kubernetes.components.endpoints import Availability, availability, listens
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    full_name,
+    pods_of,
+    replicas_of,
+    waits_for_deletion,
+)
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import AddressId, PodId, ServiceId
 

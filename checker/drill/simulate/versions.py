@@ -8,8 +8,8 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.drill.model.transition import Transition
-from clusterproof.checker.inputs.clusters.workloads import FIELDS, Workload, full_name, template_of, with_template
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, full_name, template_of, with_template
 from clusterproof.models.kubernetes.state import Cluster
 
 MISSING = "clusterproof-missing"

@@ -29,13 +29,13 @@ from clusterproof.checker.drill.simulate.present import RealState
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
 from clusterproof.checker.drill.simulate.timeline import Timeline
 from clusterproof.checker.drill.simulate.versions import delete_missing
-from clusterproof.checker.inputs.clusters.workloads import full_name, pods_of
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.simulator.simulator import LimitError, Mark, OutOfIdsError, StepLimitError, Taken
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.components import application, kubectl
 from clusterproof.models.kubernetes.components.endpoints import Availability
+from clusterproof.models.kubernetes.setup.workloads import full_name, pods_of
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.runtime.compiled import Compiled

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 import attrs
 
 from clusterproof.checker.inputs.clusters.capacity import shortage
-from clusterproof.checker.inputs.clusters.workloads import replicas_of, template_of, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import pod_requests, room_of
+from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
 
 RESOURCES = ("cpu", "memory")
 MAX_POD_REQUESTS = {"cpu": 64_000, "memory": 2**40}

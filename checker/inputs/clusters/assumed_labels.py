@@ -7,12 +7,12 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.workloads import FIELDS, Workload, template_of, with_template, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.manifests.names import LABEL_KEY
+from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, template_of, with_template, workloads_of
 
 LabelRequirement = tuple[str, tuple[str, ...]]
 """The key of a node label and its allowed values."""

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 from clusterproof.checker.inputs.clusters.assumed_labels import wanted_labels
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
-from clusterproof.checker.inputs.clusters.workloads import Workload, replicas_of, template_of, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.setup.workloads import Workload, replicas_of, template_of, workloads_of
 
 MAX_DOMAINS = 21
 """Rules that need more workers or zones are ignored, because the drill would take too long."""

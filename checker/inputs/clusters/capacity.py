@@ -11,7 +11,6 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, placed_pod
-from clusterproof.checker.inputs.clusters.workloads import full_name, replicas_of, workloads_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
@@ -34,6 +33,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread imp
 from clusterproof.models.kubernetes.decisions.scheduling.scheduling_gates import scheduling_gates
 from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import taint_toleration
 from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 
 _NODE_FILTERS = (scheduling_gates, node_name, taint_toleration, node_affinity)
 _POD_FILTERS = (node_ports, pod_topology_spread, inter_pod_affinity)

@@ -9,8 +9,8 @@ import pytest
 from clusterproof.checker.drill.plan.grouping import Application, applications
 from clusterproof.checker.drill.plan.selecting import services_without_workload
 from clusterproof.checker.drill.plan.shape import shape_of
-from clusterproof.checker.inputs.clusters.workloads import full_name, template_of
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
+from clusterproof.models.kubernetes.setup.workloads import full_name, template_of
 
 WORKLOAD = """\
 apiVersion: apps/v1

@@ -18,11 +18,11 @@ from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.shape import shape_of
 from clusterproof.checker.drill.report.story import action_text, diagnosis_of
-from clusterproof.checker.inputs.clusters.workloads import full_name
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 PROBE = "readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 5}"
 LATE_PROBE = "readinessProbe: {tcpSocket: {port: 80}, initialDelaySeconds: 180}"

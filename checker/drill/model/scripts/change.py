@@ -10,8 +10,8 @@ import attrs
 from clusterproof.checker.drill.model.script import EventStep, Script, Site
 from clusterproof.checker.drill.model.scripts.workloads import deletion_of
 from clusterproof.checker.drill.model.story import Happening
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, pods_of
 from clusterproof.models.kubernetes.components import kubectl
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, pods_of
 from clusterproof.models.kubernetes.state import Cluster
 
 

@@ -6,9 +6,9 @@ https://argo-cd.readthedocs.io/en/stable/user-guide/sync-options/#force-sync
 
 from __future__ import annotations
 
-from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import Job
+from clusterproof.models.kubernetes.setup.workloads import Workload
 
 HELM_HOOK, ARGO_HOOK, SYNC_OPTIONS = "helm.sh/hook", "argocd.argoproj.io/hook", "argocd.argoproj.io/sync-options"
 _HOOKS = {

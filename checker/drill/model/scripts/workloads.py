@@ -11,11 +11,11 @@ from clusterproof.checker.drill.model.script import EventStep, Script, Site
 from clusterproof.checker.drill.model.scripts.releases import recreated_by
 from clusterproof.checker.drill.model.story import Happening
 from clusterproof.checker.inputs.clusters.workers import workers_of
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components import faults, kubectl, kubectl_sets
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId
 
 AUTOSCALER_SECONDS = 15

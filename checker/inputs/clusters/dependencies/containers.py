@@ -11,9 +11,9 @@ from attrs import evolve
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configuration, Configurations, Setting
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts, waits
-from clusterproof.checker.inputs.clusters.workloads import bare_name
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.setup.workloads import bare_name
 
 _PURPOSES = {"startupProbe": Purpose.START, "livenessProbe": Purpose.LIVENESS, "readinessProbe": Purpose.READINESS}
 MANY_READERS = 3

@@ -18,7 +18,6 @@ from clusterproof.checker.inputs.clusters.dependencies.infrastructure import (
 )
 from clusterproof.checker.inputs.clusters.dependencies.namesakes import namesakes
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
-from clusterproof.checker.inputs.clusters.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
@@ -27,6 +26,7 @@ from clusterproof.models.kubernetes.api.refs import Ref, qualified
 from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.components.prober import probes_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 
 @frozen(kw_only=True)

@@ -9,7 +9,6 @@ from attrs import evolve
 
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts
-from clusterproof.checker.inputs.clusters.workloads import bare_name, full_name, kind_of, template_of, workloads_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
@@ -17,6 +16,7 @@ from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.manifests.routes import routes
 from clusterproof.models.kubernetes.setup.constants.admission import build_webhooks, labels_of_namespaces
+from clusterproof.models.kubernetes.setup.workloads import bare_name, full_name, kind_of, template_of, workloads_of
 from clusterproof.models.kubernetes.state.names import ServiceId
 
 DNS_SERVICES = (

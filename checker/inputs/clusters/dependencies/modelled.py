@@ -10,7 +10,9 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
-from clusterproof.checker.inputs.clusters.workloads import (
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import Effect, Need
+from clusterproof.models.kubernetes.setup.workloads import (
     FIELDS,
     Workload,
     full_name,
@@ -18,8 +20,6 @@ from clusterproof.checker.inputs.clusters.workloads import (
     with_template,
     workloads_of,
 )
-from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.needs import Effect, Need
 
 _PROBE_EFFECTS: Mapping[Purpose, Effect] = {Purpose.READINESS: "readiness", Purpose.LIVENESS: "liveness"}
 _START_EFFECTS: Mapping[Origin, Effect] = {

@@ -6,8 +6,8 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
-from clusterproof.checker.inputs.clusters.workloads import Workload
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.setup.workloads import Workload
 
 _DATA_STORE = re.compile(
     r"(.+)-(?:db|database|postgres(?:ql)?|mysql|mariadb|mongo(?:db)?|redis|valkey|cache|rabbitmq)(?:-master|-primary|-rw)?"

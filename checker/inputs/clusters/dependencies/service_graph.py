@@ -13,13 +13,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
-from clusterproof.checker.inputs.clusters.workloads import Workload, bare_name, full_name, template_of, workloads_of
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.written import at, items_of
 from clusterproof.models.kubernetes.manifests.files import read_text
+from clusterproof.models.kubernetes.setup.workloads import Workload, bare_name, full_name, template_of, workloads_of
 
 METRIC = "traces_service_graph_request_total"
 _LABEL = re.compile(r'[{,]\s*(client|server)="([^"]*)"')
