@@ -129,8 +129,10 @@ class _Finder:
     def harms(self) -> Iterator[Harm]:
         for one in self._result.drilled:
             yield from self._before_any_event(one)
-            for fix in (*one.fixes, *one.questions):
-                effects = [e for e in fix.effects if e.after.badness <= e.before.badness] or fix.effects
+            for fix in (fixes := (*one.fixes, *one.questions)):
+                # Where several workloads are behind one Service, only the fix of the last one may have an effect.
+                found = fix.effects or [effect for each in fixes for effect in each.effects]
+                effects = [e for e in found if e.after.badness <= e.before.badness] or found
                 cells = [(self._rows[each.service], each.event, each.before) for each in effects]
                 yield self._harm(Problem.FIXABLE, one, cells, fix)
             yield from self._remaining(one)

@@ -380,7 +380,8 @@ def parse_settings(words: Iterable[str]) -> dict[str, str]:
         key, equals, value = word.partition("=")
         if not equals or not key:
             raise UsageError(f"--set {word}: write KEY=VALUE, for example --set timing=untimed")
-        found[key if "/" in key else key.replace("-", "_")] = value
+        owner, dot, name = key.rpartition(".")  # the name of a proxy keeps its dashes
+        found[key if "/" in key else owner + dot + name.replace("-", "_")] = value
     return found
 
 

@@ -1,36 +1,111 @@
-"""Drills of manifests that were read already, on one core."""
+"""Runs `clusterproof drill` on a few objects, and reads its screen and its JSON."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+import io
+import json
+import shlex
+from collections.abc import Mapping, Sequence
+from contextlib import chdir, redirect_stderr, redirect_stdout
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+from unittest.mock import patch
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
-from clusterproof.checker.drill.fixes.trials import with_fixes
-from clusterproof.checker.drill.model.events import BY_NAME
-from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster, with_scenes
-from clusterproof.checker.drill.outcomes.player import Player
-from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.drill.simulate.building import drilled_cluster
-from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.subjects import subjects_of
-from clusterproof.models.kubernetes.api import Manifests, Topology
+from attrs import frozen
+from support.kubernetes.builder import Object, as_text
 
-
-def drilled_together(
-    applications: Sequence[Application], topology: Topology, events: Iterable[str], *, has_scenes: bool = False
-) -> list[ApplicationResult]:
-    """Return the rows and fixes of each application, in the worst placements on nodes with room for everything."""
-    quotas = {id(each): each for one in applications for each in one.as_written.resource_quotas}
-    cluster = drilled_cluster(Manifests(resource_quotas=tuple(quotas.values())), applications, topology, sizes=())
-    player, chosen, sampling = Player(cluster), [BY_NAME[name] for name in events], Sampling(placements=0)
-    found = drill_cluster(player, chosen, sampling, Runner()).rows
-    found = with_scenes(player, found, Runner()) if has_scenes else found
-    rows = [tuple(found[each.name] for each in subjects_of(one)) for one in applications]
-    return with_fixes(player, rows, chosen, sampling, Runner())
+from clusterproof.checker.cli import main
+from clusterproof.checker.drill.run import DrillPlan
 
 
-def drilled(
-    application: Application, topology: Topology, events: Iterable[str], *, has_scenes: bool = False
-) -> ApplicationResult:
-    """Return the rows and fixes of the only application of a cluster."""
-    return drilled_together([application], topology, events, has_scenes=has_scenes)[0]
+@frozen
+class Drill:
+    """What a drill has printed and written."""
+
+    code: int
+    out: str
+    err: str
+    files: Mapping[str, str]
+
+    @property
+    def said(self) -> str:
+        """The screen as one line."""
+        return " ".join(self.out.split())
+
+    @property
+    def data(self) -> Any:
+        """The JSON."""
+        assert "drill.json" in self.files, self.err
+        return json.loads(self.files["drill.json"])
+
+    @property
+    def page(self) -> Any:
+        """The data of the page, which `--html=p` has written."""
+        return json.loads(self.files["p"].partition('id="data">')[2].partition("</script>")[0])
+
+    @property
+    def rows(self) -> dict[str, Any]:
+        """The addresses and Services by their names; a Service without its kind."""
+        data = self.data
+        return {row["name"].removeprefix("Service/"): row for row in (*data["entry_points"], *data["services"])}
+
+    def cell(self, name: str = "web", event: str = "") -> Any:
+        """Return the cell of a row for an event, by default for the only one."""
+        cells = self.rows[name]["events"]
+        [cell] = [cells[event]] if event else cells.values()
+        return cell
+
+    def outage(self, name: str = "web", event: str = "") -> tuple[str, int | None]:
+        """Return the outcome in a cell, and how long all requests fail."""
+        cell = self.cell(name, event)
+        return cell["outcome"], cell["seconds"]
+
+    @property
+    def fixes(self) -> dict[str, Any]:
+        """The fixes, also those that are questions, by their kind."""
+        return {each["kind"]: each for each in (*self.data["questions"], *self.data["changes"])}
+
+    def kinds(self, key: str, workload: str = "") -> list[str]:
+        """Return the kinds of the `changes` or the `questions`, or only those for one Deployment."""
+        return [each["kind"] for each in self.data[key] if not workload or each["workload"] == f"Deployment/{workload}"]
+
+    def warned(self, rule: str) -> list[Any]:
+        """Return the warnings of a rule."""
+        return [each for each in self.data["warnings"] if each["rule"] == rule]
+
+
+def drill(
+    events: str,
+    *objects: Object | str,
+    options: str = "",
+    nodes: Sequence[Object] = (),
+    file: str = "all.yaml",
+    files: Mapping[str, str] = {},
+) -> Drill:
+    """Drill objects in an empty folder, on one core and in the worst placements.
+
+    events: their names, with spaces between them; empty for the default.
+    files: further files, which the options name.
+    """
+    words = [*(f"--event={each}" for each in events.split()), *["--nodes=nodes"] * bool(nodes), *shlex.split(options)]
+    out, err = io.StringIO(), io.StringIO()
+    with TemporaryDirectory() as folder, chdir(folder), redirect_stdout(out), redirect_stderr(err):
+        Path(file).parent.mkdir(parents=True, exist_ok=True)
+        for name, text in {file: as_text(*objects), "nodes": as_text(*nodes), **files}.items():
+            Path(name).write_text(text)
+        code = main(["drill", "-f", file, "--cores=1", "--placements=0", "--json=drill.json", *words])
+        written = {path.as_posix(): path.read_text() for path in Path().rglob("*") if path.is_file()}
+    return Drill(code, out.getvalue(), err.getvalue(), written)
+
+
+def drill_cells(events: str, *objects: Object | str, **more: Any) -> Drill:
+    """The same without the search for fixes, which takes most of the time."""
+    run = DrillPlan.run
+    with patch.object(DrillPlan, "run", lambda *given, **named: run(*given, **named | {"has_fixes": False})):
+        return drill(events, *objects, **more)
+
+
+def workers(count: int, zones: int = 1) -> str:
+    """Return the options for some equal workers of unknown size."""
+    return f"--workers={count} --zones={zones}"

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+from support.kubernetes.builder import Object, as_text
+
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.notes import joined, sentences
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.request import Request
 
 
-def noted(rule: str, *documents: str, nodes: str = "") -> str:
+def noted(rule: str, *objects: Object | str, nodes: str = "") -> str:
     """Return what a rule says about some manifests; empty if it finds nothing."""
-    texts = {"web.yaml": "\n---\n".join(documents), "nodes.yaml": nodes}
+    texts = {"web.yaml": as_text(*objects), "nodes.yaml": nodes}
     plan = planned_drill(Request(manifests=("web.yaml",), texts=texts, nodes="nodes.yaml" if nodes else ""))
     return " ".join(sentences(*group) for group in joined(RULES[rule].notes(plan.facts)))

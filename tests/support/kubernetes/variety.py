@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from support.kubernetes.builder import app, probe
 from support.kubernetes.clusters import (
     BACKGROUND,
     CLAIMED,
@@ -35,7 +36,7 @@ from support.kubernetes.clusters import (
     stateful_set,
     topology,
 )
-from support.kubernetes.dependencies import app, probe, system_with_needs
+from support.kubernetes.dependencies import system_with_needs
 
 from clusterproof import System
 from clusterproof.checker.inputs.clusters.parameters import with_parameters

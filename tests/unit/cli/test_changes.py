@@ -8,7 +8,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support.kubernetes.changes import as_text, claim, ingress, mounting, service, thing, workload
+from support.kubernetes.builder import as_text, claim, ingress, service, thing
+from support.kubernetes.changes import mounting, workload
 from support.kubernetes.dumps import tls
 
 from clusterproof.checker.drill.change.reading import new_side
@@ -21,8 +22,8 @@ from clusterproof.checker.reports.answers import findings
 QUICK = ("--event", "change", "--placements", "0", "--cores", "1")
 WEB, SERVICE = workload(), service()
 NEW_IMAGE = {"image": "main:2"}
-MOVED, MOVED_SERVICE = workload(selector={"part": "web"}), service(part="web")
-RELABELLED, NARROW = workload(labels={"tier": "a"}), service(app="web", tier="a")
+MOVED, MOVED_SERVICE = workload(selector={"part": "web"}), service("web", {"part": "web"})
+RELABELLED, NARROW = workload(labels={"tier": "a"}), service("web", {"app": "web", "tier": "a"})
 SETTINGS, FROM_SETTINGS = thing("ConfigMap", "env", data={"A": "1"}), {"envFrom": [{"configMapRef": {"name": "env"}}]}
 READER = workload(container=FROM_SETTINGS)
 SECRET = thing("Secret", "key", stringData={"a": "hidden"})
@@ -37,6 +38,11 @@ def job(image: str, marks: dict[str, str], **spec: object) -> Any:
     """Return a Job."""
     template = {"spec": {"restartPolicy": "Never", "containers": [{"name": "a", "image": image}]}}
     return thing("Job", "migrate", "batch/v1", marks, spec={"template": template, **spec})
+
+
+def route(backend: str) -> Any:
+    """Return Ingress/web, which leads to another Service."""
+    return ingress(backend) | {"metadata": ingress()["metadata"]}
 
 
 def marked(manifest: Any, marks: dict[str, str]) -> Any:
@@ -104,16 +110,16 @@ COMPARISONS = {
     ),
     "its ExternalSecret goes": ([WITH_KEY, external], [WITH_KEY], 1, "Secret/key is deleted"),
     "a called Service goes": ([WEB, SERVICE, CALLER], [WEB, CALLER], 1, "cart still calls it (WEB_URL)"),
-    "a new route leads nowhere": ([WEB, SERVICE], [WEB, SERVICE, ingress("typo")], 1, "which does not exist"),
+    "a new route leads nowhere": ([WEB, SERVICE], [WEB, SERVICE, route("typo")], 1, "which does not exist"),
     "an old route does": (
-        [WEB, SERVICE, ingress("typo")],
-        [RELABELLED, SERVICE, ingress("typo")],
+        [WEB, SERVICE, route("typo")],
+        [RELABELLED, SERVICE, route("typo")],
         0,
         "No new finding.",
     ),
     "an operator may make it": (
         [WEB, SERVICE, custom := thing("Grafana", "board", "grafana.example.com/v1")],
-        [WEB, SERVICE, custom, ingress("board-service")],
+        [WEB, SERVICE, custom, route("board-service")],
         0,
         "Does something else create",
     ),
@@ -242,7 +248,7 @@ def test_the_deployer_says_whether_it_prunes(
 def test_the_outage_of_every_rollout_is_known(change: Callable[..., Any]) -> None:
     """A new image for a pod that is always down during its rollout does not fail, and neither does a new Service."""
     single: dict[str, Any] = {"replicas": 1, "strategy": {"type": "Recreate"}}
-    after = [workload(container=NEW_IMAGE, **single), SERVICE, service("other", app="web")]
+    after = [workload(container=NEW_IMAGE, **single), SERVICE, service("other", {"app": "web"})]
     ran, data = change([workload(**single), SERVICE], after, "--event", "worker-lost", *QUICK)
 
     assert (ran.code, cell(data), cell(data, "Service/other")) == (0, "down", "ok")
@@ -327,7 +333,7 @@ def test_every_file_and_the_long_report(change: Callable[..., Any], here: Path) 
     """The page, the other files and -v also show rows that only the event `change` has."""
     files = ("--html", "a.html", "--sarif", "a.sarif", "--junit", "a.xml", "--write-fixes", "fixes")
     before = [WEB, SERVICE, ingress(), workload("cart"), service("cart")]
-    after = [RELABELLED, NARROW, ingress("typo"), workload("cart"), service("cart", app="none")]
+    after = [RELABELLED, NARROW, route("typo"), workload("cart"), service("cart", {"app": "none"})]
     ran, _ = change(before, after, "-v", *files, "--event", "container-crash", *QUICK)
 
     assert ran.code == 1

@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from support.kubernetes.builder import app, env, init, probe
 from support.kubernetes.clusters import manifests, webhook
-from support.kubernetes.dependencies import app, env, init, probe
 
 from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
 from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts

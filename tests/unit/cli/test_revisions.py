@@ -9,7 +9,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support.kubernetes.changes import as_text, service, thing, workload
+from support.kubernetes.builder import as_text, service, thing
+from support.kubernetes.changes import workload
 
 from clusterproof.checker.inputs.repository.revisions import Repository
 

@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import pytest
-from support.kubernetes.dependencies import app, env
+from support.kubernetes.builder import app, env
 
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.drill.run import DrillPlan
-from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 
 INGRESS = """{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web},
@@ -93,11 +92,3 @@ def test_the_way_to_a_dependency_and_to_dns(egress: str, declared: str, guessed:
 
     assert verdict("blocked-dependency", app("web", needs="db"), *others) == declared
     assert verdict("blocked-dependency", app("web", env(DB_URL="http://db")), *others) == guessed
-
-
-def test_a_block_passes_to_callers_and_addresses() -> None:
-    """Whatever needs a Service that is cut off never answers, and the server itself does."""
-    plan = planned(app("web", needs="api"), app("api", needs="db"), app("db"), INGRESS, policy(POD % "db"))
-    result = plan.run(Runner(cores=1), has_fixes=False)
-
-    assert [row.name for row in (*result.entry_points, *result.rows) if not row.broken] == ["Service/db"]

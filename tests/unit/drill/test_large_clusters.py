@@ -2,30 +2,23 @@
 
 from __future__ import annotations
 
-import json
 from collections import Counter
-from collections.abc import Mapping
 
+import attrs
 import pytest
-from support.kubernetes.drills import drilled
+from support.kubernetes import builder
+from support.kubernetes.builder import apart, app, disk, read, requests, service, spread, thing, workload
+from support.kubernetes.drills import drill_cells
 
-from clusterproof.checker.drill.model.outcome import Grade
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application, applications
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.inputs.clusters.capacity import shortage
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
-WEB = {"matchLabels": {"app": "web"}}
-APART = {
-    "podAntiAffinity": {
-        "requiredDuringSchedulingIgnoredDuringExecution": [{"topologyKey": HOSTNAME, "labelSelector": WEB}]
-    }
-}
-BY_ZONE = {"maxSkew": 1, "topologyKey": ZONE, "whenUnsatisfiable": "DoNotSchedule", "labelSelector": WEB}
-ANYWHERE = [{"operator": "Exists"}]
+ANYWHERE = {"tolerations": [{"operator": "Exists"}]}
+IN_POOL_9 = {**ANYWHERE, "nodeSelector": {"example.com/pool": "9"}}
 
 
 def node(number: int) -> api.NodeSpec:
@@ -43,41 +36,19 @@ def node(number: int) -> api.NodeSpec:
 CLUSTER = api.Topology(name="large", nodes=tuple(map(node, range(500))), is_managed=True)
 
 
-def workload(kind: str = "Deployment", more: Mapping[str, object] = {}, **pod: object) -> dict[str, object]:
-    """Return a workload with these fields in its spec and in that of its pods."""
-    spec = {"containers": [{"name": "web", "image": "web"}], **pod}
-    template = {"metadata": {"labels": {"app": "web"}}, "spec": spec}
-    return item("apps/v1", kind, "web", spec={"selector": WEB, "template": template, **more})
-
-
-def item(api_version: str, kind: str, name: str, **fields: object) -> dict[str, object]:
-    """Return an object."""
-    return {"apiVersion": api_version, "kind": kind, "metadata": {"name": name}, **fields}
-
-
-def read(*items: object) -> api.Manifests:
-    """Return the manifests of these objects."""
-    return load_document_texts([("dump.json", json.dumps({"kind": "List", "items": items}))])
-
-
 def application(*items: object) -> Application:
     """Return the only application of these objects, with a Service."""
-    service = item("v1", "Service", "web", spec={"selector": {"app": "web"}, "ports": [{"port": 80}]})
-    [found] = applications(read(*items, service), nodes=CLUSTER.nodes)
+    [found] = applications(read(*items, service()), nodes=CLUSTER.nodes)
     return found
 
 
 @pytest.mark.parametrize(
     ("written", "zones"),
     [
-        pytest.param(workload(more={"replicas": 3}), {"a": 3, "b": 3, "c": 3}, id="other pools are one node"),
-        pytest.param(workload("DaemonSet", tolerations=ANYWHERE), {"a": 2, "b": 2, "c": 2}, id="tolerated taints"),
-        pytest.param(workload(more={"replicas": 3}, affinity=APART), {"a": 5, "b": 5, "c": 5}, id="pods keep apart"),
-        pytest.param(
-            workload(tolerations=ANYWHERE, nodeSelector={"example.com/pool": "9"}),
-            {"a": 1, "b": 1, "c": 7},
-            id="a pool in the last zone",
-        ),
+        pytest.param(workload(replicas=3), {"a": 3, "b": 3, "c": 3}, id="other pools are one node"),
+        pytest.param(workload(kind="DaemonSet", pod=ANYWHERE), {"a": 2, "b": 2, "c": 2}, id="tolerated taints"),
+        pytest.param(workload(replicas=3, pod=apart()), {"a": 5, "b": 5, "c": 5}, id="pods keep apart"),
+        pytest.param(workload(pod=IN_POOL_9), {"a": 1, "b": 1, "c": 7}, id="a pool in the last zone"),
     ],
 )
 def test_few_nodes_stand_for_all(written, zones):
@@ -88,24 +59,21 @@ def test_few_nodes_stand_for_all(written, zones):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("pod", "is_outage"),
-    [
-        ({"topologySpreadConstraints": [BY_ZONE]}, False),
-        ({"affinity": APART, "tolerations": ANYWHERE, "nodeSelector": {"example.com/pool": "9"}}, True),
-    ],
-)
-def test_a_drill_on_500_nodes_answers(pod, is_outage):
+@pytest.mark.parametrize(("pod", "outcome"), [(spread(key=ZONE), "some"), (apart() | IN_POOL_9, "never")])
+def test_a_drill_on_500_nodes_answers(pod, outcome):
     """Two pods survive the loss of a zone if they are spread, and not if their pool is in one zone."""
-    [row] = drilled(application(workload(more={"replicas": 2}, **pod)), CLUSTER, ("zone-lost",)).rows
+    size = {"cpu": 4, "memory": "8Gi", "pods": 110}
+    nodes = [
+        builder.node(each.name, each.labels, size, taints=[attrs.asdict(taint) for taint in each.taints])
+        for each in CLUSTER.nodes
+    ]
 
-    assert row.outcomes["zone-lost"].is_outage is is_outage
-    assert row.outcomes["zone-lost"].grade not in (Grade.NO_ANSWER, Grade.NOT_POSSIBLE)
+    assert drill_cells("zone-lost", app("web", replicas=2, pod=pod), nodes=nodes).cell()["outcome"] == outcome
 
 
 def test_an_application_beyond_the_limits_is_left_out():
     """A StatefulSet of a thousand pods is not simulated, and does not end the drill of other applications."""
-    huge, small = (application(workload("StatefulSet", {"replicas": count})) for count in (1000, 3))
+    huge, small = (application(workload(kind="StatefulSet", replicas=count)) for count in (1000, 3))
 
     assert drilled_cluster(api.Manifests(), [huge, small], CLUSTER).applications == (small,)
 
@@ -113,17 +81,16 @@ def test_an_application_beyond_the_limits_is_left_out():
 def test_an_application_gets_only_its_own_settings_and_volumes():
     """Of the ConfigMaps and bound volumes of a cluster, an application has those that it uses."""
     missing_key = {"configMapKeyRef": {"name": "map-7", "key": "A"}}
-    container = {"name": "web", "image": "web", "env": [{"name": "A", "valueFrom": missing_key}]}
-    claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
-    more = {"replicas": 2, "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": claim}]}
-    disk = {"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/data"}}
-    maps = [item("v1", "ConfigMap", f"map-{number}", data={"PORT": "80"}) for number in range(20)]
+    container = {"env": [{"name": "A", "valueFrom": missing_key}]}
+    spec = {"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/data"}}
+    maps = [thing("ConfigMap", f"map-{number}", data={"PORT": "80"}) for number in range(20)]
     volumes = [
-        item("v1", "PersistentVolume", name, spec=disk | {"claimRef": {"namespace": "default", "name": name}})
+        thing("PersistentVolume", name, spec=spec | {"claimRef": {"namespace": "default", "name": name}})
         for name in ("data-web-0", "data-web-1", "data-db-0")
     ]
+    web = workload("web", container, kind="StatefulSet", replicas=2, volumeClaimTemplates=[disk()])
 
-    found = application(workload("StatefulSet", more, containers=[container]), *maps, *volumes).manifests
+    found = application(web, *maps, *volumes).manifests
 
     assert [each.metadata.name for each in found.config_maps] == ["map-7"]
     assert [each.metadata.name for each in found.persistent_volumes] == ["data-web-0", "data-web-1"]
@@ -132,8 +99,6 @@ def test_an_application_gets_only_its_own_settings_and_volumes():
 @pytest.mark.parametrize(("replicas", "missing"), [(98, None), (99, 1)])
 def test_room_is_counted_on_all_nodes(replicas, missing):
     """Fifty usable workers hold two pods each, so one that is lost leaves room for 98."""
-    container = {"name": "web", "image": "web", "resources": {"requests": {"cpu": 2}}}
-
-    found = shortage(read(workload(more={"replicas": replicas}, containers=[container])), CLUSTER.nodes)
+    found = shortage(read(workload("web", requests(cpu=2), replicas=replicas)), CLUSTER.nodes)
 
     assert (found and sum(found.pods.values())) == missing

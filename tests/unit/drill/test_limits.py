@@ -6,47 +6,23 @@ import json
 from unittest.mock import Mock
 
 import pytest
+from support.kubernetes import drills
+from support.kubernetes.builder import NO_PROBE, app, as_text, autoscaler, requests
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.drill.fixes import search
 from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
 from clusterproof.checker.drill.simulate import world
 from clusterproof.checker.drill.simulate.world import World
+from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.search.simulator import OutOfIdsError, Simulator, StepLimitError
 from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE
 from clusterproof.models.kubernetes.setup.constants import pod_templates
 
-WEB = """
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web}
-spec:
-  replicas: 3
-  selector: {matchLabels: {app: web}}
-  template:
-    metadata: {labels: {app: web}}
-    spec:
-      containers: [{name: web, image: web, readinessProbe: {tcpSocket: {port: 80}}}]
----
-apiVersion: v1
-kind: Service
-metadata: {name: web}
-spec: {selector: {app: web}, ports: [{port: 80}]}
-"""
-
-
-AUTOSCALER = """
----
-apiVersion: autoscaling/v2
-kind: HorizontalPodAutoscaler
-metadata: {name: web}
-spec:
-  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
-  minReplicas: 2
-  maxReplicas: 4
-  metrics: [{type: Resource, resource: {name: cpu, target: {type: AverageValue, averageValue: 100m}}}]
-"""
-ONE_POD = WEB.replace("replicas: 3", "replicas: 1").replace("image: web", "image: 'nginx:1'")
+WEB = app("web", replicas=3)
+BY_CPU = [{"type": "Resource", "resource": {"name": "cpu", "target": {"type": "AverageValue", "averageValue": "100m"}}}]
+NGINX = {"image": "nginx:1"}
+ONE_POD = app("web", NGINX)
 
 
 @pytest.fixture
@@ -141,7 +117,7 @@ def test_a_limit_in_the_rollout_before_an_event(drill, monkeypatch) -> None:
 def test_a_further_event_without_an_answer_is_shown(report, monkeypatch) -> None:
     """An event that is hidden when it adds no harm is shown if only it has no answer."""
     limit_runs(monkeypatch, lambda _, event: event.name == "scale-down")
-    found = report(WEB.replace("image: web", "image: 'web:1'") + AUTOSCALER, "--accept", "web: any<=for good")
+    found = report(as_text(WEB, autoscaler(2, 4, metrics=BY_CPU)), "--accept", "web: any<=for good")
 
     assert (found["exit_code"], found["shown_events"][-1]) == (3, "scale-down")
 
@@ -150,7 +126,7 @@ def test_a_further_event_without_an_answer_is_shown(report, monkeypatch) -> None
 def test_a_fix_needs_an_answer_for_every_event(report, monkeypatch, limited) -> None:
     """A second pod is not proposed if it leaves an event without an answer, even one that was an endless outage."""
     limit_runs(monkeypatch, lambda world, event: event.name == limited and world.cluster.pods == 2)
-    text = ONE_POD.replace(", readinessProbe: {tcpSocket: {port: 80}}", "")
+    text = app("web", NGINX | NO_PROBE)
     monkeypatch.setattr(search, "FIX_RULES", [RULES_BY_NAME["second-pod"]])
     found = report(text, "--event", "container-crash", "--event", "bad-release")
 
@@ -161,7 +137,7 @@ def test_a_fix_needs_an_answer_for_every_event(report, monkeypatch, limited) -> 
 def test_a_fix_without_an_answer_in_the_whole_cluster(report, monkeypatch) -> None:
     """Fixes that help alone become questions if the cluster with all of them has no answer."""
     limit_runs(monkeypatch, lambda world, _: world.cluster.pods == 4)
-    found = report(f"{ONE_POD}---{ONE_POD.replace('web', 'api')}", "--event", "container-crash")
+    found = report(as_text(ONE_POD, app("api", NGINX)), "--event", "container-crash")
 
     assert found["changes"] == []
     assert {each["question"].partition("together, ")[2] for each in found["questions"]} == {
@@ -172,8 +148,7 @@ def test_a_fix_without_an_answer_in_the_whole_cluster(report, monkeypatch) -> No
 def test_no_fix_is_tried_among_neighbours_that_cannot_be_deployed(report, monkeypatch) -> None:
     """If room is short and the deployment reaches a limit, a known outage is still reported, without fixes."""
     monkeypatch.setattr(pod_templates, "pool_size", lambda *_: 2)
-    killed = "resources: {requests: {cpu: 1}}, livenessProbe"
-    text = WEB.replace("readinessProbe", killed)
+    text = app("web", requests(cpu=1) | NO_PROBE | {"livenessProbe": {"tcpSocket": {"port": 80}}}, replicas=3)
     found = report(text, "--event", "worker-lost", "--startup", "5m", "--set", "node_cpu=1")
 
     assert (found["exit_code"], found["changes"]) == (1, [])
@@ -205,3 +180,18 @@ def test_a_limit_at_the_fault_of_a_story(monkeypatch, capsys) -> None:
 
     assert main(["story", "hello-server", "--fault", "stop-control-plane"]) == 2
     assert capsys.readouterr().err.endswith("no id is left, so there is no story to tell\n")
+
+
+def test_an_interrupted_drill_counts_workloads_with_some_answers(monkeypatch) -> None:
+    """The headline and the number of drilled workloads agree after Ctrl-C."""
+
+    def interrupt(_self: object, _: str, done: int, total: int) -> None:
+        if done == total - 1:
+            raise KeyboardInterrupt
+
+    monkeypatch.setattr(ProgressLine, "tasks", interrupt)
+
+    said = drills.drill("container-crash worker-lost", app()).said
+
+    assert said.startswith("Interrupted: answers are missing. When ")
+    assert "Drilled 1 of 1 workload, 1 of them only in part." in said

@@ -7,7 +7,6 @@ import json
 import pytest
 import yaml
 
-from clusterproof.checker.cli import main
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.leaders import with_leaders
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
@@ -163,34 +162,6 @@ def test_wrong_entries(tmp_path, text, message) -> None:
         table_of([str(tmp_path / "kinds.yaml")])
 
 
-def drill(tmp_path, documents, *events):
-    (tmp_path / "a.yaml").write_text(yaml.safe_dump_all(documents))
-    chosen = [f"--event={each}" for each in events]
-    main(["drill", "-f", str(tmp_path / "a.yaml"), "--cores", "1", "--json", str(tmp_path / "a.json"), *chosen])
-    return json.loads((tmp_path / "a.json").read_text())
-
-
-def test_a_service_for_the_leader(tmp_path) -> None:
-    """It is down until its pod is back or another one leads, which is quick if the leader is stopped in order."""
-    documents = [stateful_set({"app": "x"}), service({"app": "x", "x-active": "true"})]
-    [row] = drill(tmp_path, documents, "container-crash", "worker-lost", "rollout")["services"]
-
-    assert {name: each["seconds"] for name, each in row["events"].items()} == {
-        "container-crash": 10,
-        "rollout": 5,
-        "worker-lost": 30,
-    }
-
-
-def test_the_fix_changes_the_custom_object(tmp_path) -> None:
-    """One instance of CloudNativePG blocks an upgrade, and the only patch is for the Cluster."""
-    data = drill(tmp_path, [CNPG], "upgrade", "rollout")
-
-    assert [each["outcome"] for each in data["services"][0]["events"].values()] == ["not possible", "unfinished"]
-    assert [each["patches"] for each in data["changes"]] == [[{**CNPG, "spec": {"instances": 2}}]]
-    assert data["coverage"]["complete"]
-
-
 @pytest.mark.parametrize(
     ("window", "instances", "budgets"),
     [
@@ -206,17 +177,6 @@ def test_a_maintenance_window(window, instances, budgets) -> None:
 
     assert len(read.pod_disruption_budgets) == budgets
     assert read.stateful_sets[0].metadata.annotations["clusterproof/failover"] == "360s"
-
-
-def test_the_only_master(tmp_path) -> None:
-    """Elasticsearch stops with its only master although data nodes still run, and its budget lets no pod go."""
-    single = {**ELASTIC, "spec": {"nodeSets": [{**NODE_SETS[0], "count": 1}, {**NODE_SETS[1], "count": 2}]}}
-    [row] = drill(tmp_path, [single], "container-crash", "upgrade")["services"]
-
-    assert {name: each["outcome"] for name, each in row["events"].items()} == {
-        "container-crash": "down",
-        "upgrade": "unfinished",
-    }
 
 
 def test_a_live_cluster_keeps_only_the_requests_of_a_container() -> None:

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import pytest
+from support.kubernetes.builder import apart, autoscaler, read, requests, workload
 from support.kubernetes.upstream_callers import get_pods_to_delete
 
 from clusterproof.checker.drill.plan.grouping import applications
@@ -10,65 +13,49 @@ from clusterproof.checker.drill.rules.pods_left import left_together, max_left
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.replicaset import PodView
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
-WEB = """\
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web}
-spec:
-  selector: {matchLabels: {app: web}}
-  template:
-    metadata: {labels: {app: web}}
-    spec: {containers: [{name: web, image: web, resources: {requests: {cpu: 100m}}}]}
----
-apiVersion: autoscaling/v2
-kind: HorizontalPodAutoscaler
-metadata: {name: web}
-spec:
-  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
-  minReplicas: 2
-  maxReplicas: 10
-  metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 80}}}]
-"""
-APART = """{affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [
-      {topologyKey: KEY, labelSelector: {matchLabels: {app: web}}}]}}, containers"""
+CPU = requests(cpu="100m")
 
 
-def left(text: str, workers: int, key: str) -> dict[str, int]:
+def web(container: Any = CPU, pod: Any = None, maximum: int = 10) -> list[Any]:
+    """Return a Deployment with an autoscaler that follows the use of CPU."""
+    return [workload("web", container, pod=pod), autoscaler(2, maximum)]
+
+
+def left(objects: list[Any], workers: int, key: str) -> dict[str, int]:
     """Return how many pods may be left in one place on so many workers in two zones."""
     nodes = [
         NodeSpec(name=f"n{n}", role="worker", labels={HOSTNAME: f"n{n}", ZONE: str(n % 2)}) for n in range(workers)
     ]
-    (application,) = applications(load_document_texts([("web.yaml", text)]))
+    (application,) = applications(read(*objects))
     return dict(max_left(application, nodes, key))
 
 
 @pytest.mark.parametrize(
-    ("text", "workers", "key", "pods"),
+    ("objects", "workers", "key", "pods"),
     [
-        pytest.param(WEB, 4, HOSTNAME, 2, id="eight pods on four workers can leave two on one"),
-        pytest.param(WEB, 6, HOSTNAME, 1, id="ten pods on six workers leave one on each"),
-        pytest.param(WEB, 6, ZONE, 3, id="six pods on six workers can leave three in a zone"),
-        pytest.param(WEB.replace("{containers", APART.replace("KEY", HOSTNAME)), 6, ZONE, 3, id="apart on workers"),
+        pytest.param(web(), 4, HOSTNAME, 2, id="eight pods on four workers can leave two on one"),
+        pytest.param(web(), 6, HOSTNAME, 1, id="ten pods on six workers leave one on each"),
+        pytest.param(web(), 6, ZONE, 3, id="six pods on six workers can leave three in a zone"),
+        pytest.param(web(pod=apart()), 6, ZONE, 3, id="apart on workers"),
     ],
 )
-def test_how_many_pods_may_be_left_in_one_place(text: str, workers: int, key: str, pods: int) -> None:
+def test_how_many_pods_may_be_left_in_one_place(objects: list[Any], workers: int, key: str, pods: int) -> None:
     """It depends on how many pods there were at most, and on how many workers."""
-    assert left(text, workers, key) == {"Deployment/web": pods}
+    assert left(objects, workers, key) == {"Deployment/web": pods}
 
 
 @pytest.mark.parametrize(
-    "text",
+    "objects",
     [
-        pytest.param(WEB.replace("maxReplicas: 10", "maxReplicas: 2"), id="a fixed number of pods"),
-        pytest.param(WEB.replace("requests: {cpu: 100m}", ""), id="an autoscaler that cannot scale"),
-        pytest.param(WEB.replace("{containers", APART.replace("KEY", ZONE)), id="pods in different zones"),
+        pytest.param(web(maximum=2), id="a fixed number of pods"),
+        pytest.param(web({}), id="an autoscaler that cannot scale"),
+        pytest.param(web(pod=apart(key=ZONE)), id="pods in different zones"),
     ],
 )
-def test_pods_that_are_never_together(text: str) -> None:
+def test_pods_that_are_never_together(objects: list[Any]) -> None:
     """Nothing is said of a Deployment that never shrinks, or whose pods may not be in one place."""
-    assert left(text, 4, ZONE) == {}
+    assert left(objects, 4, ZONE) == {}
 
 
 @pytest.mark.parametrize("there", [(1, 1, 1, 1), (2, 2, 2, 2), (2, 1, 2, 1), (3, 2, 2, 2), (1, 3, 2, 1)])

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from textwrap import dedent
-
 import pytest
+from support.kubernetes.builder import limit_range, read, workload
 
 from clusterproof.checker.inputs.clusters.capacity import shortage
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 GIBIBYTE = 2**30
 
@@ -72,18 +70,7 @@ def test_who_has_to_wait(priority: int, expected: tuple[str, bool]) -> None:
 
 def test_requests_of_a_limit_range() -> None:
     """Pods without requests take the room that a LimitRange requests for them."""
-    text = """
-    {apiVersion: v1, kind: LimitRange, metadata: {name: all}, spec: {limits: [{type: Container, default: {cpu: 2}}]}}
-    ---
-    apiVersion: apps/v1
-    kind: Deployment
-    metadata: {name: web}
-    spec:
-      replicas: 3
-      selector: {matchLabels: {app: web}}
-      template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: web}]}}
-    """
-    found = shortage(load_document_texts([("web.yaml", dedent(text))], None), workers(8, 8))
+    found = shortage(read(limit_range(default={"cpu": 2}), workload(replicas=3)), workers(8, 8))
 
     assert found is not None
     assert (found.lost, found.pods) == ("worker-1", {"Deployment/web": 1})

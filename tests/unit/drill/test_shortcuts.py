@@ -2,145 +2,145 @@
 
 from __future__ import annotations
 
-import attrs
-import pytest
-from support.kubernetes.group_manifests import AWAY_FROM, budget, daemon_set, service, workload
+from functools import partial
+from typing import Any
 
+import pytest
+from support.kubernetes.builder import (
+    HOSTNAME,
+    ZONE,
+    apart,
+    app,
+    budget,
+    init,
+    node,
+    prefers,
+    probe,
+    read,
+    requests,
+    spread,
+    workload,
+)
+from support.kubernetes.drills import Drill, drill, drill_cells, workers
+
+from clusterproof.checker.drill import planning
 from clusterproof.checker.drill.fixes import confirmation
-from clusterproof.checker.drill.fixes.trials import with_fixes
-from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event
-from clusterproof.checker.drill.model.placement import WITH_SIZES
-from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
-from clusterproof.checker.drill.outcomes.player import Player
+from clusterproof.checker.drill.model.events import EVENTS
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.independence import are_independent
 from clusterproof.checker.drill.simulate import strikes
-from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.capacity import has_ample_capacity
-from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.subjects import subjects_of
-from clusterproof.models.kubernetes.api import Topology
-from clusterproof.models.kubernetes.api.topology import ZONE
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
-from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
+from clusterproof.models.kubernetes.api import NodeSpec
 
-BY_ZONE = (
-    f"topologySpreadConstraints: [{{maxSkew: 1, topologyKey: {ZONE}, whenUnsatisfiable: DoNotSchedule, "
-    "labelSelector: {matchLabels: {app: spread}}}]"
+SPREAD = app("spread", replicas=2, pod=spread("spread", ZONE))
+APART = app("apart", replicas=2, pod=apart("apart")), budget("apart", minAvailable=1)
+MIXED = SPREAD, app("one"), *APART, workload("agent", kind="DaemonSet")
+NEEDING = (
+    app("db", kind="StatefulSet"),
+    app("cache", pod=prefers("cache"), replicas=2),
+    app("web", probe("readiness", "curl", "cache"), replicas=3),
+    app("mail", pod=init("until nc -z db 80; do sleep 1; done")),
 )
-SPREAD = [workload("spread", replicas=2, spec=BY_ZONE), service("spread")]
-MIXED = [
-    *SPREAD,
-    workload("one"),
-    service("one"),
-    workload("apart", replicas=2, spec=AWAY_FROM.format("apart")),
-    service("apart"),
-    budget("apart"),
-    daemon_set("agent"),
-]
 
 
-def in_two_zones(workers: int) -> Topology:
-    """Return workers with four cores each."""
-    topology = managed_topology(workers)
-    nodes = (attrs.evolve(n, labels={**n.labels, ZONE: f"zone-{i % 2}"}) for i, n in enumerate(topology.nodes))
-    return attrs.evolve(topology, nodes=tuple(nodes))
+def cells(found: Drill) -> dict[tuple[str, str], object]:
+    """Return the outcome, its length, its likelihood and its causes for each Service and event."""
+    keys = "outcome", "seconds", "likelihood", "fails_with"
+    return {(name, e): [o[key] for key in keys] for name, row in found.rows.items() for e, o in row["events"].items()}
 
 
-def cluster_of(documents: list[str]) -> DrilledCluster:
-    """Return the manifests on four workers."""
-    manifests = load_document_texts([("k8s.yaml", "---\n".join(documents))])
-    return drilled_cluster(manifests, applications(manifests), in_two_zones(4), sizes=())
-
-
-def cells(cluster: DrilledCluster, events: tuple[Event, ...], sampling: Sampling) -> dict[tuple[str, str], object]:
-    """Return the outcome, its length and its likelihood for each Service and event."""
-    rows = drill_cluster(cluster, events, sampling, Runner()).rows.values()
-    return {(row.name, e): (o.grade, o.seconds, o.likelihood) for row in rows for e, o in row.outcomes.items()}
+def strike_everything(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let the next drills skip no worker, zone or pod."""
+    monkeypatch.setattr(planning, "Sampling", partial(planning.Sampling, skips_strikes=False))
 
 
 @pytest.mark.slow
-def test_skipped_strikes_change_no_answer() -> None:
+@pytest.mark.parametrize(("events", "objects"), [("", MIXED), ("worker-lost", NEEDING)], ids=["mixed", "needing"])
+def test_skipped_strikes_change_no_answer(events: str, objects: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     """Striking every worker, zone and pod in every placement gives the same outcomes and likelihoods."""
-    cluster = cluster_of(MIXED)
+    quick = drill_cells(events, *objects, options="--placements=2")
+    strike_everything(monkeypatch)
 
-    quick = cells(cluster, EVENTS, Sampling(placements=2))
-
-    assert not cluster.is_coupled
-    assert quick == cells(cluster, EVENTS, Sampling(placements=2, skips_strikes=False))
+    assert cells(quick) == cells(drill_cells(events, *objects, options="--placements=2"))
+    assert not events or [quick.cell(name)["fails_with"] for name in ("web", "mail")] == [
+        ["Service/cache"],
+        ["Service/db"],
+    ]
 
 
 def test_a_strike_that_is_skipped_wrongly_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
     """If no Service counts as exposed, the outage after a rollout is missed, and the comparison shows it."""
-    cluster, events = cluster_of(SPREAD), (BY_NAME["zone-lost"],)
     monkeypatch.setattr(strikes, "_groups", lambda *_: {})
+    quick = drill_cells("zone-lost", SPREAD)
+    strike_everything(monkeypatch)
 
-    quick = cells(cluster, events, Sampling(placements=0))
-
-    assert quick != cells(cluster, events, Sampling(placements=0, skips_strikes=False))
+    assert cells(quick) != cells(drill_cells("zone-lost", SPREAD))
 
 
 def test_one_placement_keeps_the_sizes_of_the_workers() -> None:
     """A DaemonSet fills the small workers of one zone, so both pods go to the other, however crowded the cluster is."""
-    agent = daemon_set("agent").replace("image: main", "image: main, resources: {requests: {cpu: 1, memory: 2Gi}}")
-    documents = [agent, workload("web", replicas=2, cpu="200m"), service("web"), *(workload(f"w{n}") for n in range(6))]
-    manifests, topology = load_document_texts([("k8s.yaml", "---\n".join(documents))]), in_two_zones(4)
-    large = {"cpu": 64_000, "memory": 2**38, "pods": 110}
-    small = {"cpu": 3_000, "memory": 5 * 2**30, "pods": 110}
-    nodes = (
-        attrs.evolve(n, allocatable=large if i < 3 else small, labels={**n.labels, ZONE: f"z{i // 3}"})
-        for i, n in enumerate(topology.nodes)
-    )
-    cluster = drilled_cluster(manifests, applications(manifests), attrs.evolve(topology, nodes=tuple(nodes)))
-    row = drill_cluster(cluster, [BY_NAME["zone-lost"]], Sampling(placements=0), Runner()).rows["Service/web"]
+    agent = workload("agent", requests(cpu=1, memory="2Gi"), kind="DaemonSet")
+    large, small = {"cpu": 64, "memory": "256Gi", "pods": 110}, {"cpu": 3, "memory": "5Gi", "pods": 110}
+    nodes = [*(node(name, {ZONE: "a"}, large) for name in "abc"), node("d", {ZONE: "b"}, small)]
+    others = (workload(f"w{number}") for number in range(6))
 
-    assert Player(cluster).ignores_sizes
-    assert row.outcomes["zone-lost"].origin.placement == WITH_SIZES
+    assert drill_cells("zone-lost", agent, app("web", requests(cpu="200m"), replicas=2), *others, nodes=nodes).cell()[
+        "seconds"
+    ]
+
+
+@pytest.mark.slow
+def test_an_event_that_is_not_played_would_tell_nothing() -> None:
+    """Without pools, autoscalers, pulls and cycles, each cannot happen or does what another event does."""
+    needing = app("one", needs="web: start"), app("web", needs="db: readiness", replicas=3)
+    objects = *needing, budget(minAvailable=1), app("db", kind="StatefulSet", replicas=2)
+    # The premise of the other two is that an image has a moving tag, and that the workers are in pools.
+    events = [each for each in EVENTS if each.compared_with and not each.replaces_nodes]
+    names = {name for each in events for name in (each.name, *each.compared_with)}
+
+    played = drill_cells("", *objects, options=workers(3)).data["events"]
+    rows = drill_cells(" ".join(names), *objects, options=workers(3)).rows.values()
+
+    assert not any(each.name in played for each in EVENTS if each.compared_with)
+    assert {row["events"]["all-pods-restart"]["outcome"] for row in rows} == {"down"}
+    for row in rows:
+        for event in (each for each in events if not each.only_endless):
+            seconds = [row["events"][name]["seconds"] for name in (event.name, *event.compared_with)]
+            assert seconds[0] <= max(seconds[1:])
 
 
 def test_confirming_only_what_changed_changes_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
     """Independent applications get the same confirmed fixes with and without the applications that have none."""
-    cluster = cluster_of([*SPREAD, workload("calm", replicas=2), service("calm"), workload("one"), service("one")])
-    events, sampling, player = (BY_NAME["zone-lost"],), Sampling(placements=0), Player(cluster)
-    found = drill_cluster(player, events, sampling, Runner()).rows
-    rows = [tuple(found[each.name] for each in subjects_of(one)) for one in cluster.applications]
-    tried = with_fixes(player, rows, events, sampling, Runner())
 
-    def confirmed(*, is_large: bool) -> list[object]:
+    def confirmed(*, is_large: bool) -> Any:
         monkeypatch.setattr(confirmation, "is_large", lambda _: is_large)
-        results = confirmation.confirmed(cluster, tried, events, sampling, Runner())
-        return [(one.fixes, [row.outcomes["zone-lost"].badness for row in one.fixed_rows]) for one in results]
+        return drill("zone-lost", SPREAD, app("calm", replicas=2), app("one")).data
 
-    assert [bool(one.fixes) for one in tried] == [True, False, True]
-    assert confirmed(is_large=True) == confirmed(is_large=False)
+    whole = confirmed(is_large=False)
+
+    assert {each["workload"] for each in whole["changes"]} == {"Deployment/spread", "Deployment/one"}
+    assert confirmed(is_large=True) == whole
 
 
 def test_a_preference_makes_acquaintances() -> None:
     """Applications are not independent if the pods of one prefer those of the other."""
-    term = "{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: one}}}"
-    preferred = f"preferredDuringSchedulingIgnoredDuringExecution: [{{weight: 1, podAffinityTerm: {term}}}]"
-    near = workload("near", spec=f"affinity: {{podAffinity: {{{preferred}}}}}")
-
-    assert are_independent(cluster_of(MIXED).applications)
-    assert not are_independent(cluster_of([*MIXED, near]).applications)
+    assert are_independent(applications(read(*MIXED)))
+    assert not are_independent(applications(read(*MIXED, workload("near", pod=prefers("one")))))
 
 
 @pytest.mark.parametrize(
-    ("documents", "is_ample"),
+    ("cpu", "fields", "is_ample"),
     [
-        pytest.param([workload("web", replicas=3, cpu="1")], True, id="twice in one zone"),
-        pytest.param([workload("web", replicas=4, cpu="1")], False, id="no room for a rollout in one zone"),
-        pytest.param([workload("web", cpu="3")], False, id="a pod that needs a nearly empty node"),
-        pytest.param(
-            [workload("web", replicas=2, cpu="1", spec="nodeSelector: {kubernetes.io/hostname: worker-1}")],
-            False,
-            id="a small pool",
-        ),
+        pytest.param(1, {"replicas": 3}, True, id="twice in one zone"),
+        pytest.param(1, {"replicas": 4}, False, id="no capacity for a rollout in one zone"),
+        pytest.param(3, {}, False, id="a pod that needs a nearly empty node"),
+        pytest.param(1, {"replicas": 2, "pod": {"nodeSelector": {HOSTNAME: "a"}}}, False, id="a small pool"),
     ],
 )
-def test_when_room_is_ample(documents: list[str], is_ample: bool) -> None:
-    """Room is ample if the nodes that pods may use hold all of them twice, even without a zone."""
-    manifests = load_document_texts([("k8s.yaml", "---\n".join(documents))])
+def test_when_capacity_is_ample(cpu: int, fields: Any, is_ample: bool) -> None:
+    """Capacity is ample if the nodes that pods may use hold all of them twice, even without a zone."""
+    size = {"cpu": 4000, "memory": 2**33, "pods": 110}
+    places = zip("abcd", "xyxy", strict=True)
+    nodes = [NodeSpec(name=name, labels={HOSTNAME: name, ZONE: zone}, allocatable=size) for name, zone in places]
 
-    assert has_ample_capacity(manifests, in_two_zones(4).nodes) is is_ample
+    assert has_ample_capacity(read(workload("web", requests(cpu=cpu), **fields)), nodes) is is_ample

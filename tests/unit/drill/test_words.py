@@ -5,11 +5,11 @@ from __future__ import annotations
 import attrs
 import pytest
 
-from clusterproof.checker.drill.model.events import BY_NAME
+from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
 from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, ServiceResult, Stuck, permanent_outage
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.report.headline import headline
-from clusterproof.checker.drill.report.table import short_names
+from clusterproof.checker.drill.report.table import names_of, short_names, table_of
 
 SIX_MINUTES = Outcome(seconds=360)
 FOR_GOOD = permanent_outage(Reason(Why.RETURN_ANY_WORKER))
@@ -127,3 +127,15 @@ def test_workloads_without_a_service_come_first_only_if_all_services_answer() ->
 
     assert "Deployment/worker stops running for 6m" in said(FINE)
     assert "web stops answering for 6m" in said(SIX_MINUTES)
+
+
+def test_many_events_do_not_make_the_table_too_wide() -> None:
+    """The columns that do not fit get a table of their own below the others."""
+    row = ServiceResult(name="Service/checkout", workloads=(), pods=2, outcomes={e.name: FOR_GOOD for e in EVENTS})
+
+    lines = table_of([row], EVENTS, names_of([row]), None).lines
+
+    assert max(map(len, lines)) <= 100
+    assert (
+        sum(line.count("STAYS DOWN") for line in lines) == len(EVENTS) - 1
+    )  # a lost worker is as bad after an upgrade

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
+from support.kubernetes.builder import app
 from support.kubernetes.clusters import manifests, topology
-from support.kubernetes.dependencies import app
 
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.models.kubernetes.cluster import FaultBudget, Scope

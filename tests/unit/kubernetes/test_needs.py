@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import pytest
+from support.kubernetes.builder import app, init, probe
 from support.kubernetes.clusters import WORKER, after, changed, is_enabled
-from support.kubernetes.dependencies import app, init, inputs_of, probe, system_with_needs
+from support.kubernetes.dependencies import inputs_of, system_with_needs
 
 from clusterproof import Map, Timer, evolve
 from clusterproof.checker.check import check_system

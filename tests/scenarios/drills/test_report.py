@@ -1,0 +1,149 @@
+"""The default report of a drill fits one screen, begins with what matters most, and has named rules."""
+
+from __future__ import annotations
+
+import json
+import re
+
+import pytest
+from support.kubernetes.builder import app, budget, disk, env, ingress, mounts, on_nodes, postgres, service, webhook
+from support.kubernetes.drills import drill, workers
+
+LONG = "a-very-long-name-that-goes-on-and-on-and-on-to-here"
+CRASH = "container-crash"
+TINY = {"resources": {"limits": {"memory": "512"}}}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("folders", [0, 12])
+def test_the_default_report_fits_one_screen(folders: int) -> None:
+    """Long names, long paths, and many findings and warnings of every sort give at most 40 lines of 100 columns."""
+    objects = []
+    for number in range(4):
+        name, slow = f"{LONG}-{number}", {"tcpSocket": {"port": 80}, "initialDelaySeconds": 20 * number}
+        odd = {"readinessProbe": slow, "livenesProbe": slow, **TINY}
+        objects += [
+            app(name, odd, kind="StatefulSet" if number % 2 else "Deployment"),
+            ingress(name, f"{name}.{LONG}.{LONG}.example.com"),
+            app(f"dead-{name}", service={"ports": [{"port": 80, "targetPort": f"none{number}"}]}),
+            ingress(f"lost-{name}", f"lost-{number}.example.com"),
+        ]
+    events = "bad-release container-crash upgrade worker-lost zone-lost"
+    accepted = (f"'--accept={LONG}-{number}: upgrade<=1h because {'of this ' * 40}'" for number in range(6))
+    options = " ".join([workers(2, zones=2), *accepted])
+
+    text = drill(events, *objects, options=options, file=f"{LONG}/" * folders + "k8s.yaml").out
+
+    assert len(text.splitlines()) <= 40
+    assert max(map(len, text.splitlines())) <= 100
+    assert "\n1. dead-" in text
+
+
+def test_findings_are_ranked_by_what_they_take_down() -> None:
+    """The database behind the address comes before a longer outage that nobody else notices."""
+    objects = app("batch"), app("web", needs="db", replicas=2), app("db", kind="StatefulSet"), ingress()
+
+    said = drill(CRASH, *objects, options="--set=deployment/batch.startup=5m").said
+
+    assert "1. db has one pod. When a container crashes, it is down for 10s. That takes down shop.example.com" in said
+    assert "2. batch has one pod." in said
+
+
+def test_workloads_with_one_cause_are_one_finding() -> None:
+    """The one behind an address stands for the others, although their outages are longer."""
+    said = drill(CRASH, *map(app, ("a", "b", "web")), ingress(), options="--set deployment/a.startup=5m").said
+
+    assert "1. web has one pod." in said
+    assert "The same cause affects a, b." in said
+
+
+def test_a_webhook_says_what_it_blocks() -> None:
+    """The finding about its Service names the writes that the API server refuses."""
+    said = drill(CRASH, app("web"), webhook(resources="secrets")).said
+
+    assert re.search(r"1\. web has one pod\..* the API server refuses \S+ of secrets\.", said)
+
+
+def test_explain_tells_the_story_of_one_service() -> None:
+    """A larger input gets its stories only on request, and then those of the Services that it needs, too."""
+    objects = app("web", env(DB_HOST="db"), replicas=2), app("db", kind="StatefulSet"), *map(app, "abc")
+
+    short, explained, wrong = (
+        drill("worker-lost", *objects, options=f"{workers(3)} {more}")
+        for more in ("", "--explain=web", "--explain=wep")
+    )
+
+    assert ("stops answering\n" in short.out, "db stops answering\n" in explained.out) == (False, True)
+    assert "--explain db tells the story" in short.out
+    assert "a has one pod" not in explained.out
+    assert (explained.code, wrong.code) == (1, 2)
+
+
+def test_a_rule_has_one_name_everywhere() -> None:
+    """JSON, SARIF and --accept know a warning by its rule, and accepting it for one object leaves the other."""
+    objects = (app(name, TINY, replicas=2) for name in ("web", "cart"))
+
+    found = drill(CRASH, *objects, options="'--accept=cart: tiny-limit' --sarif=s")
+
+    [result] = json.loads(found.files["s"])["runs"][0]["results"]
+    assert [(each["objects"], each["severity"], each["accepted"]) for each in found.warned("tiny-limit")] == [
+        (["Deployment/web"], "mistake", None),
+        (["Deployment/cart"], "mistake", "accepted"),
+    ]
+    assert (found.code, result["ruleId"], result["level"]) == (0, "tiny-limit", "warning")
+    assert found.said.startswith("No outage in what was drilled")  # not a plain "No outage" above such a warning
+    assert "The pods of web are killed" in found.said
+
+
+@pytest.mark.parametrize("budgets", [[], [budget()]])
+def test_an_upgrade_without_a_budget_rests_on_its_pace(budgets: list[object]) -> None:
+    """The assumption is named only for pods that no budget protects."""
+    found = drill("upgrade", app("web", replicas=2), *budgets, options=workers(3))
+
+    assert bool(found.warned("drain-pace")) == (not budgets)
+
+
+# ---------------------------------------------------------------- guesses are questions
+
+
+def test_an_outage_that_rests_on_an_assumed_access_mode_is_a_question() -> None:
+    """Its cell is marked, but it makes no headline, no exit code 1 and no fix until the claim is in the manifests."""
+    web = app("web", pod=mounts("data"))
+
+    found = drill("rollout", web)
+
+    cell = found.cell()
+    assert (found.code, cell["outcome"], cell["feared"]["outcome"], found.fixes) == (0, "some", "unfinished", {})
+    assert found.said.startswith("No outage is certain")
+    assert "STUCK?" in found.out
+    assert "Can only one node at a time mount the claim data?" in found.said
+    assert drill("rollout", web, disk()).code == 1
+
+
+def test_an_outage_that_rests_on_invented_labels_is_a_question() -> None:
+    """Three values on four assumed workers leave one worker for the preferred value, which nobody has said."""
+    pod = on_nodes({"pool": ["a", "b", "c"]})
+    preference = {"matchExpressions": [{"key": "pool", "operator": "In", "values": ["b"]}]}
+    preferred = [{"weight": 100, "preference": preference}]
+    pod["affinity"]["nodeAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"] = preferred
+
+    found = drill("worker-lost", app("web", pod=pod, replicas=2))
+
+    assert (found.code, "Do few workers have the label pool that web asks for?" in found.said) == (0, True)
+
+
+def test_a_port_beside_the_variable_is_a_question() -> None:
+    """An injected sidecar may listen there, so the Service is not said to be dead."""
+    found = drill(CRASH, app("web", env(PORT="7000"), replicas=2))
+
+    assert (found.code, "Does anything in web listen on port 80?" in found.said) == (0, True)
+
+
+def test_a_selector_for_the_pods_of_an_operator_is_a_question() -> None:
+    """The operator may set a label that its entry in the table does not list."""
+    own = service("db", {"cnpg.io/cluster": "db", "tier": "own"}, ports=[{"port": 5432}])
+
+    said = drill("rollout", postgres(3), own).said
+
+    assert "never answers." not in said.partition("Question")[0]
+    assert "not known to have the labels tier=own" in said
