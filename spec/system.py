@@ -171,6 +171,8 @@ class System(Generic[S]):
     """Whether a check searches without faults first, then with each fault alone, and only then with all."""
     to_shrink: str = field(default="", kw_only=True)
     """What the user can write so that there are fewer states. A stepwise check says it if a bound ends the search."""
+    reduction_switch: str = field(default="", kw_only=True)
+    """A bool field of the state that a stepwise search sets. The actions then leave out steps that no verdict needs."""
     obstacle: str = field(default="", kw_only=True)
     """An error or an UnsupportedStep that some execution is known to meet. A check then only looks for short bugs."""
 

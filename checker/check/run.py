@@ -20,6 +20,7 @@ from clusterproof.checker.check.constraint import (
 )
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.check.omitted_states import for_all_initial_states
+from clusterproof.checker.check.reduced_start import holds_in, reduced, unreduced
 from clusterproof.checker.check.selection import (
     OnRefuted,
     instances_of,
@@ -188,7 +189,11 @@ class Run:
         self.summary.explorations = [attrs.evolve(one, cut=why) for one in self.summary.explorations]
 
     def _search(
-        self, property_instances: Sequence[PropertyInstance], faults: Sequence[str] | None = None
+        self,
+        property_instances: Sequence[PropertyInstance],
+        faults: Sequence[str] | None = None,
+        *,
+        may_reduce: bool = True,
     ) -> tuple[EngineRun, Results]:
         """Let the engine answer the properties. faults: the only ones that may happen; None for all."""
         seconds = self.time.left()
@@ -198,12 +203,16 @@ class Run:
         if faults is None:
             options = attrs.evolve(options, on_refuted=partial(self._report_early, property_instances))
         part = self.whole if faults is None else self.single_faults.only(faults)
+        is_reduced = may_reduce and faults is not None and options.reductions and self.system.reduction_switch
+        part = reduced(part) if is_reduced else part
         part.shared_cache = SharedCache() if self.system.recomputes else None  # such a system is searched several times
         run = without_leaving(self.engine(part, with_leaving(self.whole, property_instances), options))
         part.shared_cache = None
         if faults is not None:
             answers = tuple(self.single_faults.with_all_budgets(answer, faults) for answer in run.answers)
-            run = attrs.evolve(run, answers=answers)
+            run = attrs.evolve(run, answers=tuple(unreduced(part, each) for each in answers) if is_reduced else answers)
+        if is_reduced and not all(holds_in(self.whole, each) for each in run.answers):
+            return self._search(property_instances, faults, may_reduce=False)
         self.unmerged += run.unmerged
         self.time.note(refuted=any(a.verdict is Verdict.REFUTED for a in run.answers), resumed=run.resumed)
         earlier, self.summary = self.summary.explorations, SearchSummary.of(self.whole, run)

@@ -27,6 +27,7 @@ class Reduction(Enum):
     PARTIAL_ORDER = "partial-order reduction", Basis.CONSTRUCTION
     STALE_REPORTS = "stale reports", Basis.ARGUMENT
     LATE_TERMINATION = "late termination", Basis.ARGUMENT
+    POSTPONED_STEPS = "postponed steps", Basis.ARGUMENT
     SYMMETRY = "symmetry reduction", Basis.TEST
     DECLARED_SYMMETRY = "declared symmetry", Basis.PROMISE
     DEPLOYMENT_ORDER = "deployment order", Basis.ARGUMENT

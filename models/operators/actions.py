@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import contextmanager
+from functools import partial
 from typing import Literal, NewType
 
 from attrs import field
@@ -14,6 +15,7 @@ from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.narration import arrows_of, line_of
 from clusterproof.models.operators.steps import environment, faults, reconciling
 from clusterproof.models.operators.steps.move import Lost, Move
+from clusterproof.models.operators.steps.postponing import Postponing
 from clusterproof.models.operators.steps.workloads import unready
 from clusterproof.models.operators.world import CannotFollowError, World
 from clusterproof.narrated_steps import is_narration_collected
@@ -58,6 +60,8 @@ class OperatorState:
 
     Actions and properties test these first. An engine can then cache "not enabled" for many worlds at once.
     """
+    is_reduced: bool = False
+    """Whether steps are postponed. A search sets it at the start, and no step changes it."""
 
 
 def state_of(m: Model, w: World) -> OperatorState:
@@ -101,6 +105,14 @@ class Stepper:
     """The reason that is reported for any other step."""
     on_move: Callable[[World, Move], None] | None = None
     """An observer that gets each move with the world before it."""
+    _postponing: Postponing = field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self._postponing = Postponing(self.model)
+
+    def postponing(self, s: OperatorState) -> Postponing | None:
+        """What decides the steps that a search needs; None if all steps are possible."""
+        return self._postponing if s.is_reduced and not self.allowed_steps else None
 
     def take(self, s: OperatorState, sign: str, possible: Callable[..., Sequence[Move]], *arguments: object) -> None:
         """Choose one of the possible moves and apply it. sign: the flag that enables them; empty for none."""
@@ -150,9 +162,16 @@ class _Option:
         return self.move.label
 
 
-def _begin_moves(m: Model, w: World, turn: Turn) -> list[Move]:
+def _begin_moves(m: Model, w: World, turn: Turn, postponing: Postponing | None) -> list[Move]:
     tasks = reconciling.startable(m, w)
-    return [reconciling.begin(m, w, task) for task in (tasks[:1] if turn == "first" else tasks[1:])]
+    moves = [reconciling.begin(m, w, task) for task in (tasks[:1] if turn == "first" else tasks[1:])]
+    return [each for each in moves if not (postponing and postponing.is_needless_timer(w, each))]
+
+
+def _cluster_moves(
+    m: Model, w: World, possible: Callable[..., list[Move]], postponing: Postponing | None
+) -> list[Move]:
+    return possible(m, w, partial(postponing.is_needed, w)) if postponing else possible(m, w)
 
 
 def _call_moves(m: Model, w: World, turn: Turn | None, lost: Lost = "") -> list[Move]:
@@ -168,7 +187,7 @@ def operator_component(stepper: Stepper) -> tuple[Component, dict[str, Action[..
     @operator.action(fair=strong)
     def begin(s: OperatorState, turn: Turn) -> None:
         """A worker takes a task from the queue, or a timer fires."""
-        take(s, "task" if turn == "first" else "tasks", _begin_moves, turn)
+        take(s, "task" if turn == "first" else "tasks", _begin_moves, turn, stepper.postponing(s))
 
     @operator.action(fair=strong)
     def call(s: OperatorState, turn: Turn) -> None:
@@ -228,12 +247,12 @@ def other_components(stepper: Stepper) -> list[Component]:
     @cluster.action(fair=weak)
     def collect_garbage(s: OperatorState) -> None:
         """An object whose owner is gone is deleted, or a deletion is finished."""
-        take(s, "garbage", environment.garbage_is_collected)
+        take(s, "garbage", _cluster_moves, environment.garbage_is_collected, stepper.postponing(s))
 
     @cluster.action(fair=strong)
     def become_ready(s: OperatorState) -> None:
         """A workload becomes ready, a Job completes, or a claim is bound."""
-        take(s, "unready", environment.workloads_become_ready)
+        take(s, "unready", _cluster_moves, environment.workloads_become_ready, stepper.postponing(s))
 
     @cluster.action(fair=weak)
     def pass_time(s: OperatorState) -> None:

@@ -125,6 +125,7 @@ def _system(
         state_of(m, first),
         opaque=True,
         stepwise=True,
+        reduction_switch="is_reduced",
         to_shrink="assume that handlers never overlap: write workers=1" * _may_overlap(m, oracle.reference_run),
         obstacle=_obstacle(oracle.reference_run),
         components=components,

@@ -214,11 +214,37 @@ def placement_symmetry(patch: pytest.MonkeyPatch) -> System[Any]:
     return attrs.evolve(system, exchanged={NodeId: [workers]})
 
 
+@state
+class Shortcut:
+    is_reduced: bool = False
+    rang: bool = False
+
+
+bell = Component("bell")
+
+
+@bell.action
+def ring(s: Shortcut) -> None:
+    require(not s.is_reduced)
+    s.rang = True
+
+
+@always
+def is_quiet(s: Shortcut) -> Claims:
+    yield claim(not s.rang, "the bell never rings")
+
+
+def postponed_steps(_patch: pytest.MonkeyPatch) -> System[Any]:
+    """A system's own reduction leaves out a step that a property can see."""
+    return System(Shortcut(), components=[bell], properties=[is_quiet], stepwise=True, reduction_switch="is_reduced")
+
+
 LEARNED = {"engine": "learned", "symmetry": True}
 PLANTED: dict[Reduction, tuple[Plant, dict[str, Any]]] = {
     Reduction.PARTIAL_ORDER: (partial_order, {}),
     Reduction.STALE_REPORTS: (stale_reports, {}),
     Reduction.LATE_TERMINATION: (late_termination, {}),
+    Reduction.POSTPONED_STEPS: (postponed_steps, {}),
     Reduction.SYMMETRY: (symmetry, LEARNED),
     Reduction.DECLARED_SYMMETRY: (declared_symmetry, LEARNED),
     Reduction.SET_SPLITTING: (set_splitting, LEARNED),

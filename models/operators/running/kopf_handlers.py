@@ -74,6 +74,7 @@ class KopfHandlers:
     startup_error: BaseException | None = None
     """The last exception of a startup handler, which kopf answers with a retry."""
     _resources: dict[str, Any] = field(factory=dict)
+    _by_resource: dict[str, list[Any]] = field(factory=dict)
     _lifecycle: Any = field(factory=kopf.get_default_lifecycle)
 
     def __attrs_post_init__(self) -> None:
@@ -87,9 +88,16 @@ class KopfHandlers:
         for handler in self._handlers():
             for resource in sorted(handler.selector.select(served), key=repr):
                 self._resources.setdefault(served[resource].resource, resource)
+        self._by_resource = {
+            name: [each for each in self._handlers() if each.selector.check(resource)]
+            for name, resource in self._resources.items()
+        }
 
     def _handlers(self) -> list[Any]:
         return [each for part in resource_registries(self.registry) for each in part.get_all_handlers()]
+
+    def _handlers_for(self, task: Task) -> list[Any]:
+        return self._by_resource[task.key[0]]
 
     @property
     def roots(self) -> list[object]:
@@ -211,7 +219,7 @@ class KopfHandlers:
             work = self._run_timer if task.timer else self._process_event
             ended = run_to_completion(work(start, body, memo, handling))
         keep_memo(self.memos, uid, self.memo if task.reason == "DELETED" else memo, self.memo)
-        is_bookkeeping = not (handling.handlers or any(each.when for each in self._handlers()))
+        is_bookkeeping = not (handling.handlers or any(each.when for each in self._handlers_for(task)))
         return ended._replace(mishaps=tuple(handling.mishaps), is_bookkeeping=is_bookkeeping)
 
     def _run_in_the_background(self, task: Task) -> RunResult:
@@ -322,9 +330,11 @@ class KopfHandlers:
         except Exception as raised:  # noqa: BLE001  (kopf logs it, and waits for the next event)
             version = None
             handling.errors.append(f"kopf drops the event after {error_text(raised, self.runner.program)}")
-        kopf_state = memory.noticed_by_listing and not memory.fully_handled_once, _remaining_functions(memory)
+        may_resume = bool(handling.delays) or any(getattr(each, "initial", False) for each in self._handlers_for(task))
+        resumes = may_resume and memory.noticed_by_listing and not memory.fully_handled_once
+        kopf_state = resumes, _remaining_functions(memory)
         error = "; ".join(handling.errors)
-        can_give_up = any(each.retries and each.selector.check(resource) for each in self._handlers())
+        can_give_up = any(each.retries for each in self._handlers_for(task))
         delayed = (
             [DelayedTask(Task(task.key, "retry", task.body), error, waits_for_idle=not can_give_up)]
             if handling.delays

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Request, Stored
@@ -99,25 +100,24 @@ def is_due(m: Model, w: World, resource: str) -> bool:
     return _could_notice(m, w, (resource,), is_watched=True)
 
 
-def garbage_is_collected(m: Model, w: World) -> list[Move]:
-    """The garbage collector, or another controller that finishes deletions, sends one request."""
+def garbage_is_collected(m: Model, w: World, is_wanted: Callable[[str], bool] = bool) -> list[Move]:
+    """The garbage collector, or another controller, sends one request. is_wanted: selects moves by their labels."""
     moves: list[Move] = []
     for request in m.cleanups(w.objects):
-        after, response = send_request(m, w, request)
-        title = request_title(m, request)
-        moves.append(
-            Move(title, after, "garbage collector", f"garbage collector: {title}", (Exchange(request, response),))
-        )
+        if is_wanted(title := request_title(m, request)):
+            after, response = send_request(m, w, request)
+            exchanges = (Exchange(request, response),)
+            moves.append(Move(title, after, "garbage collector", f"garbage collector: {title}", exchanges))
     return moves
 
 
-def workloads_become_ready(m: Model, w: World) -> list[Move]:
+def workloads_become_ready(m: Model, w: World, is_wanted: Callable[[str], bool] = bool) -> list[Move]:
     """One of the workloads becomes ready."""
     moves: list[Move] = []
     for key in unready(m, w.objects):
         resources = (key[0], PODS, CLAIMS) if m.makes_pods else (key[0],)
         is_watched = any(map(m.operator.watches, resources))
-        if m.has_invariants or _could_notice(m, w, resources, is_watched=is_watched):
+        if (m.has_invariants or _could_notice(m, w, resources, is_watched=is_watched)) and is_wanted(m.title(key)):
             moves.append(become_ready(m, w, key))
     return moves
 

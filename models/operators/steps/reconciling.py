@@ -46,8 +46,12 @@ _OVERLAP_MESSAGE = "reconciles that overlap change global variables; to assume t
 
 def startable(m: Model, w: World) -> list[Task]:
     """The tasks that a free worker can take."""
+    return _unblocked(m, w) if sum(each.old_cache is None for each in w.runs) < m.workers else []
+
+
+def _unblocked(m: Model, w: World) -> list[Task]:
     running = [each.start.task for each in w.runs if each.old_cache is None]
-    if len(running) >= m.workers or any(each.reason in _EXCLUSIVE for each in running):
+    if any(each.reason in _EXCLUSIVE for each in running):
         return []
     if w.queue and w.queue[0].reason in _EXCLUSIVE:
         return [] if running else [w.queue[0]]
@@ -70,7 +74,7 @@ def begin(m: Model, w: World, task: Task) -> Move:
     """A worker takes a task."""
     if len(w.queue) > MAX_QUEUED:
         raise CannotFollowError(f"more than {MAX_QUEUED} events wait for the operator")
-    is_writing = any(_next_call(m, each).writes_globals for each in w.runs if each.old_cache is None)
+    is_writing = any(next_call(m, each).writes_globals for each in w.runs if each.old_cache is None)
     if task in w.queue:
         at = w.queue.index(task)
         delayed = tuple(each._replace(noop=False, deadline=0) if each.task == task else each for each in w.delayed)
@@ -97,12 +101,20 @@ def task_title(m: Model, task: Task) -> str:
 
 
 def after_silent_tasks(m: Model, w: World) -> World:
-    """Run kopf's tasks that make no call at once. Nothing can observe when they run."""
+    """Run kopf's tasks that make no call at once, even if no worker is free. Nothing can observe when they run."""
+    merges = m.reduces_orders and not m.writes_globals
     while m.is_kopf and w.queue:
-        for task in startable(m, w):
-            if task in w.queue and (task.reason == "index" or (m.reduces_orders and not m.writes_globals)):
-                move = begin(m, w, task)
+        free = startable(m, w)
+        for task in free or _unblocked(m, w):
+            if task in w.queue and (task.reason == "index" or merges):
+                try:
+                    move = begin(m, w, task)
+                except (SpecError, CannotFollowError):
+                    if free:
+                        raise
+                    continue
                 is_quiet = move.ended and not (move.ended.error or move.ended.mishaps)
+                is_quiet = is_quiet and (free or move.ended.is_bookkeeping)
                 if is_quiet and (task.reason == "index" or move.world.memory == w.memory):
                     w = move.world
                     break
@@ -117,7 +129,7 @@ def after_silent_tasks(m: Model, w: World) -> World:
 def call(m: Model, w: World, at: int, lost: Lost = "") -> list[Move]:
     """The run with this index in `runs` makes its next call."""
     run = w.runs[at]
-    asked = _next_call(m, run)
+    asked = next_call(m, run)
     request = asked.request
     if any(_holders(m, w, at, lock.name) >= lock.capacity for lock in asked.locks.taken):
         return []
@@ -142,7 +154,8 @@ def call(m: Model, w: World, at: int, lost: Lost = "") -> list[Move]:
     return [Move(label, after, actor, "", exchanges, run.start.task, asked, answer, lost, ended)]  # type: ignore[arg-type]
 
 
-def _next_call(m: Model, run: Run) -> Call:
+def next_call(m: Model, run: Run) -> Call:
+    """The call at which a run has stopped."""
     return m.runner.progress(run.start, run.replies).calls[-1]
 
 
@@ -150,7 +163,7 @@ def _holders(m: Model, w: World, at: int, lock: str) -> int:
     """The number of other runs in the same process that hold a lock. A run takes a lock with its first call in it."""
     is_old = w.runs[at].old_cache is not None
     others = (each for number, each in enumerate(w.runs) if number != at and (each.old_cache is not None) == is_old)
-    return sum(held.name == lock for each in others for held in _next_call(m, each).locks.kept)
+    return sum(held.name == lock for each in others for held in next_call(m, each).locks.kept)
 
 
 def _with_results(w: World, key: Key, names: tuple[str, ...]) -> World:

@@ -166,7 +166,7 @@ def request_title(m: Model, request: Request) -> str:
     target = m.target(request)
     if target.kind is None:
         return f"{request.method} {request.path}"
-    name = target.name or (_name_in(request.body) if target.verb == "create" else "")
+    name = target.name or (name_in(request.body) if target.verb == "create" else "")
     if not name:
         selectors = [request.parameter(each) for each in ("labelSelector", "fieldSelector")]
         return " ".join(filter(None, [target.verb, target.kind.plural, *selectors]))
@@ -175,7 +175,8 @@ def request_title(m: Model, request: Request) -> str:
 
 
 @lru_cache(2**10)
-def _name_in(body: str) -> str:
+def name_in(body: str) -> str:
+    """The name in the body of a request. The end of a generated one is *."""
     try:
         metadata = json.loads(body)["metadata"]
         return str(metadata.get("name") or f"{metadata['generateName']}*")

@@ -1,4 +1,4 @@
-"""The public bugs are refuted and their fixes proved, and the reductions change no answer."""
+"""The public bugs are refuted and their fixes proved."""
 
 import pytest
 from support.operators.checking import answers, happened
@@ -6,9 +6,6 @@ from support.operators.checking import answers, happened
 from clusterproof.checker.check import check_system
 from clusterproof.checker.render.mermaid import sequence_diagram
 from clusterproof.models.operators.examples import systems
-from clusterproof.models.operators.history import operator_model
-from clusterproof.models.operators.steps.environment import is_at_rest
-from clusterproof.runtime.compiled import Compiled
 
 pytestmark = pytest.mark.slow
 
@@ -42,26 +39,3 @@ def test_counterexample_reads_like_a_log():
     assert lines[0] == "user: apply Database/db"
     assert "counted_pods.py:9: list pods database=db -> 1 found (stale cache; really 2 found)" in lines
     assert all(f" as {lane}\n" in diagram for lane in ("user", "operator", "cache", "API server"))
-
-
-def rests(system, *, reduces_orders):
-    """The objects and services of all states at rest."""
-    model, compiled = operator_model(system), Compiled(system)
-    model.reduces_orders = reduces_orders
-    rows = compiled.initial_rows()
-    seen = {*rows}
-    for row in rows:
-        following = {step.row for step in compiled.steps(row).steps} - seen
-        seen |= following
-        rows += following
-    worlds = (compiled.schema.state(row).packed.world for row in rows)
-    return {(each.objects, each.outside, each.done) for each in worlds if is_at_rest(model, each)}, len(rows)
-
-
-@pytest.mark.parametrize("name", ["counted_pods", "kopf_pod", "kopf_site"])
-def test_postponed_steps_lose_no_end(name):
-    """With every step possible at every moment, the operator comes to rest in the same states."""
-    (reduced, fewer), (plain, more) = (rests(getattr(systems, name)(), reduces_orders=each) for each in (True, False))
-
-    assert reduced == plain
-    assert fewer < more

@@ -1,0 +1,144 @@
+"""Postpones the steps that nobody could notice yet: a partial-order reduction that only searches use.
+
+A step of the garbage collector or of a workload commutes with every step that does not touch its objects. So each
+execution can be reordered until such a step comes just before a call or a step of the user that touches them, or when
+the operator has nothing to do. It then has the same calls, the same replies and the same end.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from fnmatch import fnmatchcase
+from typing import NamedTuple
+
+from attrs import field
+
+from clusterproof.data_classes import define
+from clusterproof.errors import SpecError
+from clusterproof.models.operators.api_server import Key, Kind, Objects, Request, Stored
+from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.steps import environment
+from clusterproof.models.operators.steps.move import Move
+from clusterproof.models.operators.steps.reconciling import begin, next_call
+from clusterproof.models.operators.steps.requests import changes, name_in, read
+from clusterproof.models.operators.world import CannotFollowError, Sleep, World
+
+
+class _Effect(NamedTuple):
+    """What a step of the cluster changes."""
+
+    keys: frozenset[Key]
+    """The objects that the step itself changes."""
+    versions: frozenset[Stored]
+    """These and the objects of the steps that it makes possible, before and after each change."""
+    is_silent: bool
+    """Whether none of the operator's code is called for any of them."""
+
+
+@define(eq=False)
+class Postponing:
+    """Decides which moves a search needs."""
+
+    model: Model
+    _effects: dict[Objects, dict[str, _Effect]] = field(factory=dict)
+    _silent: dict[Stored, bool] = field(factory=dict)
+
+    def is_needless_timer(self, w: World, move: Move) -> bool:
+        """Whether a move fires a timer that does nothing. Only a world at rest needs to have seen that."""
+        if not (move.task and move.task.reason == "timer" and move.ended) or environment.is_idle(self.model, w):
+            return False
+        was = next(each for each in w.delayed if each.task == move.task)
+        return not (was.once or was.error or move.ended.error) and move.ended.memory == w.memory
+
+    def is_needed(self, w: World, label: str) -> bool:
+        """Whether a search must now take the step of the garbage collector or of a workload that has this label."""
+        m = self.model
+        if m.has_invariants:  # these see every state
+            return True
+        if m.cleanups(w.objects) and any(map(environment.is_being_deleted, w.objects)):
+            return True  # a namespace or an owner may wait for several steps together
+        if w.objects not in self._effects:
+            self._effects[w.objects] = self._effects_in(World(w.objects, w.outside))
+        effects = self._effects[w.objects]
+        if label not in effects:
+            return True
+        waits = not (w.runs or w.queue) or any(isinstance(next_call(m, run).request, Sleep) for run in w.runs)
+        return any(
+            (waits and number == 0) or self._is_noticed(w, each)
+            for number, each in enumerate(effects.values())
+            if each.keys & effects[label].keys  # one may disable the other
+        )
+
+    def _is_noticed(self, w: World, effect: _Effect) -> bool:
+        m, keys = self.model, {each.key for each in effect.versions}
+        tasks = [*w.queue, *(each.task for each in w.delayed), *(each.start.task for each in w.runs)]
+        requests = (next_call(m, run).request for run in w.runs)
+        return (
+            not effect.is_silent
+            or not keys.isdisjoint([*(each.key for each in tasks), *dict(w.kopf_state)])
+            or any(_touches(m, each, effect.versions) for each in requests if isinstance(each, Request))
+            or any(_is_global(each.kind) or any(map(each.targets, keys)) for each in m.script[w.done :][:1])
+        )
+
+    def _effects_in(self, w: World) -> dict[str, _Effect]:
+        """The steps of the cluster by label, those of the garbage collector first; none if one cannot be followed."""
+        effects: dict[str, _Effect] = {}
+        try:
+            moves = _cluster_moves(self.model, w)
+            for move in moves:
+                keys = frozenset(key for key, _, _ in changes(w.objects, move.world.objects))
+                versions = frozenset(self._changed(w, move, {each.label for each in moves}))
+                effects[move.label] = _Effect(keys, versions, all(self._is_silent(w, each) for each in versions))
+        except (SpecError, CannotFollowError):
+            return {}
+        return effects if len(effects) == len(moves) else {}
+
+    def _changed(self, w: World, move: Move | None, possible: set[str]) -> Iterator[Stored]:
+        """The objects that a move changes, and those of the moves that it makes possible."""
+        while move:
+            for _, old, new in changes(w.objects, move.world.objects):
+                yield from filter(None, (old, new))
+            w = World(move.world.objects, w.outside)
+            move = next(iter(_cluster_moves(self.model, w, but=possible)), None)
+
+    def _is_silent(self, w: World, stored: Stored) -> bool:
+        """Whether kopf ignores an object in every event and after a restart, and no other request depends on it."""
+        m = self.model
+        if stored not in self._silent:
+            is_watched = m.operator.watches(stored.resource)
+            self._silent[stored] = not _is_global(m.kind_of(stored.key)) and (
+                not is_watched or (m.is_kopf and _kopf_ignores(m, w, stored))
+            )
+        return self._silent[stored]
+
+
+def _kopf_ignores(m: Model, w: World, stored: Stored) -> bool:
+    (added,) = m.operator.after_event((), None, stored, ())
+    moves = (begin(m, w, added._replace(reason=each)) for each in ("listed", "MODIFIED", "DELETED"))
+    return all(each.world == w and each.ended and each.ended.is_bookkeeping for each in moves)
+
+
+def _cluster_moves(m: Model, w: World, but: Collection[str] = ()) -> list[Move]:
+    def is_wanted(label: str) -> bool:
+        return label not in but
+
+    return environment.garbage_is_collected(m, w, is_wanted) + environment.workloads_become_ready(m, w, is_wanted)
+
+
+def _is_global(kind: Kind | None) -> bool:
+    """Whether a change may affect other objects, as that of a namespace or a StorageClass does. None is the clock."""
+    return kind is None or not (kind.namespaced or kind.is_custom)
+
+
+def _touches(m: Model, request: Request, objects: Collection[Stored]) -> bool:
+    """Whether a request reads or writes one of some objects."""
+    target = None if "://" in request.path else m.target(request)
+    if target is None or target.kind is None:
+        return False
+    if request.method != "GET" and _is_global(target.kind):
+        return True
+    versions = [each for each in objects if each.resource == target.kind.resource]
+    if target.verb == "list":
+        return any(read(m, (each,), request).body().get("items") != [] for each in versions)
+    name = target.name or (name_in(request.body) if target.verb == "create" else "*")
+    return any(fnmatchcase(each.name, name) for each in versions)

@@ -1,0 +1,111 @@
+"""Each reduction of the operator model is compared with its absence."""
+
+import attrs
+import pytest
+from support.operators.checking import answers, new
+
+from clusterproof.checker.check.reduced_start import reduced
+from clusterproof.models.operators.examples import systems
+from clusterproof.models.operators.history import operator_model
+from clusterproof.models.operators.oracle.comparable_state import comparable_state
+from clusterproof.models.operators.steps.environment import is_at_rest
+from clusterproof.operators import delete
+from clusterproof.runtime.compiled import Compiled
+
+pytestmark = pytest.mark.slow
+
+DEPLOY = """
+        def deploy(name):
+            pod = {"metadata": {"labels": {"app": name}}, "spec": {"containers": [{"name": "a", "image": "a"}]}}
+            spec = {"selector": {"matchLabels": {"app": name}}, "template": pod}
+            body = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": name}, "spec": spec}
+            kopf.append_owner_reference(body)
+            child = pykube.Deployment(api, body)
+            child.exists() or child.create()
+
+        def note(**seen):
+            metadata = {"generateName": "seen-"}
+            data = {"seen": repr(seen)}
+            pykube.ConfigMap(api, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}).create()
+"""
+
+OBSERVERS = {  # each records what it has seen, so that a lost order of steps is a lost end
+    "lists pods": """
+        @kopf.on.create("things")
+        def create(**_):
+            deploy("a")
+            deploy("b")
+            note(pods=len(pykube.Pod.objects(api).filter(selector={"app": "a"})))
+
+        @kopf.on.update("pods", labels={"app": "other"})
+        def never(**_):
+            pass
+
+        @kopf.timer("things", interval=5)
+        def idle(**_):
+            pass
+    """,
+    "hears of pods": """
+        @kopf.on.create("things")
+        def create(**_):
+            deploy("a")
+            ensure("last")
+
+        @kopf.on.event("pods")
+        def heard(type, **_):
+            if type == "ADDED":
+                note(is_last_there="last" in maps())
+    """,
+}
+
+
+def ends(system, *, postpones=False, merges=True):
+    """The ends of all runs, and the number of states."""
+    model, compiled = operator_model(system), Compiled(system)
+    model.reduces_orders = merges
+    rows = [*(reduced(compiled) if postpones else compiled).initial_rows()]
+    seen = {*rows}
+    for row in rows:
+        following = {step.row for step in compiled.steps(row).steps} - seen
+        seen |= following
+        rows += following
+    worlds = (compiled.schema.state(row).packed.world for row in rows)
+    return {(repr(comparable_state(model, w)), w.done) for w in worlds if is_at_rest(model, w)}, len(rows)
+
+
+@pytest.mark.parametrize("name", ["counted_pods", "kopf_pod", "kopf_site"])
+def test_merged_steps_lose_no_end(name):
+    (merged, fewer), (plain, more) = (ends(getattr(systems, name)(), merges=each) for each in (True, False))
+
+    assert merged == plain
+    assert fewer < more
+
+
+@pytest.mark.parametrize("name", OBSERVERS)
+def test_postponed_steps_lose_no_end(kopf_system, name):
+    system = kopf_system(DEPLOY + OBSERVERS[name], [new(), delete("Thing/x")], faults={})
+    (postponed, fewest), (merged, fewer), (plain, most) = (
+        ends(system, postpones=True),
+        ends(system),
+        ends(system, merges=False),
+    )
+
+    assert postponed == merged == plain
+    assert len(plain) > 4
+    assert fewest < fewer < most
+
+
+def test_a_loop_that_postpones_a_step_forever_is_not_reported(kopf_system):
+    """After a crash, the handler triggers itself forever. In the trace, the Deployment has become ready before."""
+    source = """
+        @kopf.on.event("things")
+        def flip(type, status, patch, **_):
+            deploy("a") if type != "MODIFIED" else None
+            if type is None or "on" in status:
+                patch.status["on"] = not status.get("on")
+    """
+    system = kopf_system(DEPLOY + source, [new()], workers=1)
+    system = attrs.evolve(system, properties=system.properties[:1])
+
+    (trace,) = answers(system)["comes-to-rest"].traces
+    assert "Deployment/a becomes ready" in [step.line for step in trace.steps]
