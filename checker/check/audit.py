@@ -171,10 +171,11 @@ class _Runs:
         Returns the findings of the last run, and the reason if the runs were cut short.
         """
         try:
-            while self.property_instances and self._cost() < steps:
-                self._poll()
-                if found := self._run():
-                    return found, ""
+            with self.watchdog.stopping_functions():
+                while self.property_instances and self._cost() < steps:
+                    self._poll()
+                    if found := self._run():
+                        return found, ""
         except Cut as cut:
             return [], NO_TIME if cut.why.by is StoppedBy.SECONDS else cut.why
         return [], ""

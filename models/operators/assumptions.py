@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.models.operators.model import Model
-from clusterproof.models.operators.oracle.undisturbed import Undisturbed
+from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.running.variations import HORIZON
 from clusterproof.models.operators.starting import Loader
 from clusterproof.models.operators.steps.environment import MAX_CLOCK_JUMPS
@@ -18,7 +18,7 @@ from clusterproof.models.operators.world import SEEDS
 _INTENDED = "this error, which happens without any fault, is intended: "
 
 
-def errors_without_faults(run: Undisturbed) -> Iterator[str]:
+def errors_without_faults(run: FaultFreeRun) -> Iterator[str]:
     """The errors of the reference run. The properties compare with that run, so they cannot see them."""
     mishaps = dict.fromkeys(each for move in run.moves if move.ended for each in move.ended.mishaps)
     return (SpecificAssumption(_INTENDED + each) for each in mishaps)
@@ -42,11 +42,11 @@ def assumptions_of_the_start(loader: Loader) -> Iterator[str]:
         yield "what the operator reads while it is imported does not change"
 
 
-def assumptions_of(m: Model, run: Undisturbed) -> Iterator[str]:
+def assumptions_of(m: Model, run: FaultFreeRun) -> Iterator[str]:
     """The assumptions of the verdicts that apply to this operator."""
     rest = max(run.rests.values(), key=lambda each: len(each.objects), default=m.start)
     made = [m.title(each.key) for each in rest.objects if each.key not in rest.applied]
-    yield f"the undisturbed run is right, which makes {', '.join(made) or 'no objects'}"
+    yield f"the fault-free run is right, which makes {', '.join(made) or 'no objects'}"
     asked = (each.request for move in run.moves if move.call for each in move.exchanges)
     if unknown := [each.path for each in asked if m.target(each).kind is None]:
         yield SpecificAssumption(f"the cluster has no CRD for {unknown[0]}; if it has, give it in crds=")
@@ -78,7 +78,7 @@ def assumptions_of(m: Model, run: Undisturbed) -> Iterator[str]:
     yield from (each[0].lower() + each[1:].rstrip(".") for each in m.server.assumptions)
 
 
-def _dropped_fields(m: Model, run: Undisturbed) -> Iterator[str]:
+def _dropped_fields(m: Model, run: FaultFreeRun) -> Iterator[str]:
     """The user's steps with a field that the API server drops. After a typo, the scenario checks less than it seems."""
     for before, move in run.steps():
         for exchange in move.exchanges if move.actor == "user" else ():

@@ -11,7 +11,7 @@ from clusterproof.errors import SpecError
 from clusterproof.models.operators.definitions import Definitions
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.ends import Ends
-from clusterproof.models.operators.oracle.undisturbed import Undisturbed
+from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.steps.environment import RefusedStepError, command_title
 from clusterproof.models.operators.steps.workloads import CLAIMS, PODS, holds_back_pods
 
@@ -41,20 +41,20 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
     return m
 
 
-def _first_run(m: Model) -> Undisturbed:
+def _first_run(m: Model) -> FaultFreeRun:
     run = Ends(m).reference_run
     run.rest_after(len(m.script))
     return run
 
 
-def _needs_pods(m: Model, run: Undisturbed) -> bool:
+def _needs_pods(m: Model, run: FaultFreeRun) -> bool:
     asked = [m.target(each.request) for move in run.moves if move.call for each in move.exchanges]
     looked_at = {each.kind.resource for each in asked if each.kind and each.verb != "create"}
     seen = {each for w in (m.start, *(move.world for move in run.moves)) for each in w.objects}
     return m.operator.watches(PODS) or bool(looked_at & {PODS, CLAIMS}) or any(map(holds_back_pods, seen))
 
 
-def _refuse_idle_scenario(m: Model, run: Undisturbed) -> None:
+def _refuse_idle_scenario(m: Model, run: FaultFreeRun) -> None:
     if isinstance(run.failure, RefusedStepError):
         raise run.failure
     if not (run.failure or run.is_endless or any(each.call or (each.ended and each.ended.error) for each in run.moves)):
@@ -68,7 +68,7 @@ def _refuse_idle_scenario(m: Model, run: Undisturbed) -> None:
                 raise SpecError(message + f"  there are: {', '.join(titles) or 'none'}")
 
 
-def _may_race(m: Model, run: Undisturbed, kopf_containers: Sequence[object]) -> bool:
+def _may_race(m: Model, run: FaultFreeRun, kopf_containers: Sequence[object]) -> bool:
     """Whether the handlers of several objects share variables. One worker would hide their races."""
     objects = {move.task.key for move in run.moves if move.task and move.call and move.task.reason != "startup"}
     memories = {move.world.memory for move in run.moves}

@@ -12,8 +12,8 @@ from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.actions import OperatorState, as_errors, has_sign
 from clusterproof.models.operators.oracle.comparable_state import fields_of
+from clusterproof.models.operators.oracle.fault_free import MAX_TASKS
 from clusterproof.models.operators.oracle.oracle import Oracle
-from clusterproof.models.operators.oracle.undisturbed import MAX_TASKS
 from clusterproof.models.operators.steps.environment import is_at_rest
 from clusterproof.models.operators.world import World
 from clusterproof.system import BrokenClaim, Diagnosis
@@ -43,7 +43,7 @@ class Properties:
 
     oracle: Oracle
     endless_world: World | None
-    """A world on an undisturbed run that never comes to rest; None if the run ends."""
+    """A world on a fault-free run that never comes to rest; None if the run ends."""
     loop_length: int = 0
     """The number of tasks after which that run repeats; 0 if it has not repeated and may still come to rest."""
     _checks: dict[str, Callable[[World], Sequence[str]]] = field(factory=dict)
@@ -54,7 +54,7 @@ class Properties:
         return [
             *self._rest_properties(),
             self._property(
-                always, "same-end", "at rest, everything is as after an undisturbed run", oracle.end_differences
+                always, "same-end", "the operator ends in the same state as in a fault-free run", oracle.end_differences
             ),
             self._property(
                 eventually_always,

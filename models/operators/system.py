@@ -26,8 +26,8 @@ from clusterproof.models.operators.claims import Invariant, Properties, may_read
 from clusterproof.models.operators.definitions import Definitions
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.narration import objects_shown, worth_showing
+from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.oracle import Oracle
-from clusterproof.models.operators.oracle.undisturbed import Undisturbed
 from clusterproof.models.operators.running.replacing import services_in
 from clusterproof.models.operators.scenario import Apply, Manifests, UserStep, objects_in
 from clusterproof.models.operators.starting import Loader
@@ -112,6 +112,7 @@ def _system(
     oracle.reference_run.rest_after(len(m.script))
     first = _first_world(m)
     endless_world = _restrict_to_run(stepper, first, oracle.reference_run) if oracle.reference_run.is_endless else None
+    endless_world = None if oracle.awaited else endless_world
     properties = Properties(oracle, endless_world, oracle.reference_run.loop_length() if endless_world else 0)
     operator, known = operator_component(stepper)
     wanted = {name.replace("_", "-"): budget for name, budget in faults.items()}
@@ -127,7 +128,7 @@ def _system(
         stepwise=True,
         reduction_switch="is_reduced",
         to_shrink="assume that handlers never overlap: write workers=1" * _may_overlap(m, oracle.reference_run),
-        obstacle=_obstacle(oracle.reference_run),
+        obstacle=_obstacle(oracle),
         components=components,
         properties=[*properties.built_in(), *map(properties.from_invariant, invariants)],
         budgets={action: wanted.get(name, 0) for name, action in known.items()},
@@ -145,14 +146,15 @@ def _system(
     )
 
 
-def _may_overlap(m: Model, run: Undisturbed) -> bool:
+def _may_overlap(m: Model, run: FaultFreeRun) -> bool:
     tasks = {(move.task.key, move.task.timer) for move in run.moves if move.task and move.task.reason != "startup"}
     return m.workers > 1 and len(tasks) > 1
 
 
-def _obstacle(run: Undisturbed) -> str:
+def _obstacle(oracle: Oracle) -> str:
     """What stops the reference run. No property can be proved without that run."""
-    return UnsupportedStep(run.failure) if isinstance(run.failure, CannotFollowError) else str(run.failure or "")
+    failure = oracle.reference_run.failure or next(map(CannotFollowError, oracle.awaited.values()), "")
+    return UnsupportedStep(failure) if isinstance(failure, CannotFollowError) else str(failure)
 
 
 def _first_world(m: Model) -> World:
@@ -162,8 +164,8 @@ def _first_world(m: Model) -> World:
         return start_process(m, m.start)
 
 
-def _restrict_to_run(stepper: Stepper, first: World, run: Undisturbed) -> World | None:
-    """Restrict the search to the start of an endless undisturbed run, because the state space may be infinite.
+def _restrict_to_run(stepper: Stepper, first: World, run: FaultFreeRun) -> World | None:
+    """Restrict the search to the start of an endless fault-free run, because the state space may be infinite.
 
     Return the last world of that start, or None if only global variables keep changing.
     """

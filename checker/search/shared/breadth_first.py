@@ -128,8 +128,8 @@ class Search:
         started = time.monotonic()
         self.graph = Graph() if self.observer.wants_graph else None
         observed = 0
-        with deferred_interrupts() as interrupted:
-            self._watchdog = Watchdog(self.options, interrupted)
+        self._watchdog = Watchdog(self.options, [])
+        with deferred_interrupts() as self._watchdog.interrupted, self._watchdog.stopping_functions():
             try:
                 for row in self.compiled.initial_rows():
                     self._add(row, 0, 0, 0, initial=True)

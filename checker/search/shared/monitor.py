@@ -12,6 +12,7 @@ from clusterproof.checker.search.shared.fixed_claims import may_claim_more
 from clusterproof.checker.search.shared.memo import Projection
 from clusterproof.claims import RESPONSES, Claims, Kind, Property, StepInfo, Whenever, claim
 from clusterproof.data_classes import define, frozen
+from clusterproof.deadlines import Overdue
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Judgement
@@ -192,6 +193,8 @@ class Monitor:
             for state in states:
                 try:
                     check_state(finding, search, state)
+                except Overdue:  # the search is cut before it expands this state, so it proves nothing
+                    self._skip(finding)
                 except (UserCodeError, ImpureError) as error:
                     finding.error = error
                     finding.error_location = _state_location(search, state)
@@ -249,11 +252,16 @@ class Monitor:
             if made.holds is wanted:
                 self._note(finding, made.says, _state_location(search, state))
 
-    def _liveness(self, finding: Finding, search: Search, state: int) -> None:
-        row = search.rows[state]
-        if not row:  # an unknown state counts as good: it refutes nothing
+    def _skip(self, finding: Finding) -> None:
+        """An unknown state counts as good: it refutes nothing."""
+        if finding.kind in LIVENESS:
             finding.good.append(True)
             finding.given.append(False)
+
+    def _liveness(self, finding: Finding, search: Search, state: int) -> None:
+        row = search.rows[state]
+        if not row:
+            self._skip(finding)
             return
         judgement = self.judge(finding.instance, row)
         if judgement.response is not None:

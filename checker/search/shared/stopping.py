@@ -21,6 +21,7 @@ from clusterproof.checker.results.stop_reason import (
 from clusterproof.checker.search.shared.memory import free_bytes, no_memory, resident_bytes, size_text
 from clusterproof.checker.search.shared.search_options import Progress, SearchOptions
 from clusterproof.data_classes import define
+from clusterproof.deadlines import IS_OVERDUE, Overdue
 
 MEMORY_EVERY_SECONDS = 0.05
 """The time between two measurements of the memory."""
@@ -84,6 +85,26 @@ class Watchdog:
         bound = self.options.bounds.seconds
         if bound is not None and time.monotonic() >= min(self.started + bound, self.options.until):
             raise Cut(seconds_bound(bound), by_chance=True)
+
+    @contextmanager
+    def stopping_functions(self) -> Iterator[None]:
+        """Let the functions of a system ask whether time is up. If one stops with Overdue, raise Cut."""
+
+        def is_overdue() -> bool:
+            try:
+                self.check_deadline()
+            except Cut:
+                return True
+            return False
+
+        token = IS_OVERDUE.set(is_overdue)
+        try:
+            yield
+        except Overdue:
+            self.check_deadline()
+            raise
+        finally:
+            IS_OVERDUE.reset(token)
 
     def reserve(self, more_bytes: int) -> None:
         """Announce an allocation. Raises Cut if the process would exceed its limit, or be killed by the system."""

@@ -11,6 +11,7 @@ from typing import Any
 from clusterproof.models.kubernetes.api.rest.values import Body
 from clusterproof.models.operators.api_server import Stored
 from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.steps.workloads import REVISION_ANNOTATION
 from clusterproof.models.operators.world import VERSION, World
 
 _BOOKKEEPING = ("resourceVersion", "generation", "creationTimestamp", "managedFields", "deletionGracePeriodSeconds")
@@ -61,6 +62,8 @@ def body_of(m: Model, stored: Stored) -> Body:
         metadata.pop(name, None)
     if "deletionTimestamp" in metadata:
         metadata["deletionTimestamp"] = "set"
+    if stored.resource == "deployments.apps":
+        metadata.get("annotations", {}).pop(REVISION_ANNOTATION, None)
     annotations = metadata.pop("annotations", {}).items()
     if kept := {k: v for k, v in annotations if not (_KOPF_ANNOTATION.search(k) or (m.is_kopf and '"retries":' in v))}:
         metadata["annotations"] = kept

@@ -1,4 +1,4 @@
-"""The undisturbed runs of a model, and the patterns of their ends. Both are computed on demand."""
+"""The fault-free runs of a model, and the patterns of their ends. Both are computed on demand."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.comparable_state import comparable_state
+from clusterproof.models.operators.oracle.fault_free import FaultFreeRun, Plan, with_other_ids
 from clusterproof.models.operators.oracle.patterns import Difference, Pattern, differences, pattern_of
-from clusterproof.models.operators.oracle.undisturbed import Plan, Undisturbed, with_other_ids
 from clusterproof.models.operators.steps.faults import start_process
 from clusterproof.models.operators.world import World
 
@@ -35,17 +35,17 @@ class Ends:
     """The ends that an operator may have."""
 
     model: Model
-    _runs: dict[tuple[Plan, int, bool], Undisturbed] = field(factory=dict)
+    _runs: dict[tuple[Plan, int, bool], FaultFreeRun] = field(factory=dict)
     _ends: dict[tuple[Plan, int], End | None] = field(factory=dict)
     _differing: dict[object, list[Difference]] = field(factory=dict)
 
     @property
-    def reference_run(self) -> Undisturbed:
-        """The reference run: undisturbed, and the user waits for the operator after each step."""
+    def reference_run(self) -> FaultFreeRun:
+        """The reference run: fault-free, and the user waits for the operator after each step."""
         return self.run(Plan())
 
     def differences(self, w: World) -> list[Difference]:
-        """The differences of a world from the undisturbed runs; none if any of them ends like it."""
+        """The differences of a world from the fault-free runs; none if any of them ends like it."""
         key = w.objects, w.outside, w.done, w.results
         if key not in self._differing:
             things, statuses = comparable_state(self.model, w)
@@ -56,7 +56,7 @@ class Ends:
         return self._differing[key]
 
     def _differences_from_runs(self, actual: object, done: int, part: int) -> list[Difference]:
-        """No differences if any undisturbed run matches; otherwise those from the first run that comes to rest."""
+        """No differences if any fault-free run matches; otherwise those from the first run that comes to rest."""
         first: list[Difference] | None = None
         for plan in self._plans(done, restarts=part == 1):
             end = self.end(plan, done)
@@ -77,7 +77,7 @@ class Ends:
             if restarts:
                 yield Plan(batched, restarts=True)
 
-    def run(self, plan: Plan, salt: int = 0, *, is_later: bool = False) -> Undisturbed:
+    def run(self, plan: Plan, salt: int = 0, *, is_later: bool = False) -> FaultFreeRun:
         """The run with a schedule. salt and is_later give it other random numbers and another time."""
         if (plan, salt, is_later) not in self._runs:
             m, w = self.model, self.model.start
@@ -86,7 +86,7 @@ class Ends:
                 w = with_other_ids(m, w, salt, self.reference_run.moves)
             w = w._replace(objects=tuple(each for each in w.objects if each.key not in plan.absent))
             w = w._replace(clock=w.clock + _TIME_SHIFT * is_later)
-            self._runs[plan, salt, is_later] = Undisturbed(m, plan, start_process(m, w))
+            self._runs[plan, salt, is_later] = FaultFreeRun(m, plan, start_process(m, w))
         return self._runs[plan, salt, is_later]
 
     def required_end(self, plan: Plan, done: int, what: str) -> End | None:

@@ -12,8 +12,8 @@ from clusterproof.models.operators.api_server import Key
 from clusterproof.models.operators.model import UserCommand
 from clusterproof.models.operators.oracle.comparable_state import comparable_state
 from clusterproof.models.operators.oracle.ends import Ends
+from clusterproof.models.operators.oracle.fault_free import Plan
 from clusterproof.models.operators.oracle.patterns import Difference, differences
-from clusterproof.models.operators.oracle.undisturbed import Plan
 from clusterproof.models.operators.steps.environment import target_of
 from clusterproof.models.operators.steps.requests import changes
 from clusterproof.models.operators.world import World

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import cached_property
 from itertools import pairwise
 
 from attrs import field
@@ -12,17 +13,18 @@ from clusterproof.models.operators.api_server import Key, Objects, Stored
 from clusterproof.models.operators.model import Model, UserCommand
 from clusterproof.models.operators.oracle.comparable_state import comparable_state, is_ignored
 from clusterproof.models.operators.oracle.ends import Ends
+from clusterproof.models.operators.oracle.fault_free import FaultFreeRun, Plan, rest_with
 from clusterproof.models.operators.oracle.leftovers import CLAIM, Leftovers
 from clusterproof.models.operators.oracle.patterns import Difference, differences, part_of, random_values
-from clusterproof.models.operators.oracle.undisturbed import Plan, Undisturbed, rest_with
+from clusterproof.models.operators.oracle.waiting import what_is_awaited
 from clusterproof.models.operators.steps.environment import is_at_rest, is_being_deleted, target_of
 from clusterproof.models.operators.steps.requests import changes
-from clusterproof.models.operators.world import World, find_object
+from clusterproof.models.operators.world import DelayedTask, World, find_object
 
 
-@define(eq=False)
+@define(eq=False, slots=False)
 class Oracle:
-    """Compares worlds at rest with undisturbed runs."""
+    """Compares worlds at rest with fault-free runs."""
 
     model: Model
     _ends: Ends = field(init=False)
@@ -34,15 +36,32 @@ class Oracle:
         self._leftovers = Leftovers(self._ends)
 
     @property
-    def reference_run(self) -> Undisturbed:
-        """The reference run: undisturbed, and the user waits for the operator after each step."""
+    def reference_run(self) -> FaultFreeRun:
+        """The reference run: fault-free, and the user waits for the operator after each step."""
         return self._ends.reference_run
 
     # ---------------------------------------------------------------- rest, and waiting for the user
     def endless_retries(self, w: World) -> list[str]:
         """The errors that repeat at rest."""
+        return [each.error for each in self._failing(w) if each.task.key not in self.awaited]
+
+    @cached_property
+    def awaited(self) -> dict[Key, str]:
+        """For the objects whose tasks wait in the reference run for something that the scenario lacks, what that is."""
+        run, found = self.reference_run, dict[Key, str]()
+        run.rest_after(len(self.model.script))
+        for at, move in enumerate(run.moves):
+            is_last = at + 1 == len(run.moves) and run.is_endless
+            is_rest = run.rests.get(move.world.done) is move.world
+            failing = [e for e in move.world.delayed if is_last] or (self._failing(move.world) if is_rest else [])
+            for task in (each.task for each in failing if each.task.key not in found):
+                if reason := what_is_awaited(self.model, run.moves[: at + 1], task):
+                    found[task.key] = reason
+        return found
+
+    def _failing(self, w: World) -> list[DelayedTask]:
         return [
-            each.error
+            each
             for each in w.delayed
             if each.error
             and not self._waits_for_the_user(w.done, each.task.key, _is_failing)
@@ -76,16 +95,17 @@ class Oracle:
         return [*found.values()]
 
     def end_differences(self, w: World) -> list[str]:
-        """The differences from the undisturbed runs, if a world at rest matches none of them."""
+        """The differences from the fault-free runs, if a world at rest matches none of them."""
         if not is_at_rest(self.model, w) or any(e.error and self._misses_an_input(w, e.task.key) for e in w.delayed):
             return []
-        return _describe(self._ends.differences(w), "an undisturbed run")
+        return _describe(self._ends.differences(w), "a fault-free run")
 
     # ---------------------------------------------------------------- deletions
     def unfinished_deletions(self, w: World) -> list[str]:
         """The objects that wait for their finalizers or, at rest, the leftovers of deleted objects."""
         m = self.model
         stuck = [each for each in w.objects if is_being_deleted(each) and not is_ignored(m.title(each.key), m.ignored)]
+        stuck = [each for each in stuck if each.key not in self.awaited]
         stuck = [each for each in stuck if not self._waits_for_the_user(w.done, each.key, _is_terminating)]
         if stuck or not is_at_rest(m, w):
             finalizers = (", ".join(each.body()["metadata"].get("finalizers", ())) for each in stuck)

@@ -21,8 +21,11 @@ from clusterproof.models.operators.world import CannotFollowError, World, find_o
 PODS, CLAIMS = "pods", "persistentvolumeclaims"
 WITH_PODS = ("deployments.apps", "statefulsets.apps", "replicasets.apps", "daemonsets.apps")
 BECOME_READY = frozenset((*WITH_PODS, "jobs.batch", PODS, CLAIMS))
+REVISION_ANNOTATION = "deployment.kubernetes.io/revision"
 
 _MAX_REQUESTS = 100
+_LAST_REVISION = 10
+"""Later rollouts keep this number, so that endless ones form a loop."""
 _SINCE = "2030-01-01T00:00:00Z"
 _AGENT = "kube-controller-manager"
 _REVISION = "controller-revision-hash"
@@ -84,7 +87,7 @@ def _next_request(m: Model, objects: Objects, stored: Stored) -> Request | Canno
             m, stored, own if is_counted else None
         )
     if holds_back_pods(stored):
-        return CannotFollowError("holds back pods, but only in a disturbed run; add an invariant about the kind Pod")
+        return CannotFollowError("holds back pods, but only after a fault or a race; add an invariant about Pod")
     return _status_request(m, stored)
 
 
@@ -114,7 +117,21 @@ def _status_request(m: Model, stored: Stored, pods: Objects | None = None) -> Re
     if is_finished or _contains(status, wanted):
         return None
     path = m.kind_of(stored.key).path(stored.namespace, stored.name, "status")
-    return Request.of("PATCH", path, {"status": wanted}, MERGE_PATCH, _AGENT)
+    return Request.of("PATCH", path, {"status": wanted} | _next_revision(body), MERGE_PATCH, _AGENT)
+
+
+def _next_revision(body: Body) -> Body:
+    """The patch that numbers a Deployment's new template. Source: SetDeploymentRevision"""
+    messages = [each.get("message") for each in value_at(body, "status.conditions") or ()]
+    if body["kind"] != "Deployment" or body["spec"].get("paused") or _progress_message(body) in messages:
+        return {}
+    last = body["metadata"].get("annotations", {}).get(REVISION_ANNOTATION, "")
+    number = min(int(last) + 1 if last.isdecimal() else 1, _LAST_REVISION)
+    return {"metadata": {"annotations": {REVISION_ANNOTATION: str(number)}}}
+
+
+def _progress_message(body: Body) -> str:
+    return f'ReplicaSet "{_revision(body)}" has successfully progressed.'
 
 
 def _contains(stored: Any, wanted: Any) -> bool:
@@ -168,6 +185,8 @@ def _workload_status(body: Body, pods: Objects | None) -> Body:
         return status | revisions | {"currentReplicas": count, "updatedReplicas": updated}
     available, progressing = _conditions("Available", "Progressing")
     available["status"], progressing["status"] = str(ready >= wanted), "Unknown" if spec.get("paused") else "True"
+    if not spec.get("paused"):
+        progressing |= {"reason": "NewReplicaSetAvailable", "message": _progress_message(body)}
     rolled_out = {"updatedReplicas": updated, "conditions": [available, progressing]}
     return status | rolled_out if kind == "Deployment" else status
 

@@ -45,7 +45,7 @@ def test_number_in_a_service_is_compared():
 
         return system_of(reconcile, [new()], outside={"https://pay.example.com": Payments})
 
-    assert ".charges is 2; an undisturbed run has 1" in happened(system("X-Name"), "same-end")
+    assert ".charges is 2; a fault-free run has 1" in happened(system("X-Name"), "same-end")
     assert answers(system("Idempotency-Key")) == {}
 
 

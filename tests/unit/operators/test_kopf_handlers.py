@@ -5,6 +5,7 @@ from support.operators.checking import answers, happened, new
 
 from clusterproof import SpecError
 from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.checker.testing import PropertyFailed, assert_fixed
 from clusterproof.models.operators.history import operator_model
 from clusterproof.models.operators.oracle.oracle import Oracle
 from clusterproof.operators import delete, edit, wait
@@ -230,6 +231,46 @@ def test_lock_excludes_only_what_it_holds(kopf_system, lock, between, refuted):
     """
 
     assert [*answers(kopf_system(source, [new("a"), new("b")], faults={}))] == refuted
+
+
+def test_steps_stored_with_one_worker_stay_possible(kopf_system):
+    """Version a6c2c98a found these steps. It gave an operator with a lock only one worker."""
+    source = """
+        import threading
+        lock = threading.Lock()
+
+        def child(name):
+            return pykube.ConfigMap(api, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}})
+
+        @kopf.on.create("things")
+        def create(name, **_):
+            with lock:
+                if not child(name).exists():
+                    child(name).create()
+                    child(name + "-2").create()
+
+        @kopf.timer("things", interval=10)
+        def look(name, **_):
+            with lock:
+                child(name).exists()
+    """
+    steps = [
+        "user.act() -> apply Thing/a",
+        "operator.begin(first) -> added Thing/a",
+        "operator.call(first) -> patch Thing/a",
+        "operator.begin(first) -> modified Thing/a",
+        "operator.call(first) -> get ConfigMap/a",
+        "operator.call(first) -> create ConfigMap/a",
+        "operator.crash()",
+        "operator.begin(first) -> listed Thing/a",
+        "operator.call(first) -> get ConfigMap/a",
+        "operator.call(first) -> patch Thing/a",
+        "operator.begin(first) -> timer look Thing/a",
+        "operator.call(first) -> get ConfigMap/a",
+    ]
+
+    with pytest.raises(PropertyFailed, match="ConfigMap/a-2 is missing"):
+        assert_fixed(kopf_system(source, [new("a"), new("b")]), steps, property_name="same-end")
 
 
 def test_deleted_input_is_no_fault_of_the_operator(kopf_system):

@@ -16,7 +16,11 @@ import requests
 from kubernetes import client
 from support.operators.checking import Thing, answers, happened, new, system_of
 
-from clusterproof import SpecError
+from clusterproof import Bounds, SpecError
+from clusterproof.checker.check import check_system
+from clusterproof.deadlines import IS_OVERDUE, Overdue, stop_if_overdue
+from clusterproof.models.operators.history import operator_model
+from clusterproof.models.operators.oracle.ends import Ends
 from clusterproof.operators import AlreadyExists, ApiError, apply, delete, edit, wait
 
 CRASH, NO_FAULTS = {"crash": 1}, {}
@@ -111,7 +115,7 @@ def spoils_it_later(api, thing):
         (forgets_the_owner, [new(), delete("Thing/x")], NO_FAULTS, "deletion-completes", "ConfigMap/x is left behind"),
         (keeps_its_finalizer, [new(), delete("Thing/x")], NO_FAULTS, "deletion-completes", "finalizer example.com/x"),
         (draws_a_new_password, [new()], CRASH, "no-data-is-lost", "Secret/x gets new random data"),
-        (remembers_in_a_global, [new()], CRASH, "same-end", "exists; an undisturbed run does not have it"),
+        (remembers_in_a_global, [new()], CRASH, "same-end", "exists; a fault-free run does not have it"),
         (swallows_everything, [new()], {"lose-request": 1}, "same-end", "ConfigMap/x is missing"),
         (copies_a_password, [new()], CRASH, "same-end", "Secret/second .data.password differs from Secret/first"),
         (spoils_it_later, [new()], NO_FAULTS, "comes-to-rest", "ValueError: expired"),
@@ -226,6 +230,56 @@ def test_waiting_for_the_user_is_no_endless_retry():
     needs = for_things(lambda api, thing: api.apply(config_map("x", **api.get("ConfigMap", "a")["data"]), owner=thing))
 
     assert answers(system_of(needs, [new(), apply({"apiVersion": "v1", **config_map("a", b=1)})])) == {}
+
+
+def waits_for_an_address(api, thing):
+    api.apply({"kind": "Service", "metadata": {"name": "x"}, "spec": {"ports": [{"port": 80}]}}, owner=thing)
+    while not api.get("Service", "x")["status"]["loadBalancer"]:
+        time.sleep(60)
+        if time.time() > 2e9:
+            raise TimeoutError
+
+
+@pytest.mark.parametrize(
+    ("function", "says"),
+    [
+        (
+            lambda api, _: api.get("Secret", "login"),
+            "waits for Secret/login, which the scenario never creates",
+        ),
+        (lambda api, _: api.list("Node", "")[0], 'existing=[{"apiVersion": "v1", "kind": "Node"'),
+        (lambda api, _: api.create({"kind": "Secret", "metadata": {"name": "a", "namespace": "n"}}), "Namespace/n"),
+        (waits_for_an_address, 'edit("Service/x", status='),
+    ],
+)
+def test_waiting_for_what_the_scenario_lacks_is_no_finding(function, says):
+    """Nothing is refuted and nothing is proved, and the reason says what to add."""
+    found = answers(system_of(for_things(function), [new(), delete("Thing/x")]))
+
+    assert [each.verdict.name for each in found.values()] == ["UNDETERMINED"] * 5
+    assert says in found["comes-to-rest"].reason
+
+
+def test_comparison_runs_stop_at_the_time_limit():
+    """An interrupted run leaves no result behind that a later search would use."""
+    model = operator_model(system_of(for_things(forgets_the_owner), GROWS))
+    run, answers_of_the_clock = Ends(model).reference_run, iter([False, False, False, True])
+    token = IS_OVERDUE.set(lambda: next(answers_of_the_clock))
+    with pytest.raises(Overdue):
+        run.rest_after(2)
+    IS_OVERDUE.reset(token)
+
+    assert run.rest_after(2) == Ends(model).reference_run.rest_after(2)
+
+
+def test_property_that_runs_out_of_time_is_not_proved(monkeypatch):
+    """The check ends at its bound, although a comparison would never end."""
+    system = system_of(for_things(forgets_the_owner), GROWS, faults=NO_FAULTS)
+    monkeypatch.setattr(Ends, "differences", lambda *_: [*iter(stop_if_overdue, "never")])
+
+    result = check_system(system, properties=["same-end"], bounds=Bounds(seconds=0.1))
+
+    assert result.properties[0].verdict.name == "UNDETERMINED"
 
 
 def test_time_passes_when_the_user_waits():

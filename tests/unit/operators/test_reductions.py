@@ -24,9 +24,8 @@ DEPLOY = """
             child.exists() or child.create()
 
         def note(**seen):
-            metadata = {"generateName": "seen-"}
-            data = {"seen": repr(seen)}
-            pykube.ConfigMap(api, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}).create()
+            fields = {"metadata": {"generateName": "seen-"}, "data": {"seen": repr(seen)}}
+            pykube.ConfigMap(api, {"apiVersion": "v1", "kind": "ConfigMap", **fields}).create()
 """
 
 OBSERVERS = {  # each records what it has seen, so that a lost order of steps is a lost end

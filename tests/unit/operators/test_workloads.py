@@ -178,3 +178,21 @@ def test_negative_delay_is_no_requeue(result, again):
 
     user = [new(), edit("ConfigMap/x", data={"a": "wrong"})]
     assert (answers(system_of(reconcile, user, faults={"crash": 1})) == {}) == again
+
+
+def test_deployment_counts_its_rollouts():
+    """The annotation with the revision is there for the operator, and is no difference between runs."""
+    seen = set()
+
+    def reconcile(api, name):
+        thing = api.get("Thing", name)
+        api.apply(workload("Deployment", thing), owner=thing)
+
+    def note_revision(objects):
+        annotations = objects.get("Deployment/x", {}).get("metadata", {}).get("annotations", {})
+        seen.add(annotations.get("deployment.kubernetes.io/revision"))
+        return True
+
+    user = [*RELEASE, edit("Thing/x", spec={"replicas": 1})]
+    assert answers(system_of(reconcile, user, faults={}, invariants=[note_revision], ignore=["Pod", "seen"])) == {}
+    assert seen == {None, "1", "2"}

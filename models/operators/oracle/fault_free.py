@@ -10,6 +10,7 @@ from typing import NamedTuple
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.deadlines import Overdue, stop_if_overdue
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Key, Request, Stored
 from clusterproof.models.operators.model import Model
@@ -26,7 +27,7 @@ _WRITTEN_METADATA = ("name", "namespace", "labels", "annotations")
 
 
 class Plan(NamedTuple):
-    """The schedule of one undisturbed run."""
+    """The schedule of one fault-free run."""
 
     batched: frozenset[int] = frozenset()
     """The step counts after which the user goes on at once, so that the operator sees several steps as one."""
@@ -43,8 +44,8 @@ class Plan(NamedTuple):
 
 
 @define(eq=False)
-class Undisturbed:
-    """One undisturbed run, computed on demand."""
+class FaultFreeRun:
+    """One fault-free run, computed on demand."""
 
     model: Model
     plan: Plan
@@ -78,6 +79,9 @@ class Undisturbed:
                     self._settle()
         except (SpecError, CannotFollowError) as error:
             self.failure = error
+        except Overdue:  # a later search begins the run again, so that it does not depend on when this one stopped
+            self.world, self.rests, self.moves, self.missing = self._first, {}, [], []
+            raise
         return self.rests.get(done)
 
     def loop_length(self) -> int:
@@ -116,6 +120,7 @@ class Undisturbed:
     def _run_to_rest(self) -> None:
         begun = 0
         while not environment.is_at_rest(self.model, self.world):
+            stop_if_overdue()
             move = next(self._enabled_moves(begun))
             begun += move.task is not None and move.call is None
             self._take(move)
@@ -150,7 +155,7 @@ def rest_with(m: Model, w: World, objects: Sequence[Stored]) -> World | None:
         body = stored.body()
         body["metadata"] = {name: each for name, each in body["metadata"].items() if name in _WRITTEN_METADATA}
         w = send_request(m, w, Request.of("POST", m.kind_of(stored.key).path(stored.namespace), body))[0]
-    return Undisturbed(m, Plan(), w).rest_after(w.done)
+    return FaultFreeRun(m, Plan(), w).rest_after(w.done)
 
 
 def _coalesced(queue: tuple[Task, ...]) -> tuple[Task, ...]:
