@@ -37,6 +37,9 @@ SLOW = {"differential", "quality"}
 ABOUT_AUDITS = {"snapshots", "test_audit.py", "test_proof_basis.py"}
 """Tests that look at the audit of a proof, or at what is printed about it."""
 
+ABOUT_THE_MODEL = {"kubernetes", "test_high_availability.py", "test_reference_scenario.py", "test_scores.py"}
+"""Tests of what Kubernetes does. Even the shortest audit takes a quarter of their time, so only `thorough` runs it."""
+
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the option that writes the golden files again."""
@@ -60,10 +63,13 @@ def pytest_collection_finish() -> None:
 @pytest.fixture(autouse=True)
 def _short_audit(request: pytest.FixtureRequest) -> Iterator[None]:
     """End the audit after its first run, and ask no kernel: both take longer than the small checks of tests."""
-    is_whole = is_thorough() or bool(ABOUT_AUDITS & {request.path.name, request.path.parent.name})
+    place = {request.path.name, request.path.parent.name}
+    is_whole = is_thorough() or bool(ABOUT_AUDITS & place)
     with pytest.MonkeyPatch.context() as patch:
         if not is_whole:
             patch.setattr("clusterproof.checker.check.audit.steps_for", lambda _: 1)
+        if not is_whole and ABOUT_THE_MODEL & place:
+            patch.setattr("clusterproof.checker.check.audit.audited", lambda result, *_: result)
         if not request.path.name.startswith("test_kernel") and not is_thorough():
             patch.setattr("clusterproof.checker.check.complete.needs_kernel", lambda *_: False)
         yield

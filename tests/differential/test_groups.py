@@ -89,9 +89,7 @@ def with_liveness(name: str, seconds: int) -> str:
 def hanging(tmp_path, monkeypatch):
     """Return a check in which two pods restart together only if one hangs when an unrelated rollout continues."""
     monkeypatch.chdir(tmp_path)
-    other = (
-        workload("other").replace("tier: any", "tier: own").replace("  replicas", "  minReadySeconds: 35\n  replicas")
-    )
+    other = workload("other", labels={"tier": "own"}, minReadySeconds=35)
     documents = (with_liveness("slow", 60), with_liveness("quick", 20), service("both", "{tier: any}"), other)
     Path("k8s.yaml").write_text("---\n".join(documents))
     Path("check.yaml").write_text("manifests: k8s.yaml\nactions: [{rollout: deployment/other}]\n")

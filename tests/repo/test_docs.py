@@ -237,6 +237,7 @@ def test_pages_do_what_they_say(checkout: Checkout, reader: Reader, page: str) -
     assert reader.follow(checkout.root / page) == []
 
 
+@pytest.mark.slow
 def test_each_example_of_an_extension_works(checkout: Checkout, reader: Reader) -> None:
     """The changes on the page produce a package that lists, checks and writes the new parts."""
     package = copy_package(reader.directory)  # `python -m clusterproof` finds this copy before the installed package

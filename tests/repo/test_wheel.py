@@ -13,6 +13,8 @@ import pytest
 from attrs import frozen
 from support.harness.checkout import Checkout
 
+pytestmark = pytest.mark.slow
+
 
 @frozen
 class Built:

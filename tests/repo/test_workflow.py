@@ -10,8 +10,10 @@ import sys
 from pathlib import Path
 from typing import Any
 
+import check_jsonschema
 import pytest
 import yaml
+from click.testing import CliRunner
 from support.harness.checkout import Checkout
 
 from clusterproof.checker.cli.arguments import parse
@@ -35,9 +37,8 @@ USED = {"actions/checkout", "actions/cache/restore", "actions/cache/save", "acti
 
 def complaints(path: Path, schema: str) -> str:
     """Return the errors that a schema finds in a file; empty if the file is valid."""
-    words = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", schema, str(path)]
-    done = subprocess.run(words, capture_output=True, text=True, timeout=60, check=False)
-    return "" if done.returncode == 0 else done.stdout + done.stderr
+    done = CliRunner().invoke(check_jsonschema.main, ["--builtin-schema", schema, str(path)], catch_exceptions=False)
+    return "" if done.exit_code == 0 else done.output
 
 
 def steps(path: Path) -> list[dict[str, Any]]:

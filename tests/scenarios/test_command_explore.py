@@ -220,7 +220,7 @@ def test_large_manifests_are_explored_in_time(project: str) -> None:
     if not MANIFESTS.is_dir():
         pytest.skip("needs the collection of real manifests, and it is not there")
     began = time.monotonic()
-    code, data = run_of("-f", str(MANIFESTS / project), "--bound", "seconds=20", "--seed", "1")
+    code, data = run_of("-f", str(MANIFESTS / project), "--bound", "seconds=20", "--examples", "3", "--seed", "1")
 
     assert time.monotonic() - began < 60
     assert code in (0, 1)

@@ -37,7 +37,13 @@ RUNS = ("1", "2", "8", "anew")
 OF_THE_RUN = re.compile(r'"(seconds|peak_mib)": [0-9.]+|time="[0-9.]+"|[0-9.,]+ (s|MiB)\b')
 """Times and memory, which differ from run to run."""
 
-CHECK = ["check", "--fault=stop-control-plane=0", "--fault=crash-container=0", "--property=replicas-converge"]
+CHECK = [
+    "check",
+    "--workers=2",
+    "--fault=stop-control-plane=0",
+    "--fault=crash-container=0",
+    "--property=replicas-converge",
+]
 
 
 @pytest.mark.slow
@@ -66,6 +72,7 @@ def test_every_output_is_the_same(words: list[str], tmp_path: Path) -> None:
 
     assert (done.returncode, done.stderr) == (0, "")
     assert len(said["1"]) == 5
+    assert said["1"]["screen"][-1] == "1"  # something is found, so that --stop-at-first has work to do
     assert said["1"] == said["2"] == said["8"] == said["anew"]
 
 

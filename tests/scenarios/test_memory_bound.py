@@ -70,7 +70,7 @@ finally:
         ("safety", "learned", 300),
         *only_if_thorough(("safety", "learned", 600)),
         ("liveness", "learned", 300),
-        ("safety", "reference", 120),
+        ("safety", "reference", 75),
     ],
 )
 @pytest.mark.slow

@@ -5,6 +5,8 @@ from __future__ import annotations
 import shlex
 import subprocess
 import sys
+from contextlib import redirect_stdout
+from io import StringIO
 from xml.etree import ElementTree as ET
 
 import pytest
@@ -21,14 +23,21 @@ def _in_a_project(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) ->
     pytester.makeini("[pytest]\naddopts = --strict-markers --strict-config -p no:randomly\nfilterwarnings = error\n")
 
 
-def run(pytester: pytest.Pytester, *words: str) -> pytest.RunResult:
+def run_apart(pytester: pytest.Pytester, *words: str) -> pytest.RunResult:
     """Run pytest as users do, in a separate process."""
     return pytester.runpytest_subprocess(*words, timeout=120)
 
 
+def run(pytester: pytest.Pytester, *words: str) -> pytest.RunResult:
+    """Run pytest in this process, which has loaded the model already. Pytester's own way would unload modules."""
+    with redirect_stdout(StringIO()) as screen:
+        code = pytest.main([f"--rootdir={pytester.path}", *words])
+    return pytest.RunResult(code, screen.getvalue().splitlines(), [], duration=0)
+
+
 def test_an_item_per_property_and_object(pytester: pytest.Pytester) -> None:
     """Each property is one test for each object, in the order of the file."""
-    done = run(pytester, "-v")
+    done = run_apart(pytester, "-v")
 
     done.assert_outcomes(passed=4)
     done.stdout.fnmatch_lines(
@@ -159,7 +168,7 @@ def test_xdist(pytester: pytest.Pytester, dist: str) -> None:
     keeps the tests of a file in one of them.
     """
     break_it(pytester.path)
-    done = run(pytester, "-n", "2", "--dist", dist, "-v")
+    done = run_apart(pytester, "-n", "2", "--dist", dist, "-v")
 
     done.assert_outcomes(passed=3, failed=1)
     if dist == "loadfile":
@@ -202,7 +211,7 @@ def test_nothing_is_loaded_before_there_is_a_check_file(pytester: pytest.Pyteste
             assert [name for name in slow if name in sys.modules] == []
         """
     )
-    run(pytester, "-p", "no:hypothesispytest").assert_outcomes(passed=1)
+    run_apart(pytester, "-p", "no:hypothesispytest").assert_outcomes(passed=1)
 
 
 def test_a_state_machine_under_the_ci_profile(pytester: pytest.Pytester) -> None:
@@ -229,7 +238,7 @@ def test_a_state_machine_under_the_ci_profile(pytester: pytest.Pytester) -> None
         TestLamp = to_state_machine(System(Lamp(), components=[hand], properties=[dark], name="lamp")).TestCase
         """
     )
-    done = run(pytester, "--hypothesis-profile=ci", "test_a_state_machine_under_the_ci_profile.py")
+    done = run_apart(pytester, "--hypothesis-profile=ci", "test_a_state_machine_under_the_ci_profile.py")
 
     done.assert_outcomes(failed=1)
     lines = ["*expected  the lamp is off*", "*state = LampStateMachine()*", "*state.hand_switch(step=*"]

@@ -17,6 +17,8 @@ HERE = Path(__file__).parent
 PLANTED, CLEAN = HERE / "planted_mistakes.py", HERE / "no_mistakes.py"
 MISTAKES_MIN = 10
 
+pytestmark = pytest.mark.slow
+
 Found = dict[str, set[int]]
 
 

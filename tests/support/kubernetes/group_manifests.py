@@ -2,68 +2,48 @@
 
 from __future__ import annotations
 
+import yaml
+from support.kubernetes import builder
 
-def workload(name: str, *, replicas: int = 1, cpu: str = "", spec: str = "", container: str = "") -> str:
+_MAIN = {"name": "main", "image": "main", **builder.NO_PROBE}
+
+
+def workload(
+    name: str, *, replicas: int = 1, cpu: str = "", spec: str = "", container: str = "", **fields: object
+) -> str:
     """Return a Deployment; `spec` and `container` are further fields of its pods and their container (flow YAML)."""
-    resources = f", resources: {{requests: {{cpu: {cpu}}}}}" if cpu else ""
-    further = f", {container}" if container else ""
-    return f"""
-apiVersion: apps/v1
-kind: Deployment
-metadata: {{name: {name}}}
-spec:
-  replicas: {replicas}
-  selector: {{matchLabels: {{app: {name}}}}}
-  template:
-    metadata: {{labels: {{app: {name}, tier: any}}}}
-    spec: {{containers: [{{name: main, image: main{resources}{further}}}]{f", {spec}" if spec else ""}}}
-"""
+    main = _MAIN | (builder.requests(cpu=cpu) if cpu else {}) | _flow(container)
+    fields = {"labels": {"tier": "any"}, **fields}
+    return _text(builder.workload(name, main, pod=_flow(spec), replicas=replicas, **fields))
 
 
-def service(name: str, selector: str = "") -> str:
+def service(name: str, selector: str = "{}") -> str:
     """Return a Service that selects the pods of the workload of its name, or others (flow YAML)."""
-    return f"""
-apiVersion: v1
-kind: Service
-metadata: {{name: {name}}}
-spec: {{selector: {selector or f"{{app: {name}}}"}, ports: [{{port: 80}}]}}
-"""
+    return _text(builder.service(name, yaml.safe_load(selector)))
 
 
-def budget(name: str, selector: str = "", *, at_least: int = 1) -> str:
+def budget(name: str, selector: str = "{}") -> str:
     """Return a PodDisruptionBudget over the pods of the workload of its name, or others (flow YAML)."""
-    return f"""
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata: {{name: {name}}}
-spec: {{minAvailable: {at_least}, selector: {{matchLabels: {selector or f"{{app: {name}}}"}}}}}
-"""
+    return _text(builder.budget(name, yaml.safe_load(selector), minAvailable=1))
 
 
 def autoscaler(name: str) -> str:
     """Return a HorizontalPodAutoscaler of the Deployment of its name."""
-    return f"""
-apiVersion: autoscaling/v2
-kind: HorizontalPodAutoscaler
-metadata: {{name: {name}}}
-spec:
-  scaleTargetRef: {{apiVersion: apps/v1, kind: Deployment, name: {name}}}
-  minReplicas: 1
-  maxReplicas: 2
-  metrics: [{{type: Resource, resource: {{name: cpu, target: {{type: Utilization, averageUtilization: 50}}}}}}]
-"""
+    target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": name}
+    return _text(builder.with_metadata(builder.autoscaler(1, 2, scaleTargetRef=target), name=name))
 
 
 def daemon_set(name: str) -> str:
     """Return a DaemonSet."""
-    return f"""
-apiVersion: apps/v1
-kind: DaemonSet
-metadata: {{name: {name}}}
-spec:
-  selector: {{matchLabels: {{app: {name}}}}}
-  template: {{metadata: {{labels: {{app: {name}}}}}, spec: {{containers: [{{name: main, image: main}}]}}}}
-"""
+    return _text(builder.workload(name, _MAIN, kind="DaemonSet"))
+
+
+def _flow(fields: str) -> builder.Object:
+    return yaml.safe_load(f"{{{fields}}}")
+
+
+def _text(manifest: builder.Object) -> str:
+    return f"\n{yaml.safe_dump(manifest, sort_keys=False)}"
 
 
 AWAY_FROM = (

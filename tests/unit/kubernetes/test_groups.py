@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import attrs
 import pytest
+from support.kubernetes import builder
 from support.kubernetes.clusters import limit_range, quota, webhook
 from support.kubernetes.group_manifests import AWAY_FROM, autoscaler, budget, daemon_set, service, workload
 
@@ -201,9 +202,7 @@ def test_a_namespace_that_may_be_deleted():
 
 def test_a_job_is_a_workload():
     """A Job is a group of its own, because its pods need room like others."""
-    job = workload("mail").replace("apps/v1", "batch/v1").replace("kind: Deployment", "kind: Job")
-    job = job.replace("  replicas: 1\n", "").replace("  selector: {matchLabels: {app: mail}}\n", "")
-    job = job.replace("spec: {containers", "spec: {restartPolicy: Never, containers")
+    job = builder.as_text(builder.job("mail"))
 
     assert groups_of(workload("web"), job) == ["Deployment/web", "Job/mail"]
 
