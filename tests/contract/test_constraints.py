@@ -26,7 +26,7 @@ from clusterproof import (
     state,
     weak,
 )
-from clusterproof.checker.explore.explorer import explore_system
+from clusterproof.checker.explore import explore_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.checkpoints import Checkpoints
 

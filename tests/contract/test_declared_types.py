@@ -8,7 +8,7 @@ import pytest
 from support.systems.language import footprint, system_of
 
 from clusterproof import Map, SpecError, Table, require, state
-from clusterproof.checker.explore.explorer import explore_system
+from clusterproof.checker.explore import explore_system
 
 Name = NewType("Name", str)
 A = Name("a")

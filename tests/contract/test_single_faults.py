@@ -6,6 +6,7 @@ import attrs
 import pytest
 
 from clusterproof import (
+    Bounds,
     Claims,
     Component,
     System,
@@ -19,7 +20,6 @@ from clusterproof import (
     weak,
 )
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.system import Bounds
 
 TOP = 30
 LITTLE = Bounds(states=300, seconds=60.0)

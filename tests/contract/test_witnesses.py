@@ -8,7 +8,7 @@ import pytest
 
 import clusterproof
 from clusterproof import Claims, Component, Property, System, claim, reachable, require, state
-from clusterproof.checker.explore.explorer import explore_system
+from clusterproof.checker.explore import explore_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.fixed_claims import makes_fixed_claims
 

@@ -7,10 +7,9 @@ from typing import Any, NewType
 
 import pytest
 
-from clusterproof import Claims, Component, Map, System, always, claim, require, state
+from clusterproof import Claims, Component, Map, SpecError, System, always, claim, require, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.errors import SpecError
 
 Lamp = NewType("Lamp", int)
 FOUR, SIX = ([Lamp(n) for n in range(count)] for count in (4, 6))

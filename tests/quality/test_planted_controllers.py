@@ -12,7 +12,7 @@ from clusterproof import System
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models.kubernetes.components import garbage_collector
 from clusterproof.models.kubernetes.custom import Reconcile
-from clusterproof.models.kubernetes.manifests.topology import default_topology
+from clusterproof.models.kubernetes.topology import default_topology
 from clusterproof.properties.custom_controllers import CONTROLLER_PROPERTIES
 
 ALL = {part.function.__name__ for part in CONTROLLER_PROPERTIES}

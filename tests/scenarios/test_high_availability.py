@@ -20,9 +20,9 @@ from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.manifests import load_manifests
-from clusterproof.models.kubernetes.manifests.topology import load_topology
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId
+from clusterproof.models.kubernetes.topology import load_topology
 from clusterproof.properties.catalogue import CATALOGUE
 
 ENTRY, CONVERGE, NO_WRITE = "entry-point-reachable", "replicas-converge", "no-write-while-control-plane-down"

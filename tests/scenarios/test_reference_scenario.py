@@ -5,14 +5,13 @@ from __future__ import annotations
 import pytest
 from support.systems.builtin import NO_FAULTS, WORKER, WORKER2, check, example, verdicts
 
-from clusterproof import Claims, claim, eventually_always, step
+from clusterproof import Bounds, Claims, claim, eventually_always, step
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models.kubernetes.check_scope import FaultBudget
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, StaticPodId
-from clusterproof.system import Bounds
 
 SURVIVE = "running-workloads-survive-control-plane-loss"
 PROMISED = (SURVIVE, "entry-point-reachable", "replicas-converge", "no-write-while-control-plane-down")

@@ -12,7 +12,7 @@ from support.harness.effort import only_if_thorough
 
 from clusterproof.checker.cli import main
 from clusterproof.models.kubernetes.manifests import ManifestError, load_manifests
-from clusterproof.models.kubernetes.manifests.topology import load_topology
+from clusterproof.models.kubernetes.topology import load_topology
 
 DIRECTORY = Path(__file__).resolve().parents[3] / "shared" / "inputs" / "manifests"
 INDEX = DIRECTORY / "index.csv"

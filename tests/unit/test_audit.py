@@ -23,7 +23,8 @@ from clusterproof import (
     step,
     weak,
 )
-from clusterproof.checker.check.complete import check_system, with_audit
+from clusterproof.checker.check import check_system
+from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.check.selection import instances_of, result_for, selected
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.results.reductions import Reduction

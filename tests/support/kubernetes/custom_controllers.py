@@ -7,8 +7,14 @@ from pathlib import Path
 from typing import Any
 
 from clusterproof import System
-from clusterproof.models.kubernetes.custom import CustomController, Reconcile, controller_system, load_pod_template
-from clusterproof.models.kubernetes.custom.crd import CustomResourceDefinition, read_crd
+from clusterproof.models.kubernetes.custom import (
+    CustomController,
+    CustomResourceDefinition,
+    Reconcile,
+    controller_system,
+    load_pod_template,
+)
+from clusterproof.models.kubernetes.custom.crd import read_crd
 from clusterproof.models.kubernetes.examples import otofu
 from clusterproof.models.kubernetes.state.names import CustomObjectId
 from clusterproof.properties.custom_controllers import CONTROLLER_PROPERTIES

@@ -7,7 +7,7 @@ from typing import Any
 
 import attrs
 
-from clusterproof import Property, System
+from clusterproof import Bounds, Property, System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
@@ -16,12 +16,12 @@ from clusterproof.models.kubernetes import builtin
 from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS, FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.manifests import load_manifests
-from clusterproof.models.kubernetes.manifests.topology import load_topology
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId
+from clusterproof.models.kubernetes.topology import load_topology
 from clusterproof.properties.catalogue import CATALOGUE
-from clusterproof.system import Bounds, Timing
+from clusterproof.system import Timing
 
 WORKER = NodeId("multinode-nodeport-worker")
 WORKER2 = NodeId("multinode-nodeport-worker2")

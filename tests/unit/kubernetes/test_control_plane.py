@@ -10,8 +10,7 @@ from functools import cache
 import pytest
 from support.kubernetes.clusters import CONTROL_PLANE, WORKER, after, changed, is_enabled, pod, running_cluster
 
-from clusterproof import Timer, evolve
-from clusterproof.containers import Map
+from clusterproof import Map, Timer, evolve
 from clusterproof.models.kubernetes.components import control_plane, faults, kubelet
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId, ProcessId, StaticPodId, ZoneId

@@ -12,12 +12,12 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.manifests import load_manifests
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
-from clusterproof.models.kubernetes.manifests.topology import default_topology
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.setup.initial import groups
 from clusterproof.models.kubernetes.setup.initial.groups import independent_groups, restricted, restricted_actions
 from clusterproof.models.kubernetes.state.names import DeploymentId, NodeId
+from clusterproof.models.kubernetes.topology import default_topology
 
 SPREAD = (
     "topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, "

@@ -22,7 +22,7 @@ from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
-from clusterproof.models.kubernetes.manifests.topology import default_topology
+from clusterproof.models.kubernetes.topology import default_topology
 from clusterproof.properties.catalogue import CATALOGUE
 
 PROBE = "readinessProbe: {tcpSocket: {port: 80}}"

@@ -18,7 +18,7 @@ from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
-from clusterproof.models.kubernetes.manifests.topology import default_topology, load_topology
+from clusterproof.models.kubernetes.topology import default_topology, load_topology
 
 MUTATED_MANIFESTS = scaled(1_000)
 MUTATED_CLUSTERS = scaled(60)

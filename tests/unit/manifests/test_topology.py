@@ -8,7 +8,8 @@ from clusterproof.models.kubernetes import builtin
 from clusterproof.models.kubernetes.api import PortMapping, Taint
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import room_of
 from clusterproof.models.kubernetes.manifests import ManifestError
-from clusterproof.models.kubernetes.manifests.topology import DEFAULT_VERSION, PLATFORM_LABELS, load_topology
+from clusterproof.models.kubernetes.manifests.topology import DEFAULT_VERSION, PLATFORM_LABELS
+from clusterproof.models.kubernetes.topology import load_topology
 
 HEAD = "kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n"
 TAINT = Taint(key="node-role.kubernetes.io/control-plane", effect="NoSchedule")
