@@ -12,8 +12,7 @@ from clusterproof.checker.drill.fixes.application_drill import (
     ApplicationResult,
     application_result,
 )
-from clusterproof.checker.drill.fixes.confirmation import confirmed
-from clusterproof.checker.drill.fixes.memory_trial import with_memory_requests
+from clusterproof.checker.drill.fixes.confirmation import confirmed, with_memory_requests
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
 from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.cuts import Cut
@@ -21,7 +20,7 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.present import Eviction
-from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Sampling, drill_cluster, with_scenes
+from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Drill, Sampling, with_scenes
 from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
 from clusterproof.checker.drill.outcomes.feared import with_feared
 from clusterproof.checker.drill.outcomes.merging import INTERRUPTED
@@ -111,9 +110,10 @@ class DrillPlan:
         before_fixes: a callback that gets the answers before this search begins.
         """
         runner, player, simulated = runner or Runner(cores=cores()), Player(self.cluster), self.cluster.applications
-        found = drill_cluster(player, self.events, self.sampling, runner) if simulated else ClusterResult(rows={})
+        drill = Drill(self.events, self.sampling, runner)
+        found = drill.run(player) if simulated else ClusterResult(rows={})
         by_name = with_scenes(player, found.rows, runner) if has_scenes else found.rows
-        by_name = with_feared(self.cluster, by_name, self.events, self.sampling, runner)
+        by_name = with_feared(self.cluster, by_name, drill)
         complete = {row.name: row for row in self.cluster.unsimulated} | dict(by_name)
         plan, with_all_cells = self._with_shown_events(complete)
         rows = [with_only((by_name[s.name] for s in subjects_of(each)), plan.events) for each in simulated]
@@ -122,13 +122,14 @@ class DrillPlan:
             whole = attrs.evolve(plan.result(results, found, runner), played=self.events, with_all_cells=with_all_cells)
             return self._with_notes(whole, found.evictions)
 
+        unfixed = [*map(application_result, simulated, rows)]
         if not has_fixes:
-            return result(self._without_fixes(rows))
+            return result(unfixed)
         if before_fixes is not None:
-            before_fixes(result(self._without_fixes(rows)))
-        tried = with_fixes(player, rows, plan.events, self.sampling, runner)
-        all_tried = with_memory_requests(self.cluster, tried, found.evictions, plan.events, self.sampling, runner)
-        return result(confirmed(self.cluster, all_tried, plan.events, self.sampling, runner))
+            before_fixes(result(unfixed))
+        drill = attrs.evolve(drill, events=plan.events)
+        tried = with_memory_requests(self.cluster, with_fixes(player, rows, drill), found.evictions, drill)
+        return result(confirmed(self.cluster, tried, drill))
 
     def _with_notes(self, result: DrillResult, evictions: Sequence[Eviction]) -> DrillResult:
         """Apply the rules to a result."""
@@ -148,9 +149,6 @@ class DrillPlan:
         )
         errors = (each for note, each in found if note.severity is Severity.ERROR)
         return attrs.evolve(result, notes=[*marked, *result.notes], answers=[*cells, *errors])
-
-    def _without_fixes(self, rows: Sequence[tuple[ServiceResult, ...]]) -> list[ApplicationResult]:
-        return [application_result(e, own, own, ()) for e, own in zip(self.cluster.applications, rows, strict=True)]
 
     def _with_shown_events(
         self, complete: Mapping[str, ServiceResult]

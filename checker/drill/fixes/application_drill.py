@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping, Sequence
 
 from attrs import Factory
 
-from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME, applied
+from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
 from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
+from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.drill.plan.second_pods import Evidence, may_run_twice
+from clusterproof.checker.drill.plan.second_pods import may_run_twice
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.explain.catalogue.target import Evidence
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
 
 
@@ -54,50 +55,16 @@ class ApplicationResult:
 
 
 def application_result(
-    application: Application,
-    rows: tuple[ServiceResult, ...],
-    fixed_rows: tuple[ServiceResult, ...],
-    found: Iterable[tuple[str, str, tuple[Effect, ...]]],
+    application: Application, rows: tuple[ServiceResult, ...], found: Sequence[ProposedFix] = ()
 ) -> ApplicationResult:
-    """Build the result of an application.
-
-    found: the rule, workload and effects of each fix, in the order in which they were applied.
-    """
-    fixes = []
-    fixed = application
-    for name, workload, effects in found:
-        rule = RULES_BY_NAME[name]
-        again = applied(fixed, rule, workload)
-        if again is None:  # it was tried on an application of the same shape, but Kubernetes would refuse it here
-            return application_result(application, rows, rows, ())
-        fix = again[0]
-        fixed = fixed if fix.question else again[1]
-        endless = any(effect.before.stuck or effect.before.was_forced for effect in effects)
-        fixes.append(
-            ProposedFix(
-                rule=name,
-                cause=fix.cause or (endless and rule.cause_if_endless) or rule.cause,
-                what_to_do=fix.what_to_do or rule.what_to_do,
-                workload=workload,
-                shown=fix.shown,
-                patches=fix.patches if fix.can_be_written else (),
-                resources=fix.resources,
-                effects=effects,
-                evidence=fix.evidence,
-                question=fix.question,
-            )
-        )
-    single = {
-        full_name(each): why
-        for each in fixed.workloads
-        if replicas_of(each) == 1 and (why := may_run_twice(application, each)).is_against
-    }
-    sources = {full_name(each): each.source for each in application.workloads}
+    """The result of an application whose fixes are yet to be confirmed."""
+    grown = {each.workload for each in found if RULES_BY_NAME[each.rule].is_for_operators}
+    single = (each for each in application.workloads if replicas_of(each) == 1 and full_name(each) not in grown)
     return ApplicationResult(
         all_rows=rows,
-        all_fixed_rows=fixed_rows,
-        fixes=tuple(each for each in fixes if not each.question),
-        questions=tuple(each for each in fixes if each.question),
-        sources=sources,
-        single_pods=single,
+        all_fixed_rows=rows,
+        fixes=tuple(each for each in found if not each.question),
+        questions=tuple(each for each in found if each.question),
+        sources={full_name(each): each.source for each in application.workloads},
+        single_pods={full_name(each): why for each in single if (why := may_run_twice(application, each)).is_against},
     )

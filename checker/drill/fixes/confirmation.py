@@ -2,24 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
 import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
-from clusterproof.checker.drill.fixes.quota_fixes import with_shared_quotas
-from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, Reach, applied
+from clusterproof.checker.drill.fixes.patching import patched
+from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, Reach
 from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
-from clusterproof.checker.drill.model.events import BY_NAME, Event
+from clusterproof.checker.drill.fixes.shared_quotas import with_shared_quotas
+from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
-from clusterproof.checker.drill.model.placement import WITH_SIZES
+from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
-from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster, is_large
+from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.drill.plan.independence import are_independent
-from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.setup.workloads import bare_name
 
 MAX_ROUNDS = 5
@@ -30,36 +29,53 @@ TAINT_SECONDS = 30
 Rows = Mapping[str, ServiceResult]
 
 
-def confirmed(
-    cluster: DrilledCluster,
-    results: Sequence[ApplicationResult],
-    events: Sequence[Event],
-    sampling: Sampling,
-    runner: Runner,
-) -> list[ApplicationResult]:
+def with_memory_requests(
+    cluster: DrilledCluster, results: Sequence[ApplicationResult], evictions: Collection[Eviction], drill: Drill
+) -> Sequence[ApplicationResult]:
+    """Add the requests that end outages of evicted workloads. A trial without the neighbours that pile up has none."""
+    evicted, rule = {each.workload for each in evictions}, RULES_BY_NAME["memory-request"]
+    struck = [event for event in drill.events if any(each.event == event.name for each in evictions)]
+    rows = (row.own for one in results for row in one.rows if not evicted.isdisjoint(row.workloads))
+    if not any(row.outcomes[event.name].is_outage for row in rows for event in struck):
+        return results
+    fixes = [
+        [(name, fix) for name in sorted(evicted & one.sources.keys()) if (fix := rule.fix_for(each, name))]
+        for each, one in zip(cluster.applications, results, strict=True)
+    ]
+    after = _rows(
+        cluster.with_applications(map(_fixed, cluster.applications, fixes)), attrs.evolve(drill, events=struck)
+    )
+    if after is None:
+        return results
+
+    def helping(one: ApplicationResult, own: Iterable[tuple[str, Fix]]) -> Iterator[ProposedFix]:
+        before = [row.own for row in one.all_rows]
+        for name, fix in own:
+            seen = [after[row.name].own for row in before if name in row.workloads and row.broken is None]
+            if (effects := tuple(filter(helps, effects_between(before, seen)))) and not fix.question:
+                yield ProposedFix.of(fix, rule.name, name, effects)
+
+    return [attrs.evolve(one, fixes=(*helping(one, own), *one.fixes)) for one, own in zip(results, fixes, strict=True)]
+
+
+def confirmed(cluster: DrilledCluster, results: Sequence[ApplicationResult], drill: Drill) -> list[ApplicationResult]:
     """Keep the fixes that help in the whole cluster and make nothing worse there.
 
     A fix that may have made something worse becomes a question. After Ctrl-C, all fixes become questions.
     """
     quotas = [quota for each in cluster.applications for quota in each.as_written.resource_quotas]
-    found = _confirmed(cluster, results, events, sampling, runner)
+    found = _confirmed(cluster, list(results), drill)
     fixes = with_shared_quotas([one.fixes for one in found], quotas)
     return _with_remaining_outages([attrs.evolve(one, fixes=own) for one, own in zip(found, fixes, strict=True)])
 
 
-def _confirmed(
-    cluster: DrilledCluster,
-    results: Sequence[ApplicationResult],
-    events: Sequence[Event],
-    sampling: Sampling,
-    runner: Runner,
-) -> list[ApplicationResult]:
-    results, question = list(results), ""
+def _confirmed(cluster: DrilledCluster, results: list[ApplicationResult], drill: Drill) -> list[ApplicationResult]:
     for _ in range(MAX_ROUNDS):
         if not any(one.fixes for one in results):
             return results
-        changed = cluster.with_applications(map(_fixed, cluster.applications, results))
-        rows = _after_fixes(cluster, changed, results, events, sampling, runner)
+        fixes = ([(each.workload, each) for each in one.fixes] for one in results)
+        changed = cluster.with_applications(map(_fixed, cluster.applications, fixes))
+        rows = _rows(changed, drill)
         if rows is None:
             question = "does it help in the whole cluster, too? The drill was interrupted before it could try that."
             break
@@ -77,54 +93,16 @@ def _confirmed(
     return [_as_questions(one, one.fixes, question) for one in results]
 
 
-def _after_fixes(
-    before: DrilledCluster,
-    after: DrilledCluster,
-    results: Sequence[ApplicationResult],
-    events: Sequence[Event],
-    sampling: Sampling,
-    runner: Runner,
-) -> Rows | None:
-    """The rows with all fixes. In a large cluster of independent applications, only the fixed ones are drilled."""
-    is_loose = not (before.is_coupled or after.is_coupled or after.needs) and are_independent(after.applications)
-    if not (is_loose and is_large(before)) or _sizes_may_matter(before, results):
-        return drilled_rows(after, events, sampling, runner)
-    wanted = after.calls.around({row.name for one in results if one.fixes for row in one.all_rows})
-    pairs = zip(after.applications, results, strict=True)
-    fixed = after.with_applications(each for each, one in pairs if any(row.name in wanted for row in one.all_rows))
-    fixed = attrs.evolve(fixed, topology=with_unlimited_capacity(fixed.topology, fixed.manifests))
-    rows = drilled_rows(fixed, events, attrs.evolve(sampling, reverses=False), runner)
-    known = {row.name: row for one in results for row in one.all_rows}
-    return None if rows is None else known | {name: row for name, row in rows.items() if name in wanted}
+def _rows(cluster: DrilledCluster, drill: Drill) -> Rows | None:
+    """Random placements are skipped if capacity is ample, because the worst placements then find more."""
+    placements = drill.sampling.placements if cluster.competes_for_capacity else drill.sampling.placements or 0
+    return attrs.evolve(drill, sampling=attrs.evolve(drill.sampling, placements=placements)).rows(cluster)
 
 
-def _sizes_may_matter(cluster: DrilledCluster, results: Sequence[ApplicationResult]) -> bool:
-    """Whether the workers differ in size, or some cell is worst where they have their size."""
-    sizes = {frozenset(node.allocatable.items()) for node in cluster.topology.nodes if node.role == "worker"}
-    origins = (each.origin for one in results for row in one.all_rows for each in row.outcomes.values())
-    return len(sizes) > 1 or any(each and each.placement == WITH_SIZES for each in origins)
-
-
-def drilled_rows(cluster: DrilledCluster, events: Sequence[Event], sampling: Sampling, runner: Runner) -> Rows | None:
-    """The rows of a cluster, or None after Ctrl-C.
-
-    Random placements are skipped if room is ample, because the worst placements then find more.
-    """
-    sampling = (
-        sampling if cluster.competes_for_capacity else attrs.evolve(sampling, placements=sampling.placements or 0)
-    )
-    try:
-        rows = None if runner.interrupted else drill_cluster(cluster, events, sampling, runner).rows
-    except KeyboardInterrupt:
-        runner.interrupted = True
-    return None if runner.interrupted else rows
-
-
-def _fixed(application: Application, result: ApplicationResult) -> Application:
-    """The application with its fixes."""
-    for each in result.fixes:
-        if again := applied(application, RULES_BY_NAME[each.rule], each.workload):
-            application = again[1]
+def _fixed(application: Application, fixes: Iterable[tuple[str, Fix]]) -> Application:
+    """The application with the patches for some of its workloads."""
+    for workload, fix in fixes:
+        application = patched(application, workload, fix) or application
     return application
 
 

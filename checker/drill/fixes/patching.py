@@ -11,7 +11,6 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.fixes.fix import Fix, head_of_workload
 from clusterproof.checker.drill.plan.addresses import Address
 from clusterproof.checker.drill.plan.documents import key_of
 from clusterproof.checker.drill.plan.grouping import Application, with_min_replicas
@@ -20,17 +19,23 @@ from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
-from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, full_name, template_of
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of_workload
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, template_of
 
 
-def patched(application: Application, workload: Workload, fix: Fix) -> Application:
-    """The application after a fix for one of its workloads. Raises ManifestError if Kubernetes would refuse it."""
-    patches = (*fix.patches, *fix.resources)
+def patched(application: Application, name: str, fix: Fix) -> Application | None:
+    """The application after a fix for the workload with a full name; None if Kubernetes would refuse it."""
+    workload = application.workload(name)
+    patches = (*fix.patches, *fix.unwritable, *fix.resources)
     keys = [*map(key_of, patches)]
-    if full_name(workload) not in application.makers:  # the patch of an autoscaler changes the replicas of the workload
+    if name not in application.makers:  # the patch of an autoscaler changes the replicas of the workload
         keys.append(key_of(head_of_workload(workload)))
     documents = application.documents.patched(patches, workload.source)
-    read = (each.read(keys) for each in (application.documents, documents))
+    try:
+        read = [each.read(keys) for each in (application.documents, documents)]
+    except ManifestError:
+        return None
     before, after = (with_min_replicas(each, scalers(each)) for each in read)
     changes: dict[str, Any] = {
         field: _changed_objects(*(getattr(each, field) for each in (application.manifests, before, after)))

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
-from clusterproof.checker.drill.fixes.fix import pod_fix
 from clusterproof.checker.drill.model.events import BY_NAME, Kind
 from clusterproof.checker.drill.model.outcome import Grade
 from clusterproof.checker.drill.model.proposals import MissingPause
@@ -17,6 +16,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Sender, Traffic
 from clusterproof.models.kubernetes.api.versions import has
 from clusterproof.models.kubernetes.decisions.stop_race import containers_on_the_path, listening_seconds, pause_seconds
+from clusterproof.models.kubernetes.explain.catalogue.fix import pod_fix
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
@@ -107,7 +107,7 @@ def _pause(workload: Workload, late: Sequence[_LateSender], version: str) -> Mis
         pause_seconds=seconds,
         what_to_do=", and ".join(words),
         shown=written,
-        patches=fix.patches if written and fix.can_be_written and not commands else (),
+        patches=fix.patches if written and not commands else (),
     )
 
 

@@ -2,40 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.fixes.fix import Fix
-from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule, applied
+from clusterproof.checker.drill.fixes.patching import patched
+from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule
 from clusterproof.checker.drill.model.events import EVENTS, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.model.proposals import Effect
+from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.setup.workloads import full_name
 
-Drill = Callable[[Application, Iterable[Event]], tuple[ServiceResult, ...]]
+Try = Callable[[Application, Sequence[Event]], tuple[ServiceResult, ...]]
 """Drills an application with some events."""
 
 MUCH_SHORTER = 0.5
 """An outage is clearly shorter when no more than this part of it is left."""
 
 
-@frozen(kw_only=True, eq=False)
-class FoundFix:
-    """A fix that helps. It was tried on top of the fixes that were found before it."""
-
-    rule: FixRule
-    workload: str
-    fix: Fix
-    effects: tuple[Effect, ...]
-
-
 def find_fixes(
-    application: Application, rows: tuple[ServiceResult, ...], drill: Drill
-) -> tuple[list[FoundFix], tuple[ServiceResult, ...]]:
+    application: Application, rows: tuple[ServiceResult, ...], drill: Try
+) -> tuple[list[ProposedFix], tuple[ServiceResult, ...]]:
     """Return the fixes that end or clearly shorten outages and make nothing worse, and the rows with all of them.
 
     The first pass accepts fixes that end an outage or a stuck event. The second accepts fixes that shorten the
@@ -58,8 +49,8 @@ class _Search:
 
     application: Application
     rows: tuple[ServiceResult, ...]
-    drill: Drill
-    found: list[FoundFix] = Factory(list)
+    drill: Try
+    found: list[ProposedFix] = Factory(list)
     _trials: dict[tuple[FixRule, str], _Trial | None] = Factory(dict)
     """The trials since the last fix was applied. One that ends no outage may still shorten it."""
     _rejected: set[object] = Factory(set)
@@ -67,9 +58,9 @@ class _Search:
 
     def consider(self, rule: FixRule, workload: str, *, only_ends: bool) -> None:
         """Try a fix, unless it has failed in the same situation, and keep it if it helps."""
-        is_repeated = any(each.rule is rule for each in self.found)
+        is_repeated = any(each.rule == rule.name for each in self.found)
         key = rule, workload, is_repeated, self._situation(workload)
-        if key in self._rejected or any((each.rule, each.workload) == (rule, workload) for each in self.found):
+        if key in self._rejected or any((each.rule, each.workload) == (rule.name, workload) for each in self.found):
             return
         if (rule, workload) not in self._trials:
             self._trials[rule, workload] = _try_fix(self.application, self.rows, workload, rule, self.drill)
@@ -82,7 +73,7 @@ class _Search:
         if result is None or _repeats_question(trial.fix, result[0], self.found):
             self._rejected.add(key)
             return
-        self.found.append(FoundFix(rule=rule, workload=workload, fix=trial.fix, effects=result[0]))
+        self.found.append(ProposedFix.of(trial.fix, rule.name, workload, result[0]))
         if not trial.fix.question:
             self.application, self.rows, self._trials = trial.application, result[1], {}
 
@@ -90,7 +81,7 @@ class _Search:
         """The fixes of a workload and the harm to its Services. Fixes of other workloads count if they change that."""
         cells = ((row.name, *cell) for row in self.rows if workload in row.workloads for cell in row.outcomes.items())
         harm = tuple((name, event, each.badness) for name, event, each in cells if is_harm(each))
-        return harm, sum(each.workload == workload and not each.fix.question for each in self.found)
+        return harm, sum(each.workload == workload and not each.question for each in self.found)
 
 
 def is_harm(outcome: Outcome) -> bool:
@@ -98,16 +89,10 @@ def is_harm(outcome: Outcome) -> bool:
     return outcome.is_outage or outcome.lacks_pods or outcome.partly_seconds == FOREVER
 
 
-def _repeats_question(fix: Fix, effects: Sequence[Effect], found: Sequence[FoundFix]) -> bool:
+def _repeats_question(fix: Fix, effects: Sequence[Effect], found: Sequence[ProposedFix]) -> bool:
     """Whether a fix is a question whose effects an earlier question already promises."""
-    promised = {(e.service, e.event, e.after.badness) for each in found if each.fix.question for e in each.effects}
+    promised = {(e.service, e.event, e.after.badness) for each in found if each.question for e in each.effects}
     return bool(fix.question and effects) and all((e.service, e.event, e.after.badness) in promised for e in effects)
-
-
-def applicable_fixes_key(application: Application) -> object:
-    """A key that is equal if the same fixes apply to applications of one shape. It covers what the shape omits."""
-    fixes = (rule.make(application, each) for each in application.workloads for rule in FIX_RULES)
-    return tuple(fix and (bool(fix.question), len(fix.patches)) for fix in fixes)
 
 
 @frozen(eq=False)
@@ -123,21 +108,22 @@ class _Trial:
 
 
 def _try_fix(
-    application: Application, rows: Sequence[ServiceResult], workload: str, rule: FixRule, drill: Drill
+    application: Application, rows: Sequence[ServiceResult], workload: str, rule: FixRule, drill: Try
 ) -> _Trial | None:
     """Drill a fix with the events that harm its workload and that it may help with; None if there are none."""
     outcomes = [(name, outcome) for row in rows if workload in row.workloads for name, outcome in row.outcomes.items()]
     wrong = {name for name, outcome in outcomes if outcome.is_outage or _stays_degraded(outcome)}
     if rule.finds_places:
         wrong |= {name for name, outcome in outcomes if outcome.lacks_pods}
-    targeted = [event for event in EVENTS if event.name in wrong and event.kinds & rule.helps]
+    targeted = [event for event in EVENTS if event.name in wrong and event.kinds.intersection(rule.helps)]
     is_its_kind = rule.is_for_operators == (workload in application.makers)
-    found = applied(application, rule, workload) if targeted and is_its_kind else None
-    return None if found is None else _Trial(rule, *found, targeted, drill(found[1], targeted))
+    fix = rule.fix_for(application, workload) if targeted and is_its_kind else None
+    fixed = fix and patched(application, workload, fix)
+    return _Trial(rule, fix, fixed, targeted, drill(fixed, targeted)) if fix and fixed else None
 
 
 def _evaluate(
-    rows: Sequence[ServiceResult], trial: _Trial, drill: Drill, *, is_repeated: bool
+    rows: Sequence[ServiceResult], trial: _Trial, drill: Try, *, is_repeated: bool
 ) -> tuple[tuple[Effect, ...], tuple[ServiceResult, ...]] | None:
     """Return the effects of a fix and the rows with it, or None if it helps nothing or makes something worse.
 
@@ -161,7 +147,7 @@ def _evaluate(
     if any(map(loses_answer, effects)):
         return None
     # A stuck rollout also blocks bad releases. Unblocking it does not count as a regression.
-    closed = {effect.service for effect in effects if effect.event == "rollout" and _is_endless(effect.before)}
+    closed = {effect.service for effect in effects if effect.event == "rollout" and effect.before.stuck}
     opened = [effect for effect in effects if effect.event == "bad-release" and effect.service in closed]
     worse = [effect for effect in effects if is_worse(effect)]
     longer = [each for each in worse if trial.rule.delays_readiness and each.before.grade is each.after.grade]
@@ -187,10 +173,6 @@ def effects_between(before: Sequence[ServiceResult], after: Sequence[ServiceResu
         for row in after
         for name, outcome in row.outcomes.items()
     ]
-
-
-def _is_endless(outcome: Outcome) -> bool:
-    return outcome.stuck is not None
 
 
 def _stays_degraded(outcome: Outcome) -> bool:

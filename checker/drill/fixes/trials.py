@@ -1,28 +1,27 @@
 """Tries fixes in small clusters, one application at a time.
 
-Equal applications are searched once. Other applications are included only if the outage depends on them.
+Equal applications share their trials. Other applications are included only if the outage depends on them.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
-from functools import lru_cache
+from collections.abc import Mapping, Sequence
+from functools import partial
 
 import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, application_result
-from clusterproof.checker.drill.fixes.renaming import Renaming, is_copied_whole
-from clusterproof.checker.drill.fixes.search import applicable_fixes_key, find_fixes, is_harm
+from clusterproof.checker.drill.fixes.search import find_fixes, is_harm
 from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
-from clusterproof.checker.drill.model.proposals import Effect
+from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Why
-from clusterproof.checker.drill.outcomes.cluster_drill import Sampling, drill_cluster
+from clusterproof.checker.drill.outcomes.cluster_drill import Drill, Sampling
 from clusterproof.checker.drill.outcomes.player import Player
+from clusterproof.checker.drill.outcomes.renaming import Renaming
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application, parts_of
-from clusterproof.checker.drill.plan.shape import shape_of
 from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -36,22 +35,11 @@ SMALL_CLUSTER = 12
 """Up to this many nodes, a trial always includes the neighbours if room is short. In larger clusters that is slow."""
 DRAWN_WITH_NEIGHBOURS = 3
 
-_SIZES = ("requests", "limits", "overhead")
-_UNUSED = ("liveness_probe",)
-"""A liveness probe matters only if an application stops answering it."""
 
 Rows = tuple[ServiceResult, ...]
 
 
-@frozen
-class _PartFixes:
-    """The fixes of an application, each as its rule, workload and effects, and the rows with all of them."""
-
-    fixes: Sequence[tuple[str, str, tuple[Effect, ...]]]
-    fixed_rows: Rows
-
-
-@frozen
+@frozen(eq=False)
 class _Part:
     """Workloads whose fixes are tried together, with the position of their application and their rows."""
 
@@ -60,52 +48,48 @@ class _Part:
     rows: Rows
 
 
-def with_fixes(
-    player: Player, rows: Sequence[Rows], events: Sequence[Event], sampling: Sampling, runner: Runner
-) -> list[ApplicationResult]:
+def with_fixes(player: Player, rows: Sequence[Rows], drill: Drill) -> list[ApplicationResult]:
     """The result for each application of a cluster, given its rows. After Ctrl-C some have no fixes."""
-    applications = player.cluster.applications
-    left_out = _SIZES if player.cluster.has_ample_capacity else ()
-    alike: dict[object, list[_Part]] = {}
-    for number, (application, own) in enumerate(zip(applications, rows, strict=True)):
+    cluster, alike = player.cluster, dict[object, list[_Part]]()
+    for number, (application, own) in enumerate(zip(cluster.applications, rows, strict=True)):
         for part in _parts(number, application, tuple(row.own for row in own)):
             cells = [each for row in part.rows for each in row.outcomes.values()]
             is_down_now = all(row.broken and row.broken.kind is Why.FAILING_NOW for row in part.rows)
             if any(map(is_harm, cells)) and not is_down_now:  # no manifest shows why, so no patch helps
-                grades = (
-                    tuple((each.grade, bool(each.stuck), is_harm(each)) for each in cells),
-                    tuple(not r.broken for r in part.rows),
-                )
-                key = shape_of(part.application, left_out), applicable_fixes_key(part.application), grades
-                alike.setdefault(key, []).append(part)
+                harm = tuple((each.grade, bool(each.stuck), is_harm(each)) for each in cells)
+                shape = cluster.shape(part.application, has_sizes=not cluster.has_ample_capacity)
+                alike.setdefault((shape, harm), []).append(part)
     groups = sorted(alike.values(), key=lambda parts: _size(parts[0].application), reverse=True)
-    searched = runner.results(
-        _Search(player, events, sampling).fixes, [each[0] for each in groups], "searches for fixes"
-    )
-    found: dict[int, list[_PartFixes]] = {}
-    for position, fixes in searched.items():
-        first, *others = groups[position]
-        found.setdefault(first.number, []).append(fixes)
-        for part in others:
-            renaming = Renaming(first.application, part.application)
-            found.setdefault(part.number, []).append(_renamed(fixes, renaming, first.rows, part.rows))
-    return [_joined(each, rows[number], found.get(number, ())) for number, each in enumerate(applications)]
+    search = _Search(player, [event.name for event in drill.events], drill.sampling)
+    fixes: dict[int, list[ProposedFix]] = {}
+    fixed: dict[str, ServiceResult] = {}
+    for position, results in drill.runner.results(search.fixes, groups, "searches for fixes").items():
+        for part, (found, fixed_rows) in zip(groups[position], results, strict=True):
+            fixes.setdefault(part.number, []).extend(found)
+            fixed |= {row.name: row for row in fixed_rows if not all(each.question for each in found)}
+    return [
+        attrs.evolve(
+            application_result(each, rows[n], fixes.get(n, ())),
+            all_fixed_rows=tuple(fixed.get(row.name, row) for row in rows[n]),
+        )
+        for n, each in enumerate(cluster.applications)
+    ]
 
 
 def _parts(number: int, application: Application, rows: Rows) -> list[_Part]:
     """Split an application into parts whose fixes are searched separately, which is quicker.
 
-    A Service over several workloads joins none of them if it has no outage, or if each has a narrower Service.
+    A row over several workloads joins none of them if it has no outage, or if it is a Service and each has a narrower
+    one.
     """
-    public = {name for each in application.addresses for name in each.services}
-    services = [row for row in rows if row.name.startswith("Service/")]
+    services = [row for row in rows if row.takes_requests and not row.is_address]
 
     def is_wide(row: ServiceResult) -> bool:
         narrower = {name for other in services if {*other.workloads} < {*row.workloads} for name in other.workloads}
         fails = any(each.is_outage or each.partly_seconds == FOREVER for each in row.outcomes.values())
-        return len(row.workloads) > 1 and row.name not in public and (narrower == {*row.workloads} or not fails)
+        return len(row.workloads) > 1 and (not fails or (narrower == {*row.workloads} and not row.is_address))
 
-    wide = {row.name for row in services if is_wide(row)}
+    wide = {row.name for row in rows if is_wide(row)}
     parts = parts_of(application, wide) if wide else [application]
     if len(parts) == 1:
         return [_Part(number, application, rows)]
@@ -115,79 +99,45 @@ def _parts(number: int, application: Application, rows: Rows) -> list[_Part]:
     ]
 
 
-def _joined(application: Application, rows: Rows, found: Sequence[_PartFixes]) -> ApplicationResult:
-    changed = {row.name: row for each in found for row in each.fixed_rows}
-    fixes = [fix for each in found for fix in each.fixes]
-    result = application_result(application, rows, tuple(changed.get(row.name, row) for row in rows), fixes)
-    return result if result.fixes else attrs.evolve(result, all_fixed_rows=rows)
-
-
 def _size(application: Application) -> int:
     return sum(replicas_of(each) or 1 for each in application.workloads)
 
 
-def _renamed(found: _PartFixes, renaming: Renaming, theirs: Rows, ours: Rows) -> _PartFixes:
-    """Copy the fixes of an application to an equal one, which keeps its own outcomes where they change nothing."""
-    own = {
-        (row.name, event): (other.outcomes[event], outcome)
-        for other, row in zip(renaming.rows(theirs), ours, strict=True)
-        for event, outcome in row.outcomes.items()
-    }
-
-    def kept(name: str, event: str, outcome: Outcome) -> Outcome:
-        other, ours = own[name, event]
-        return ours if outcome == other else outcome
-
-    def effect(theirs: Effect) -> Effect:
-        each = renaming.effect(theirs)
-        return attrs.evolve(each, before=kept(each.service, each.event, each.before))
-
-    changed = (
-        attrs.evolve(row, outcomes={event: kept(row.name, event, each) for event, each in changed.outcomes.items()})
-        for row, changed in zip(ours, renaming.rows(found.fixed_rows), strict=True)
-    )
-    fixes = [(rule, renaming.names[name], tuple(map(effect, effects))) for rule, name, effects in found.fixes]
-    return _PartFixes(fixes, tuple(changed))
-
-
 class _Search:
-    """Searches the fixes of one application after the other, and remembers what it has drilled."""
+    """Searches the fixes of one group of equal parts after the other."""
 
-    def __init__(self, player: Player, events: Sequence[Event], sampling: Sampling) -> None:
-        self._player, self._names, self._sampling = player, [event.name for event in events], sampling
-        self._known: dict[object, tuple[Application, Rows]] = {}
+    def __init__(self, player: Player, events: Sequence[str], sampling: Sampling) -> None:
+        self._player, self._events, self._sampling = player, events, sampling
+        self._alone = _SmallCluster(player.cluster, sampling, has_neighbours=False)
 
-    def fixes(self, part: _Part) -> _PartFixes:
-        """The fixes of a part of an application."""
-        whole, application, rows = self._player.cluster, part.application, part.rows
-        events = [BY_NAME[name] for name in self._names]
+    def fixes(self, parts: Sequence[_Part]) -> list[tuple[list[ProposedFix], Rows]]:
+        """The fixes of each part, and its rows with them. The neighbours of the first stand for those of all."""
+        events = [BY_NAME[name] for name in self._events]
+        try:
+            small = self._small_cluster(parts[0], events)
+        except LimitError:  # no fix can be tried in a cluster that cannot be deployed
+            return [([], part.rows) for part in parts]
+
+        def tried(part: _Part, changed: Application, some: Sequence[Event]) -> Rows:
+            if not some:
+                return tuple(attrs.evolve(row, outcomes={}) for row in part.rows)
+            return _extrapolated_rows(small.rows(changed, some), baselines[part], part.rows)
+
+        baselines = {part: small.rows(part.application, events) for part in parts}
+        return [find_fixes(part.application, part.rows, partial(tried, part)) for part in parts]
+
+    def _small_cluster(self, part: _Part, events: Sequence[Event]) -> _SmallCluster:
+        """The cluster for the trials. It has the other pods if the outages depend on them. Raises LimitError."""
+        whole = self._player.cluster
         is_short = not whole.has_ample_capacity and len(whole.topology.nodes) <= SMALL_CLUSTER
-        small = _SmallCluster(whole, self._sampling, self._known)
-        baseline = () if is_short else small.rows(application, events)
-        missed = _missed(rows, baseline)
-        if is_short or missed:
-            placement = next((each.origin.placement for each in missed if each.origin), Placement(Source.WORST))
-            try:
-                small = _SmallCluster(self._with_neighbours(application, placement), self._sampling, None)
-            except LimitError:  # no fix can be tried in a cluster that cannot be deployed
-                return _PartFixes([], rows)
-            baseline = small.rows(application, events)
-
-        def drill(changed: Application, some: Iterable[Event]) -> Rows:
-            chosen = list(some)
-            if not chosen:
-                return tuple(attrs.evolve(row, outcomes={}) for row in rows)
-            return _extrapolated_rows(small.rows(changed, chosen), baseline, rows)
-
-        found, fixed_rows = find_fixes(application, rows, drill)
-        return _PartFixes([(each.rule.name, each.workload, each.effects) for each in found], fixed_rows)
-
-    def _with_neighbours(self, application: Application, placement: Placement) -> DrilledCluster:
-        """The cluster with the pods of all other applications fixed in a placement. Raises LimitError."""
-        world, whole = self._player.deployed(placement), self._player.cluster
-        own = {p for each in application.workloads for p in world.pods_of[full_name(each)]}
+        missed = _missed(part.rows, () if is_short else self._alone.rows(part.application, events))
+        if not (is_short or missed):
+            return self._alone
+        world = self._player.deployed(next((e.origin.placement for e in missed if e.origin), Placement(Source.WORST)))
+        own = {p for each in part.application.workloads for p in world.pods_of[full_name(each)]}
         topology = attrs.evolve(whole.topology, nodes=tuple(world.sim.scope.nodes.values()))
-        return attrs.evolve(whole, topology=topology, background=tuple(world.sim.fixed_pods(lambda p: p not in own)))
+        around = attrs.evolve(whole, topology=topology, background=tuple(world.sim.fixed_pods(lambda p: p not in own)))
+        return _SmallCluster(around, self._sampling, has_neighbours=True)
 
 
 def _missed(rows: Rows, baseline: Rows) -> list[Outcome]:
@@ -205,49 +155,45 @@ def _grades_up_to(outcome: Outcome) -> set[Grade]:
 
 
 class _SmallCluster:
-    """Drills versions of one application."""
+    """Drills versions of one application at a time, and each shape only once.
 
-    def __init__(
-        self, around: DrilledCluster, sampling: Sampling, known: dict[object, tuple[Application, Rows]] | None
-    ) -> None:
-        """Prepare the trials in a cluster.
+    has_neighbours: whether the trials use the nodes as they are. Otherwise they use a few large ones.
+    """
 
-        known: a cache of rows by shape, for trials on a few large nodes. With None, trials use the nodes as they are.
-        """
-        self._around, self._known = around, known
-        is_drawn = known is None and len(around.topology.nodes) <= SMALL_CLUSTER
+    def __init__(self, around: DrilledCluster, sampling: Sampling, *, has_neighbours: bool) -> None:
+        self._around, self._has_neighbours = around, has_neighbours
+        is_drawn = has_neighbours and len(around.topology.nodes) <= SMALL_CLUSTER
         self._sampling = attrs.evolve(sampling, placements=DRAWN_WITH_NEIGHBOURS if is_drawn else 0)
-        self._player = lru_cache(maxsize=1)(self._new_player)  # a fix is tried with some events, then with the others
+        self._known: dict[object, tuple[Application, Mapping[str, ServiceResult]]] = {}
+        self._last: Player | None = None  # a fix is tried with some events, then with the others
 
     def rows(self, application: Application, events: Sequence[Event]) -> Rows:
-        """The rows of an application."""
-        if self._known is None:
-            return self._drilled(application, events)
-        shape = shape_of(application, (*_SIZES, *_UNUSED))
-        namespaces = tuple(each.metadata.namespace for each in application.workloads if application.is_webhook)
-        real = [self._around.present.workloads.get(full_name(each)) for each in application.workloads]
-        state = [each and (each.missing, each.cannot_start, each.startup_seconds) for each in real]
-        key = shape, namespaces, repr(state), tuple(each.name for each in events)
-        if key in self._known:
-            like, rows = self._known[key]
-            return Renaming(like, application).rows(rows)
-        rows = self._drilled(application, events)
-        if all(map(is_copied_whole, rows)):
-            self._known[key] = application, rows
-        return rows
-
-    def _drilled(self, application: Application, events: Sequence[Event]) -> Rows:
-        found = drill_cluster(self._player(application), events, self._sampling, Runner(is_nested=True)).rows
-        return tuple(found[each.name].own for each in subjects_of(application))
-
-    def _new_player(self, application: Application) -> Player:
-        small = attrs.evolve(
-            self._around, applications=(application,), rest=api.Manifests(), dependencies=(), unsimulated=()
+        """The rows of an application. They are always copies, so they do not depend on what a process did before."""
+        key = self._around.shape(application, has_sizes=self._has_neighbours), tuple(each.name for each in events)
+        if key not in self._known:
+            found = Drill(events, self._sampling, Runner(is_nested=True)).run(self._player(application))
+            self._known[key] = application, found.rows
+        like, rows = self._known[key]
+        renaming = Renaming(like, application)
+        return tuple(
+            attrs.evolve(
+                subject.row({event: renaming.outcome(each) for event, each in row.outcomes.items()}),
+                broken=row.broken and renaming.reason(row.broken),
+                lacks=row.lacks and renaming.reason(row.lacks),
+            )
+            for subject, row in zip(subjects_of(application), (row.own for row in rows.values()), strict=True)
         )
-        if self._known is not None:
-            topology = fewer_nodes(small.manifests, with_unlimited_capacity(small.topology, small.manifests))
-            small = attrs.evolve(small, topology=topology, present=small.present.without_nodes())
-        return Player(small)
+
+    def _player(self, application: Application) -> Player:
+        if self._last is None or self._last.cluster.applications != (application,):
+            small = attrs.evolve(
+                self._around, applications=(application,), rest=api.Manifests(), dependencies=(), unsimulated=()
+            )
+            if not self._has_neighbours:
+                topology = fewer_nodes(small.manifests, with_unlimited_capacity(small.topology, small.manifests))
+                small = attrs.evolve(small, topology=topology, present=small.present.without_nodes())
+            self._last = Player(small)
+        return self._last
 
 
 def _extrapolated_rows(tried: Rows, baseline: Rows, whole: Rows) -> Rows:

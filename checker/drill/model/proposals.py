@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import attrs
+
 from clusterproof.checker.drill.model.outcome import Outcome
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import Sender
-from clusterproof.models.kubernetes.explain.catalogue import Yaml
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml
 
 
 @frozen(kw_only=True)
@@ -22,22 +24,22 @@ class Effect:
 
 
 @frozen(kw_only=True)
-class ProposedFix:
-    """A tested fix for one workload. The fields without a description are those of `Fix`."""
+class ProposedFix(Fix):
+    """A fix that was tried for one workload."""
 
     rule: str
     """The name of its `FixRule`."""
-    cause: str
-    what_to_do: str
     workload: str
     """The full name of the workload."""
-    shown: Yaml
-    patches: tuple[Yaml, ...]
-    resources: tuple[Yaml, ...]
     effects: tuple[Effect, ...]
     """The outcomes that it changed in the trial."""
-    evidence: str = ""
-    question: str = ""
+
+    @classmethod
+    def of(cls, fix: Fix, rule: str, workload: str, effects: tuple[Effect, ...]) -> ProposedFix:
+        """A fix with the result of its trial."""
+        is_endless = any(each.before.stuck or each.before.was_forced for each in effects)
+        fields = attrs.asdict(fix, recurse=False) | {"cause": (is_endless and fix.cause_if_endless) or fix.cause}
+        return cls(**fields, rule=rule, workload=workload, effects=effects)
 
 
 @frozen(kw_only=True)

@@ -13,6 +13,7 @@ from clusterproof.checker.drill.model.transition import Transition
 from clusterproof.checker.inputs.clusters.node_pools import Pools
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.setup.workloads import Workload
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
@@ -56,26 +57,6 @@ class EventStep:
 
 
 Script = tuple[EventStep, ...]
-
-
-@frozen(kw_only=True)
-class Scaler:
-    """An object that decides how many pods a workload has."""
-
-    api_version: str
-    kind: str
-    name: str
-    field: str
-    """The field of its spec that holds the minimum."""
-    min_replicas: int
-    max_replicas: int
-    """The maximum. It equals the minimum if the scaler never removes pods."""
-    may_grow: bool
-    """Whether it allows more than one pod."""
-    size: int = 0
-    """The replicas that a dump shows; 0 without one."""
-    reset_to: int | None = None
-    """The replicas in the manifest of the workload, which each release sets again; None if there are none."""
 
 
 @frozen(kw_only=True)

@@ -37,8 +37,6 @@ class Sampling:
     seed: int = 0
     placements: int | None = None
     """The number of random placements. None: it depends on the size of the cluster and on the first outcomes."""
-    reverses: bool = True
-    """Whether the worst placement may also be tried with the nodes in reverse order."""
     skips_strikes: bool = True
     """See `Assignment.skips_strikes`."""
 
@@ -53,30 +51,42 @@ class ClusterResult:
     evictions: Sequence[Eviction] = ()
 
 
-def drill_cluster(
-    cluster: DrilledCluster | Player, events: Sequence[Event], sampling: Sampling, runner: Runner
-) -> ClusterResult:
-    """Drill a cluster, reusing the simulators of a player. Raises KeyboardInterrupt if Ctrl-C precedes all results."""
-    player = cluster if isinstance(cluster, Player) else Player(cluster)
-    drill = _Drill(player, events, sampling, runner)
-    chosen, first, max_drawn = _placements(player.cluster, drill.subjects, sampling)
-    is_sized = first or player.cluster.present.is_only_placement  # random placements have the real sizes
-    if player.ignores_sizes and not is_sized:
-        chosen.append(WITH_SIZES)
-    drawn = [Placement(Source.RANDOM, sampling.seed * SEED_STRIDE + number) for number in range(max_drawn)]
-    player.prepare(chosen[0])
-    drill.play([*chosen, *drawn[:first]])
-    if runner.interrupted and not drill.found:
-        raise KeyboardInterrupt
-    rows = drill.rows()
-    cells = (each for row in rows.values() for each in row.own.outcomes.values())
-    disagree = any(fact.likelihood for each in cells for fact in each.facts)
-    if drawn[first:] and (disagree or not player.cluster.has_ample_capacity):
-        drill.play(drawn[first:])
-        rows = drill.rows()
-    count = sum(each.source is Source.RANDOM for each in drill.found)
-    evictions = [each for result in drill.found.values() for each in result.evictions]
-    return ClusterResult(rows=rows, drawn=count, evictions=evictions)
+@frozen(eq=False)
+class Drill:
+    """The events to play on a cluster, in which placements, and where."""
+
+    events: Sequence[Event]
+    sampling: Sampling
+    runner: Runner
+
+    def run(self, player: Player) -> ClusterResult:
+        """Drill the cluster of a player. Raises KeyboardInterrupt if Ctrl-C precedes all results."""
+        played, cluster = _Placements(player, self), player.cluster
+        chosen, first, max_drawn = _placements(cluster, played.subjects, self.sampling)
+        if player.ignores_sizes and not (first or cluster.present.is_only_placement):  # random ones have the sizes
+            chosen.append(WITH_SIZES)
+        drawn = [Placement(Source.RANDOM, self.sampling.seed * SEED_STRIDE + number) for number in range(max_drawn)]
+        player.prepare(chosen[0])
+        played.play([*chosen, *drawn[:first]])
+        if self.runner.interrupted and not played.found:
+            raise KeyboardInterrupt
+        rows = played.rows()
+        cells = (each for row in rows.values() for each in row.own.outcomes.values())
+        disagree = any(fact.likelihood for each in cells for fact in each.facts)
+        if drawn[first:] and (disagree or not cluster.has_ample_capacity):
+            played.play(drawn[first:])
+            rows = played.rows()
+        count = sum(each.source is Source.RANDOM for each in played.found)
+        evictions = [each for result in played.found.values() for each in result.evictions]
+        return ClusterResult(rows=rows, drawn=count, evictions=evictions)
+
+    def rows(self, cluster: DrilledCluster) -> Mapping[str, ServiceResult] | None:
+        """The rows of a variant of the cluster; None after Ctrl-C, which the result then reports."""
+        try:
+            rows = None if self.runner.interrupted else self.run(Player(cluster)).rows
+        except KeyboardInterrupt:
+            self.runner.interrupted = True
+        return None if self.runner.interrupted else rows
 
 
 def _placements(
@@ -88,7 +98,7 @@ def _placements(
     if cluster.present.is_only_placement:
         return [Placement(Source.REAL)], 0, 0
     chosen = [*([Placement(Source.REAL)] if cluster.present.has_placement else []), Placement(Source.WORST)]
-    if cluster.is_coupled or (sampling.reverses and affordable):
+    if cluster.is_coupled or affordable:
         chosen.append(Placement(Source.WORST, 1))
     if sampling.placements is not None:
         return chosen, sampling.placements, sampling.placements
@@ -101,17 +111,12 @@ def _affordable(cluster: DrilledCluster) -> int:
     return min(DRAWN_SIZE_BUDGET // size, MAX_DRAWN) if DRAWN_SIZE_BUDGET // size >= MIN_DRAWN else 0
 
 
-def is_large(cluster: DrilledCluster) -> bool:
-    """Whether a cluster gets no random placement by default."""
-    return not _affordable(cluster)
-
-
-class _Drill:
+class _Placements:
     """The results of the placements that were played so far."""
 
-    def __init__(self, player: Player, events: Sequence[Event], sampling: Sampling, runner: Runner) -> None:
-        self.player, self.sampling, self.runner = player, sampling, runner
-        self.names = [event.name for event in events]
+    def __init__(self, player: Player, drill: Drill) -> None:
+        self.player, self.sampling, self.runner = player, drill.sampling, drill.runner
+        self.names = [event.name for event in drill.events]
         self.subjects = all_subjects(player.cluster.applications)
         self.found: dict[Placement, PlacementResult] = {}
         self.missing: set[str] = set()

@@ -4,23 +4,28 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
+from functools import cached_property
 
 import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event
-from clusterproof.checker.drill.model.outcome import FOREVER, Origin, Outcome
+from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Origin, Outcome
 from clusterproof.checker.drill.model.placement import WITH_SIZES, Placement, Source
 from clusterproof.checker.drill.model.script import Script
 from clusterproof.checker.drill.model.story import EVENT, Reason, Scene, Why
 from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
-from clusterproof.checker.drill.outcomes.merging import PlacementResult
+from clusterproof.checker.drill.outcomes.merging import Key, PlacementResult
+from clusterproof.checker.drill.outcomes.renaming import Renaming, quotes_the_model
 from clusterproof.checker.drill.outcomes.scenes import scenes_of
 from clusterproof.checker.drill.outcomes.story import story_of
+from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.defects import defects_of
 from clusterproof.checker.drill.simulate.present import evictions_in
 from clusterproof.checker.drill.simulate.strikes import Strike, strikes_of
 from clusterproof.checker.drill.simulate.subjects import all_subjects
+from clusterproof.checker.drill.simulate.twins import twins_in
 from clusterproof.checker.drill.simulate.world import World, why_unanswered
 from clusterproof.checker.search.simulator.simulator import LimitError, OutOfIdsError
 from clusterproof.data_classes import frozen
@@ -69,9 +74,19 @@ class Player:
         is_crowded = len(self.cluster.applications) >= min(len(nodes), MANY_NEIGHBOURS)
         return is_crowded and any(node.allocatable for node in nodes) and self.cluster.has_ample_capacity
 
+    @cached_property
+    def _twins(self) -> Mapping[Application, Application]:
+        has_sizes = any(node.allocatable for node in self.cluster.topology.nodes) and not self.ignores_sizes
+        return {} if has_sizes else twins_in(self.cluster)
+
+    @cached_property
+    def _without_twins(self) -> Player:
+        others = self.cluster.with_applications(each for each in self.cluster.applications if each not in self._twins)
+        return Player(attrs.evolve(others, topology=with_unlimited_capacity(others.topology, others.manifests)))
+
     def deployed(self, placement: Placement, events: Iterable[str] = (), spare_names: int = 0) -> World:
         """Return the deployed, quiet cluster in which these events can be played. Raises LimitError."""
-        unlimited = self.ignores_sizes and placement.source is Source.WORST and placement != WITH_SIZES
+        unlimited = self.ignores_sizes and _may_ignore_sizes(placement)
         key = unlimited, bool(self.cluster.pools) and any(BY_NAME[name].replaces_nodes for name in events), spare_names
         if key not in self._worlds:
             cluster = attrs.evolve(self.cluster, spare_names=spare_names) if spare_names else self.cluster
@@ -82,10 +97,13 @@ class Player:
     def prepare(self, placement: Placement) -> None:
         """Deploy now, so that copies of this process need not."""
         with suppress(LimitError):
-            self.deployed(placement)
+            (self._without_twins if _may_ignore_sizes(placement) and self._twins else self).deployed(placement)
 
     def play(self, assignment: Assignment) -> PlacementResult:
         """The facts of an assignment. It is played again with more pod names if it runs out of them."""
+        is_shared = _may_ignore_sizes(assignment.placement) and self._twins
+        if is_shared and (found := _copied(self._without_twins.play(assignment), self._twins)):
+            return found
         for spare_names in SPARE_NAMES[:-1]:
             with suppress(OutOfIdsError):
                 return self._play(assignment, spare_names)
@@ -124,6 +142,29 @@ class Player:
             return scenes_of(world, BY_NAME[origin.path[-1][0]], script, outcomes)
         except LimitError:
             return {}
+
+
+def _may_ignore_sizes(placement: Placement) -> bool:
+    return placement.source is Source.WORST and placement != WITH_SIZES
+
+
+def _copied(found: PlacementResult, twins: Mapping[Application, Application]) -> PlacementResult | None:
+    """Add the facts of twins to those of the others; None if a copy would lack an explanation."""
+    facts: dict[str, list[tuple[Key, Outcome]]] = {}
+    for key, outcome in found.outcomes.items():
+        facts.setdefault(key[0], []).append((key, outcome))
+    for twin, like in twins.items():
+        renaming = Renaming(like, twin)
+        for key, outcome in (each for name in renaming.names for each in facts.get(name, ())):
+            if key[0] in found.defects or quotes_the_model(outcome):
+                return None
+            copy = renaming.names[key[0]], *key[1:]
+            found.outcomes[copy] = renaming.outcome(outcome)
+            for outages in (found.unavoidable, found.at_once):
+                outages.update(
+                    (copy, grade) for grade in (Grade.DOWN, Grade.NEVER, Grade.UNFINISHED) if (key, grade) in outages
+                )
+    return found
 
 
 def _raise_for_more_names(limit: LimitError | None, spare_names: int) -> None:

@@ -9,14 +9,13 @@ import attrs
 
 from clusterproof.models.kubernetes.api import Manifests, ObjectMeta, Rollout, Source
 from clusterproof.models.kubernetes.api.other import OtherObject
+from clusterproof.models.kubernetes.explain.catalogue.fix import ROLLOUT_VERSION
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.kinds import Readers
 from clusterproof.models.kubernetes.manifests.metadata import read_unchecked_metadata
 from clusterproof.models.kubernetes.manifests.workloads import read_replicated_workload
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
-
-API_VERSION = "argoproj.io/v1alpha1"
 
 
 def read_rollout(top: Fields) -> Rollout | OtherObject:
@@ -34,7 +33,7 @@ def read_rollout(top: Fields) -> Rollout | OtherObject:
     return _unknown(metadata, top.source)
 
 
-ROLLOUTS: Readers = {(API_VERSION, "Rollout"): read_rollout}
+ROLLOUTS: Readers = {(ROLLOUT_VERSION, "Rollout"): read_rollout}
 """The reader, as `load_manifests` takes it."""
 
 
@@ -51,4 +50,4 @@ def without_namesakes(manifests: Manifests) -> Manifests:
 
 
 def _unknown(metadata: ObjectMeta, source: Source) -> OtherObject:
-    return OtherObject(kind="Rollout", api_version=API_VERSION, metadata=metadata, source=source)
+    return OtherObject(kind="Rollout", api_version=ROLLOUT_VERSION, metadata=metadata, source=source)

@@ -12,7 +12,7 @@ from attrs import Factory
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, Source
-from clusterproof.models.kubernetes.explain.catalogue import Yaml
+from clusterproof.models.kubernetes.explain.catalogue.fix import Yaml
 from clusterproof.models.kubernetes.manifests.load import load_resources
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
 from clusterproof.models.kubernetes.manifests.resources import Resource, value_of

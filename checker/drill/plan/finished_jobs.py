@@ -1,4 +1,4 @@
-"""The Jobs whose finished pods stay. A budget that selects such a pod may allow no eviction at all.
+"""The finished pods of Jobs. A budget that selects such a pod may allow no eviction at all.
 
 Source: pkg/controller/disruption/disruption.go (getExpectedScale)
 """
@@ -17,21 +17,20 @@ from clusterproof.models.kubernetes.setup.workloads import Workload, selector_of
 
 
 def finished_jobs(manifests: api.Manifests) -> Iterator[Job]:
-    """Each Job whose pods nothing removes, and the last one of each CronJob, reduced to one pod that only runs."""
-    jobs = [each for each in manifests.jobs if leaves_its_pods(each)]
-    kept = (each for each in manifests.cron_jobs if each.successful_jobs_history_limit and not each.suspend)
-    jobs += (attrs.evolve(e.job, metadata=attrs.evolve(e.metadata, name=f"{e.metadata.name}-last")) for e in kept)
-    for job in (each for each in jobs if each.ttl_seconds_after_finished is None and not each.suspend):
+    """Each Job and the last one of each CronJob, reduced to one pod that only runs. It has a TTL unless that stays."""
+    jobs = [(each, leaves_its_pods(each)) for each in manifests.jobs]
+    for each in manifests.cron_jobs:
+        last = attrs.evolve(each.job, metadata=attrs.evolve(each.metadata, name=f"{each.metadata.name}-last"))
+        jobs.append((last, bool(each.successful_jobs_history_limit) and not each.suspend))
+    for job, is_kept in jobs:
         spec = job.template.spec
-        plain = api.PodSpec(
-            containers=tuple(
-                api.Container(name=each.name, image="", requests=each.requests, limits=each.limits)
-                for each in spec.containers
-            ),
-            restart_policy="Never",
-            tolerations=spec.tolerations,
+        containers = (
+            api.Container(name=c.name, image="", requests=c.requests, limits=c.limits) for c in spec.containers
         )
-        yield Job(metadata=job.metadata, template=attrs.evolve(job.template, spec=plain), source=job.source)
+        plain = api.PodSpec(containers=tuple(containers), restart_policy="Never", tolerations=spec.tolerations)
+        ttl = job.ttl_seconds_after_finished if is_kept and not job.suspend else 0
+        template = attrs.evolve(job.template, spec=plain)
+        yield Job(metadata=job.metadata, template=template, source=job.source, ttl_seconds_after_finished=ttl)
 
 
 def selected_jobs(jobs: Iterable[Job], selecting: Sequence[api.PodDisruptionBudget | Workload]) -> tuple[Job, ...]:

@@ -9,14 +9,11 @@ from typing import Any
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.model.script import Scaler
 from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
 from clusterproof.checker.drill.plan.documents import Documents
-from clusterproof.checker.drill.plan.finished_jobs import finished_jobs, selected_jobs
 from clusterproof.checker.drill.plan.leaders import failover_seconds
 from clusterproof.checker.drill.plan.load_generators import is_load_generator
 from clusterproof.checker.drill.plan.quorums import Quorum, group_of, quorum_of, shared_quorum
-from clusterproof.checker.drill.plan.quotas import RemainingQuotas, remaining_quotas, tight_quotas
 from clusterproof.checker.drill.plan.real_workloads import container_uses
 from clusterproof.checker.drill.plan.related_objects import RelatedObjects, claims_of
 from clusterproof.checker.drill.plan.scalers import scalers
@@ -29,15 +26,14 @@ from clusterproof.checker.drill.plan.selecting import (
     services_of_peers,
 )
 from clusterproof.checker.drill.plan.sidecars import without_probes_of_sidecars
-from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.checker.drill.plan.undeclared_ports import with_undeclared_ports, without_idle_side_ports
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.traffic import Backend
+from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table, table_of
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
@@ -46,6 +42,7 @@ from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,
     replicas_of,
+    with_each_workload,
     workloads_of,
 )
 
@@ -73,8 +70,6 @@ class Application:
     """The namespaces of the cluster that have several applications."""
     budget_names: frozenset[str] = frozenset()
     """The names of all PodDisruptionBudgets of the cluster, with their namespaces."""
-    job_labels: Mapping[str, Sequence[Mapping[str, str]]] = Factory(dict)
-    """The labels of the pods of each Job and CronJob of the cluster, by namespace."""
     memory_uses: Mapping[str, Mapping[str, int]] = Factory(dict)
     """The most bytes that a dump shows for each container, by workload."""
     documents: Documents = Factory(Documents)
@@ -151,20 +146,43 @@ def applications(
         groups.setdefault(component_of[full_name(workload)], ([], []))[0].append(workload)
     for by, found in chosen:
         groups[component_of[full_name(found[0])]][1].append(by)
-    cluster = _Cluster(
-        RelatedObjects(written), Simplifier(written), remaining_quotas(written, nodes), nodes, [*finished_jobs(written)]
-    )
-    once, allowed = frozenset(only_once), frozenset(twice)
-    makers = {f"{kind}/{qualified(namespace, name)}": by for (kind, namespace, name), by in manifests.made.items()}
     users = Counter(name for own, _ in groups.values() for name in {each.metadata.namespace for each in own})
-    shared = frozenset(name for name, count in users.items() if count > 1)
-    taken = frozenset(map(name_of, written.pod_disruption_budgets))
-    plain = (cluster.application(*group) for group in groups.values())
-    uses = container_uses(index.workloads, manifests)
-    jobs, documents = job_labels(manifests), Documents.of(manifests, kinds or table_of())
-    known = (attrs.evolve(each, job_labels=jobs, memory_uses=uses, documents=documents) for each in plain)
-    named = (attrs.evolve(each, shared_namespaces=shared, budget_names=taken) for each in known)
-    return [attrs.evolve(each, makers=makers, scalers=scaled, only_once=once, may_run_twice=allowed) for each in named]
+    common = Application(
+        manifests=written,
+        as_written=written,
+        scalers=scaled,
+        only_once=frozenset(only_once),
+        nodes=nodes,
+        may_run_twice=frozenset(twice),
+        makers={f"{kind}/{qualified(namespace, name)}": by for (kind, namespace, name), by in manifests.made.items()},
+        shared_namespaces=frozenset(name for name, count in users.items() if count > 1),
+        budget_names=frozenset(map(name_of, written.pod_disruption_budgets)),
+        memory_uses=container_uses(index.workloads, manifests),
+        documents=Documents.of(manifests, kinds or table_of()),
+    )
+    related = RelatedObjects(written, nodes)
+    return [_application(common, related, *group) for group in groups.values()]
+
+
+def _application(
+    common: Application, related: RelatedObjects, workloads: Sequence[Workload], selecting: Sequence[Selecting]
+) -> Application:
+    """Narrow the application of the whole cluster to some workloads."""
+    kept: dict[str, Any] = {
+        field: tuple(each for each in workloads if isinstance(each, getattr(api, kind)))
+        for field, kind in FIELDS.items()
+    }
+    kept["services"] = tuple(each for each in selecting if isinstance(each, api.Service))
+    kept["pod_disruption_budgets"] = tuple(each for each in selecting if not isinstance(each, api.Service))
+    as_written, simulated = related.around(api.Manifests(**kept))
+    services = tuple(without_idle_side_ports(each, workloads) for each in kept["services"])
+
+    def prepared(workload: Workload) -> Workload:
+        listening = with_undeclared_ports(services, workload, workloads)
+        return related.simplifier.simplified(without_probes_of_sidecars(listening))
+
+    manifests = with_each_workload(attrs.evolve(simulated, services=services), prepared)
+    return attrs.evolve(common, manifests=manifests, as_written=as_written)
 
 
 def with_addresses(found: Sequence[Application], backends: Iterable[Backend]) -> list[Application]:
@@ -183,14 +201,15 @@ def with_addresses(found: Sequence[Application], backends: Iterable[Backend]) ->
 
 
 def parts_of(application: Application, ignored: Collection[str]) -> list[Application]:
-    """Split an application as if some of its Services joined no workloads. ignored: their full names."""
+    """Split an application as if some of its Services and addresses joined no workloads. ignored: their full names."""
     manifests, index = application.manifests, WorkloadIndex(application.workloads)
     if manifests.resource_quotas or manifests.webhook_configurations:
         return [application]
     services = [each for each in manifests.services if f"Service/{name_of(each)}" not in ignored]
     selecting: list[Selecting] = [*services, *manifests.pod_disruption_budgets]
     chosen = [selected(by, index) for by in selecting]
-    chosen += [[w for w in index.workloads if full_name(w) in each.workloads] for each in application.addresses]
+    joining = [each for each in application.addresses if each.name not in ignored]
+    chosen += [[w for w in index.workloads if full_name(w) in each.workloads] for each in joining]
     component_of = _groups(index, filter(None, chosen))
 
     def part(group: str) -> Application:
@@ -201,7 +220,7 @@ def parts_of(application: Application, ignored: Collection[str]) -> list[Applica
         workloads = [each for found in own.values() for each in found]
         for field in ("services", "pod_disruption_budgets"):
             own[field] = tuple(by for by in getattr(manifests, field) if any(selects(by, w) for w in workloads))
-        addresses = tuple(a for a in application.addresses if group in map(component_of.get, a.workloads))
+        addresses = tuple(a for a in joining if group in map(component_of.get, a.workloads))
         return attrs.evolve(application, manifests=attrs.evolve(manifests, **own), addresses=addresses)
 
     return [part(group) for group in dict.fromkeys(component_of.values())]
@@ -240,49 +259,8 @@ def with_min_replicas(manifests: api.Manifests, scaled: Mapping[str, Scaler]) ->
         needed = int(bool(services[full_name(workload)]))
         return attrs.evolve(workload, replicas=max(scaler.min_replicas, scaler.size, needed))
 
-    smaller: dict[str, Any] = {field: tuple(map(sized, getattr(manifests, field))) for field in FIELDS}
-    return attrs.evolve(manifests, autoscalers=(), **smaller)
-
-
-def job_labels(manifests: api.Manifests) -> dict[str, list[Mapping[str, str]]]:
-    """The labels of the pods of each Job and CronJob, by namespace."""
-    found: dict[str, list[Mapping[str, str]]] = {}
-    for job in (*manifests.jobs, *(each.job for each in manifests.cron_jobs)):
-        found.setdefault(job.metadata.namespace, []).append(job.template.labels)
-    return found
+    return with_each_workload(attrs.evolve(manifests, autoscalers=()), sized)
 
 
 def _runs_permanently(workload: Workload) -> bool:
     return not isinstance(workload, api.Pod) or workload.spec.restart_policy == "Always"
-
-
-@frozen
-class _Cluster:
-    """The data that is computed once for all applications."""
-
-    around: RelatedObjects
-    simplifier: Simplifier
-    quotas: RemainingQuotas
-    nodes: Sequence[api.NodeSpec]
-    finished_jobs: Sequence[Job]
-
-    def application(self, workloads: Sequence[Workload], selecting: Sequence[Selecting]) -> Application:
-        kept: dict[str, Any] = {
-            field: tuple(each for each in workloads if isinstance(each, getattr(api, kind)))
-            for field, kind in FIELDS.items()
-        }
-        kept["services"] = tuple(each for each in selecting if isinstance(each, api.Service))
-        kept["pod_disruption_budgets"] = tuple(each for each in selecting if not isinstance(each, api.Service))
-        around = self.around.common(workloads)
-        as_written = api.Manifests(**kept, **around, **self.around.limits(workloads))
-        if any(map(self.simplifier.needs_settings, workloads)):
-            around |= self.around.settings(workloads)
-        around["persistent_volume_claims"] = self.around.claims(workloads)
-        around["webhook_configurations"] = self.around.webhooks(kept["services"])
-        around["jobs"] = selected_jobs(self.finished_jobs, [*kept["pod_disruption_budgets"], *workloads])
-        around["resource_quotas"] = tuple(tight_quotas(self.quotas, workloads, self.nodes))
-        kept["services"] = tuple(without_idle_side_ports(each, workloads) for each in kept["services"])
-        for field in FIELDS:
-            listening = (with_undeclared_ports(kept["services"], each, workloads) for each in kept[field])
-            kept[field] = tuple(self.simplifier.simplified(without_probes_of_sidecars(each)) for each in listening)
-        return Application(manifests=api.Manifests(**kept, **around), as_written=as_written, nodes=self.nodes)

@@ -7,10 +7,13 @@ from typing import Any, TypeVar
 
 import attrs
 
+from clusterproof.checker.drill.plan.finished_jobs import finished_jobs, selected_jobs
+from clusterproof.checker.drill.plan.quotas import remaining_quotas, tight_quotas
+from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
 from clusterproof.models.kubernetes.api.storage import PersistentVolume
-from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, workloads_of
 
 Item = TypeVar("Item")
 
@@ -18,8 +21,9 @@ Item = TypeVar("Item")
 class RelatedObjects:
     """Finds related objects by name, so that an application is as small in a large cluster as it is alone."""
 
-    def __init__(self, manifests: api.Manifests) -> None:
-        self._manifests = manifests
+    def __init__(self, manifests: api.Manifests, nodes: Sequence[api.NodeSpec]) -> None:
+        self._manifests, self._nodes, self.simplifier = manifests, nodes, Simplifier(manifests)
+        self._jobs, self._remaining = [*finished_jobs(manifests)], remaining_quotas(manifests, nodes)
         self._namespaces = _by(manifests.namespaces, lambda each: each.metadata.name)
         self._quotas = _by(manifests.resource_quotas, _namespace)
         self._limit_ranges = _by(manifests.limit_ranges, _namespace)
@@ -29,20 +33,27 @@ class RelatedObjects:
         self._volumes = _by(manifests.persistent_volumes, lambda each: each.claim and _without_ordinal(*each.claim))
         self._of_class = {each.storage_class: each for each in manifests.persistent_volumes}
 
-    def common(self, workloads: Sequence[Workload]) -> dict[str, Any]:
-        """The namespaces of workloads, and the volumes and classes for their claims, as fields of manifests."""
-        return {
-            "namespaces": _at(self._namespaces, map(_namespace, workloads)),
-            "persistent_volumes": self._volumes_of(workloads),
-            "storage_classes": self._manifests.storage_classes,
-        }
+    def around(self, own: api.Manifests) -> tuple[api.Manifests, api.Manifests]:
+        """Add the related objects to those of an application: as they are written, and as its trials need them."""
+        workloads = [*workloads_of(own)]
+        namespaces = [*map(_namespace, workloads)]
+        both = attrs.evolve(
+            own,
+            namespaces=_at(self._namespaces, namespaces),
+            persistent_volumes=self._volumes_of(workloads),
+            storage_classes=self._manifests.storage_classes,
+        )
+        quotas, limit_ranges = _at(self._quotas, namespaces), _at(self._limit_ranges, namespaces)
+        return attrs.evolve(both, resource_quotas=quotas, limit_ranges=limit_ranges), attrs.evolve(
+            both,
+            persistent_volume_claims=_at(self._claims, (claim for each in workloads for claim in claims_of(each))),
+            webhook_configurations=self._webhooks(own.services),
+            jobs=selected_jobs(self._jobs, [*own.pod_disruption_budgets, *workloads]),
+            resource_quotas=tuple(tight_quotas(self._remaining, workloads, self._nodes)),
+            **(self._settings(workloads) if any(map(self.simplifier.needs_settings, workloads)) else {}),
+        )
 
-    def limits(self, workloads: Sequence[Workload]) -> dict[str, Any]:
-        """The quotas and LimitRanges in the namespaces of workloads."""
-        namespaces = list(map(_namespace, workloads))
-        return {"resource_quotas": _at(self._quotas, namespaces), "limit_ranges": _at(self._limit_ranges, namespaces)}
-
-    def settings(self, workloads: Sequence[Workload]) -> dict[str, Any]:
+    def _settings(self, workloads: Sequence[Workload]) -> dict[str, Any]:
         """The ConfigMaps and Secrets that workloads name."""
         names: list[tuple[str, str]] = []
         for workload in workloads:
@@ -53,11 +64,7 @@ class RelatedObjects:
             names += [(workload.metadata.namespace, name) for name in named]
         return {"config_maps": _at(self._config_maps, names), "secrets": _at(self._secrets, names)}
 
-    def claims(self, workloads: Sequence[Workload]) -> tuple[Any, ...]:
-        """The PersistentVolumeClaims that the pods of workloads share."""
-        return _at(self._claims, (claim for each in workloads for claim in claims_of(each)))
-
-    def webhooks(self, services: Iterable[api.Service]) -> tuple[WebhookConfiguration, ...]:
+    def _webhooks(self, services: Iterable[api.Service]) -> tuple[WebhookConfiguration, ...]:
         """The webhooks that these Services answer. All other webhooks are assumed to answer."""
         own = set(map(_name, services))
         return tuple(

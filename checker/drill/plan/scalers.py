@@ -9,11 +9,11 @@ from collections.abc import Iterator
 
 import attrs
 
-from clusterproof.checker.drill.model.script import Scaler
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
+from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.setup.constants.autoscalers import target_of
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 

@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import re
-from enum import Enum, auto
 
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.programs import named, program_of, settings_of
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.plan.sidecars import application_containers
-from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches
+from clusterproof.models.kubernetes.explain.catalogue.target import Evidence, Twice
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of
 
 ANNOTATION = "clusterproof/may-run-twice"
@@ -64,34 +63,6 @@ _LEADER_ELECTION = re.compile(
     r"(?<![\w-])(?:--?)?(?:enable[-_])?(?:leader[-_]?elect(?:ion)?(?:[-_]enabled)?(?:=true)?(?![\w=-])|election-id\b)",
     re.IGNORECASE,
 )
-
-
-class Twice(Enum):
-    """Whether a workload may have a second pod."""
-
-    YES = auto()
-    UNKNOWN = auto()
-    FORBIDDEN = auto()
-    """The user says no."""
-    OF_AN_OPERATOR = auto()
-    HAS_DATA = auto()
-    STOPS_FIRST = auto()
-    """Its rollouts make sure that two pods never run together."""
-
-
-@frozen
-class Evidence:
-    """Whether a workload may run twice, and how that is known."""
-
-    answer: Twice
-    reason: str = ""
-    detail: str = ""
-    """The image or port that the reason rests on."""
-
-    @property
-    def is_against(self) -> bool:
-        """Whether a second pod would do harm."""
-        return self.answer not in (Twice.YES, Twice.UNKNOWN)
 
 
 def may_run_twice(application: Application, workload: Workload) -> Evidence:

@@ -1,4 +1,4 @@
-"""The shape of an application is its manifests without names. Fixes are searched once for each shape."""
+"""The shape of an application is its manifests without names. Applications of one shape are simulated once."""
 
 from __future__ import annotations
 
@@ -34,7 +34,6 @@ _NO_DIFFERENCE = {
     "source",
     "annotations",
     "image",
-    "has_moving_tag",
     "path",
     "node_port",
     "revision_history_limit",
@@ -51,11 +50,9 @@ _OF_NODES = {"node_selector", "required_node_affinity", "preferred_node_affinity
 """The fields about nodes. Their names stay, even if the application gives the same ones."""
 
 
-def shape_of(application: Application, left_out: Collection[str] = ()) -> object:
-    """A value that is equal for applications whose drills have the same outcomes.
-
-    left_out: further fields that make no difference.
-    """
+def shape_of(application: Application, *, has_sizes: bool = True) -> object:
+    """A value that is equal for applications whose drills have the same outcomes."""
+    left_out = () if has_sizes else ("requests", "limits", "overhead")
     own = frozenset(_own_names(application)) - {""}
     anonymizer = _Anonymizer(own, frozenset(_used_ports(application)), _NO_DIFFERENCE.union(left_out))
     own_services = {name_of(each): number for number, each in enumerate(application.manifests.services)}
@@ -70,6 +67,7 @@ def shape_of(application: Application, left_out: Collection[str] = ()) -> object
         tuple(map(application.failover, application.manifests.services)),
         tuple(each and each.safe_replicas for each in makers),
         tuple(each and (each.reset_to, each.max_replicas > each.min_replicas) for each in scalers),
+        tuple(each.metadata.namespace for each in application.workloads if application.is_webhook),
         tuple(map(recreated_by, application.workloads)),
     )
     return anonymizer.of(application.manifests, ""), addresses, other_settings
@@ -80,7 +78,7 @@ def _own_names(application: Application) -> Iterator[str]:
     manifests = application.manifests
     named = [each.metadata for each in (*manifests.services, *application.workloads)]
     named += [each.metadata for each in manifests.pod_disruption_budgets]
-    named += [each.metadata for each in manifests.config_maps]
+    named += [each.metadata for each in (*manifests.config_maps, *manifests.jobs)]
     for metadata in named:
         yield from (metadata.name, metadata.namespace)
     for workload in application.workloads:

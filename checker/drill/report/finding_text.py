@@ -8,7 +8,6 @@ from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.model.story import Why
-from clusterproof.checker.drill.plan.second_pods import Twice
 from clusterproof.checker.drill.report.findings import Finding, Harm, Problem
 from clusterproof.checker.drill.report.needs import NEEDED_FOR
 from clusterproof.checker.drill.report.notes import says
@@ -19,6 +18,7 @@ from clusterproof.checker.drill.report.words import circumstances, duration, len
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
 from clusterproof.checker.reports.accepted import FOR_GOOD
+from clusterproof.models.kubernetes.explain.catalogue.target import Twice
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 from clusterproof.models.kubernetes.setup.workloads import bare_name
 from clusterproof.wording import counted

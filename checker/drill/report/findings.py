@@ -12,13 +12,13 @@ from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
-from clusterproof.checker.drill.plan.second_pods import Evidence
 from clusterproof.checker.drill.report.accepted import accepted_outages
 from clusterproof.checker.drill.report.places import places_of_fix
 from clusterproof.checker.drill.report.words import NEARLY
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.explain.catalogue.target import Evidence
 
 GENERAL_FIX = "leave-lost-nodes-early"
 """The fix that shortens an outage of almost every workload. The short report gives it one line, and no rank."""

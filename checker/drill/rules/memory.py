@@ -7,7 +7,6 @@ from collections import Counter
 from collections.abc import Iterator
 from math import ceil
 
-from clusterproof.checker.drill.fixes.memory_fixes import MEBIBYTE, request_for
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
 from clusterproof.checker.drill.plan.present import memory_use_of
 from clusterproof.checker.drill.rules.rule import Facts, rule
@@ -15,6 +14,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import at, items_of
 from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
+from clusterproof.models.kubernetes.explain.catalogue.resources import MEBIBYTE, request_for
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 _JAVA = re.compile(r"(?<![\w-])(?:-Xmx|-XX:MaxHeapSize=)(\d{1,15})([kmgt]?)\b", re.IGNORECASE)

@@ -5,7 +5,7 @@ A run combines their timelines instead, in `Calls.timeline`. Probes and starts t
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from enum import IntEnum
 
 from clusterproof.checker.drill.model.outcome import ServiceResult
@@ -52,11 +52,6 @@ class Calls:
     def certain(self, name: str, least: Share = Share.PART) -> dict[str, Call]:
         """The calls of a subject that are no guess."""
         return {other: call for other, call in self.of.get(name, {}).items() if call.share >= least}
-
-    def around(self, names: Collection[str]) -> set[str]:
-        """Some subjects, those that need them, and everything that all of these need."""
-        callers = {*names, *(name for name, calls in self.of.items() if any(other in names for other in calls))}
-        return callers.union(*(self.of.get(name, ()) for name in callers))
 
     def timeline(self, name: str, timelines: Mapping[str, Timeline]) -> Timeline:
         """The availability of a subject with all that it certainly needs. timelines: those of the subjects alone."""

@@ -14,7 +14,7 @@ from clusterproof.checker.drill.model.cuts import Cut, Defect
 from clusterproof.checker.drill.model.events import BY_NAME, Release
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.present import Present
-from clusterproof.checker.drill.model.script import Scaler, Site
+from clusterproof.checker.drill.model.script import Site
 from clusterproof.checker.drill.model.scripts.workloads import released_replicas, sizes
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.model.transition import Transition
@@ -27,6 +27,7 @@ from clusterproof.checker.drill.plan.present import with_present_pods
 from clusterproof.checker.drill.plan.quotas import counted_namespaces
 from clusterproof.checker.drill.plan.related_objects import disk_users
 from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.drill.plan.shape import shape_of
 from clusterproof.checker.drill.simulate.calls import Calls
 from clusterproof.checker.drill.simulate.capacity import has_ample_capacity
 from clusterproof.checker.drill.simulate.subjects import all_subjects
@@ -46,6 +47,7 @@ from clusterproof.models.kubernetes.api.needs import Need
 from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE, REPLACED_TWICE
 from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
@@ -104,6 +106,15 @@ class DrilledCluster:
         """The same cluster with changed applications."""
         return attrs.evolve(self, applications=tuple(applications))
 
+    def shape(self, application: Application, *, has_sizes: bool) -> object:
+        """A value that is equal for applications with the same outcomes. has_sizes: whether their requests count."""
+        names = [*map(full_name, application.workloads)]
+        real = [self.present.workloads.get(name) for name in names]
+        state = [each and (each.missing, each.cannot_start, each.startup_seconds) for each in real]
+        failing = [cut.why for cut in self.all_cuts if cut.client in names]
+        blocked = [each in self.present.blocked_budgets for each in application.manifests.pod_disruption_budgets]
+        return shape_of(application, has_sizes=has_sizes), repr((state, failing, blocked))
+
     @cached_property
     def has_ample_capacity(self) -> bool:
         """Whether the nodes are so large that no pod ever waits for capacity."""
@@ -137,7 +148,8 @@ class DrilledCluster:
         jobs = {name_of(job): job for each in self.applications for job in each.manifests.jobs}
         budgets = [budget for each in self.applications for budget in each.manifests.pod_disruption_budgets]
         running = set(map(name_of, self.rest.jobs))
-        return selected_jobs((job for name, job in jobs.items() if name not in running), budgets if jobs else ())
+        staying = [job for name, job in jobs.items() if name not in running and job.ttl_seconds_after_finished is None]
+        return selected_jobs(staying, budgets if staying else ())
 
     @cached_property
     def calls(self) -> Calls:

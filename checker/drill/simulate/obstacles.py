@@ -69,8 +69,8 @@ def _remedy_for_lost_workers(c: Cluster, lost: set[NodeId]) -> Why | None:
                 is_zonal = volume is not None and c.scope.volumes[volume].reach == "zone"
                 return Why.RETURN_ZONE if is_zonal or len(usable.nodes) > 1 else Why.RETURN_DATA
     held = {claim for p, pod in stuck.items() for claim in c.scope.claims_of(p, pod.owner)}
-    waiting = [c.scope.claims_of(p, pod.owner) for p, pod in c.pods.items() if pod.node is None]
-    if lost and any(held.isdisjoint(claims) for claims in waiting) and any(pods_without_node(c)):
+    waiting = (c.scope.claims_of(p, pod.owner) for p, pod in c.pods.items() if pod.node is None and not pod.deleting)
+    if lost and any(map(held.isdisjoint, waiting)):  # the cluster is quiet, so these pods fit no node
         return Why.RETURN_CAPACITY
     if stuck:
         return Why.DELETE_NODE

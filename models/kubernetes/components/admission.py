@@ -30,7 +30,7 @@ def admit_pod(c: Cluster, p: PodId, owner: OwnerId | None) -> None:
     template, namespace = c.scope.template(p, owner), c.scope.namespace(p, owner)
     namespaces.admit(c, namespace)
     require(not pod_validate_limits(template.spec, c.scope.limit_ranges.get(namespace, ())))
-    require(not _forbidden(c, template.spec, namespace))
+    require(not forbidden(c, template.spec, namespace))
     webhooks.admit(c, "CREATE", "Pod", namespace, labels_of(c, p, owner))
     quotas.charge(c, namespace, pod_compute_usage(template.spec), template.spec)
 
@@ -40,7 +40,7 @@ def labels_of(c: Cluster, p: PodId, owner: OwnerId | None) -> Labels:
     return {**c.scope.template(p, owner).labels, **hash_label(c.scope, owner)}
 
 
-def _forbidden(c: Cluster, spec: PodSpec, namespace: str) -> str:
+def forbidden(c: Cluster, spec: PodSpec, namespace: str) -> str:
     """Why the Pod Security level of the namespace refuses a pod."""
     return pod_security.refusal(spec, c.scope.namespace_labels.get(namespace, {}), c.scope.kubernetes_version)
 
@@ -76,7 +76,7 @@ def refusals_of_pod(c: Cluster, p: PodId, owner: OwnerId | None) -> list[str]:
     return [
         *([by_namespace] if by_namespace else []),
         *pod_validate_limits(template.spec, c.scope.limit_ranges.get(namespace, ())),
-        *filter(None, [_forbidden(c, template.spec, namespace)]),
+        *filter(None, [forbidden(c, template.spec, namespace)]),
         *webhooks.refusals(c, "CREATE", "Pod", namespace, labels_of(c, p, owner)),
         *(reason for reason in by_quotas if reason),
     ]

@@ -50,15 +50,23 @@ def _is_reachable(c: Cluster, p: PodId) -> bool:
     return node is not None and c.machines[node].link
 
 
-def refusals(c: Cluster, operation: str, kind: str, namespace: str, labels: Labels) -> list[str]:
-    """The webhooks that refuse a request because they do not answer, in the words of the API server."""
+def refusing(c: Cluster, operation: str, kind: str, namespace: str, labels: Labels) -> list[WebhookScope]:
+    """The webhooks that refuse a request because they do not answer."""
     request = REQUESTS[operation, kind]
     return [
-        f'failed calling webhook "{each.webhook.name}": no endpoints available for service "{each.service}"'
+        each
         for each in c.scope.webhooks
         if c.webhook_configurations[each.configuration].exists
         and each.is_called(request, namespace, labels)
         and not answers(c, each)
+    ]
+
+
+def refusals(c: Cluster, operation: str, kind: str, namespace: str, labels: Labels) -> list[str]:
+    """The same in the words of the API server."""
+    return [
+        f'failed calling webhook "{each.webhook.name}": no endpoints available for service "{each.service}"'
+        for each in refusing(c, operation, kind, namespace, labels)
     ]
 
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from typing import Any
 
 import attrs
 
@@ -63,6 +64,18 @@ def with_template(workload: Workload, template: api.PodTemplate) -> Workload:
     if isinstance(workload, api.Pod):
         return attrs.evolve(workload, spec=template.spec)
     return attrs.evolve(workload, template=template)
+
+
+def with_each_workload(manifests: api.Manifests, change: Callable[[Workload], Workload | None]) -> api.Manifests:
+    """The manifests with every workload changed, or removed for None."""
+    fields: dict[str, Any] = {field: tuple(filter(None, map(change, getattr(manifests, field)))) for field in FIELDS}
+    return attrs.evolve(manifests, **fields)
+
+
+def with_pod_spec(workload: Workload, **fields: Any) -> Workload:
+    """The same workload with other values in some fields of its pod spec."""
+    template = template_of(workload)
+    return with_template(workload, attrs.evolve(template, spec=attrs.evolve(template.spec, **fields)))
 
 
 def replicas_of(workload: Workload) -> int | None:

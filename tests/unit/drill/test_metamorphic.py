@@ -24,10 +24,10 @@ from support.kubernetes.builder import (
 from support.kubernetes.drills import Drill, drill, drill_cells
 
 from clusterproof.checker.drill import planning
-from clusterproof.checker.drill.fixes import trials
 from clusterproof.checker.drill.plan import fewer_pods
 from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.checker.drill.simulate import building
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 
 pytestmark = [pytest.mark.slow, pytest.mark.parametrize("seed", [5, 10])]
 
@@ -129,10 +129,10 @@ def test_without_fewer_nodes(seed: int, monkeypatch: pytest.MonkeyPatch) -> None
 
 
 def test_without_shared_searches(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Applications of one shape get the fixes, effects and stories that a search of their own finds."""
+    """Applications of one shape get the cells, stories and fixes that simulations of their own give."""
     objects = [each for name in ("pod", "web") for each in application(name, random.Random(seed))]
     shared = drilled(objects, run=drill).data
-    monkeypatch.setattr(trials, "shape_of", lambda *_: object())
+    monkeypatch.setattr(DrilledCluster, "shape", lambda *_, **__: object())
     alone = drilled(objects, run=drill).data
 
-    assert (shared["changes"], shared["questions"]) == (alone["changes"], alone["questions"])
+    assert shared == alone

@@ -12,7 +12,8 @@ import pytest
 from support.kubernetes.builder import as_text, budget, job, read
 from support.kubernetes.fix_cases import HELPED, NOT_HELPED, web
 
-from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, applied
+from clusterproof.checker.drill.fixes.patching import patched
+from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME
 from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.shape import shape_of
 from clusterproof.models.kubernetes.setup.workloads import full_name
@@ -31,14 +32,15 @@ def test_kustomize_makes_what_was_tried(name: str, tmp_path: Path) -> None:
     """The real kustomize turns the manifests and the patches of a fix into the application that was drilled."""
     *_, objects = HELPED[name]
     [application] = applications(read(*objects))
-    fix, tried = applied(application, RULES_BY_NAME[name], full_name(application.workloads[0]))
+    workload = full_name(application.workloads[0])
+    fix = RULES_BY_NAME[name].fix_for(application, workload)
     patches = [{"patch": json.dumps(each)} for each in fix.patches]
     (tmp_path / "web.yaml").write_text(as_text(*objects, *fix.resources))
     (tmp_path / "kustomization.yaml").write_text(json.dumps({"resources": ["web.yaml"], "patches": patches}))
 
     built = subprocess.check_output(["kustomize", "build", tmp_path], text=True)
 
-    assert shape_of(*applications(read(built))) == shape_of(tried)
+    assert shape_of(*applications(read(built))) == shape_of(patched(application, workload, fix))
 
 
 @pytest.mark.parametrize("budgets", [[], [budget(minAvailable=2)], [budget(maxUnavailable=1)]])
@@ -46,7 +48,7 @@ def test_a_budget_leaves_out_the_pods_of_jobs(budgets: list[Any]) -> None:
     """A budget with maxUnavailable that selects the finished pod of a Job would allow no eviction at all."""
     [application] = applications(read(web(), *budgets, job(app="web")))
 
-    _, tried = applied(application, RULES_BY_NAME["budget"], "Deployment/web")
+    tried = patched(application, "Deployment/web", RULES_BY_NAME["budget"].fix_for(application, "Deployment/web"))
 
     [new] = tried.manifests.pod_disruption_budgets
     assert (new.min_available, new.max_unavailable) == (None, 1)

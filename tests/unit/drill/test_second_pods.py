@@ -20,7 +20,7 @@ from support.kubernetes.builder import (
 )
 from support.kubernetes.notes import noted
 
-from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME, applied
+from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
 from clusterproof.checker.drill.plan.grouping import Application, applications
 from clusterproof.checker.drill.plan.second_pods import Twice, may_run_twice
 from clusterproof.models.kubernetes.setup.workloads import full_name
@@ -44,8 +44,7 @@ def application(*given: Any, twice: Any = (), **fields: Any) -> Application:
 
 def fix(kind: str, one: Application) -> Any:
     """Return the fix of some kind for the only workload; None if it does not suit."""
-    found = applied(one, RULES_BY_NAME[kind], full_name(one.workloads[0]))
-    return found and found[0]
+    return RULES_BY_NAME[kind].fix_for(one, full_name(one.workloads[0]))
 
 
 @pytest.mark.parametrize(

@@ -11,6 +11,7 @@ from support.kubernetes.builder import (
     ZONE,
     apart,
     app,
+    as_text,
     budget,
     init,
     node,
@@ -21,15 +22,15 @@ from support.kubernetes.builder import (
     spread,
     workload,
 )
-from support.kubernetes.drills import Drill, drill, drill_cells, workers
+from support.kubernetes.drills import Drill, drill_cells, workers
 
 from clusterproof.checker.drill import planning
-from clusterproof.checker.drill.fixes import confirmation
 from clusterproof.checker.drill.model.events import EVENTS
-from clusterproof.checker.drill.plan.grouping import applications
-from clusterproof.checker.drill.plan.independence import are_independent
+from clusterproof.checker.drill.outcomes import player
 from clusterproof.checker.drill.simulate import strikes
 from clusterproof.checker.drill.simulate.capacity import has_ample_capacity
+from clusterproof.checker.drill.simulate.twins import twins_in
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes.api import NodeSpec
 
 SPREAD = app("spread", replicas=2, pod=spread("spread", ZONE))
@@ -109,23 +110,27 @@ def test_an_event_that_is_not_played_would_tell_nothing() -> None:
             assert seconds[0] <= max(seconds[1:])
 
 
-def test_confirming_only_what_changed_changes_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Independent applications get the same confirmed fixes with and without the applications that have none."""
+@pytest.mark.slow
+def test_twins_change_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Equal applications get the same cells, stories and explanations if each is simulated."""
+    kept = [each for name in "ab" for each in (app(name, replicas=2), budget(name, minAvailable=2))]
+    objects = *kept, *(app(name) for name in "cd"), *(app(name, replicas=2, pod=spread(name, ZONE)) for name in "ef")
+    copied = drill_cells("upgrade worker-lost zone-lost", *objects).data
+    monkeypatch.setattr(player, "twins_in", lambda _: {})
 
-    def confirmed(*, is_large: bool) -> Any:
-        monkeypatch.setattr(confirmation, "is_large", lambda _: is_large)
-        return drill("zone-lost", SPREAD, app("calm", replicas=2), app("one")).data
-
-    whole = confirmed(is_large=False)
-
-    assert {each["workload"] for each in whole["changes"]} == {"Deployment/spread", "Deployment/one"}
-    assert confirmed(is_large=True) == whole
+    assert copied == drill_cells("upgrade worker-lost zone-lost", *objects).data
 
 
-def test_a_preference_makes_acquaintances() -> None:
-    """Applications are not independent if the pods of one prefer those of the other."""
-    assert are_independent(applications(read(*MIXED)))
-    assert not are_independent(applications(read(*MIXED, workload("near", pod=prefers("one")))))
+@pytest.mark.parametrize(
+    ("others", "count"),
+    [([], 1), ([workload("near", pod=prefers("two"))], 0), ([app("caller", needs="two")], 0)],
+    ids=["alone", "preferred", "needed"],
+)
+def test_an_application_that_another_one_names_is_no_twin(others: list[Any], count: int) -> None:
+    """Leaving it out could change the outcomes of the other."""
+    texts = {"all.yaml": as_text(app("one"), app("two"), *others)}
+
+    assert len(twins_in(planning.planned_drill(Request(manifests=("all.yaml",), texts=texts)).cluster)) == count
 
 
 @pytest.mark.parametrize(

@@ -34,13 +34,13 @@ PROPERTIES = ("service-available", "replicas-converge", "drain-terminates")
 
 @frozen
 class Advice:
-    """manifests: as a team has them. text: the change that is proposed. changed: the manifests with it.
+    """manifests: as a team has them. text: the proposed fix, or its parts. changed: the manifests with it.
 
     setting: the cluster, the faults and the properties to check; applied_again: whether somebody may apply them twice.
     """
 
     manifests: tuple[str, ...]
-    text: str
+    text: str | tuple[str, ...]
     changed: tuple[str, ...]
     setting: dict[str, Any] = field(factory=dict)
 
@@ -51,7 +51,13 @@ ROLLOUT = {"rollouts": 1, "actions": {"rollout": 1}, "workers": 1}
 DRAIN = {"drains": [WORKER], "actions": {"drain": 1}}
 
 PROBE = "readinessProbe: {tcpSocket: {port: 80}}"
-ADD_PROBE = f"add {PROBE} to its container"
+ADD_PROBE = f"{PROBE}}}])"
+TWICE, TWO_PODS = "may two pods run at the same time? If so", "run two pods (spec.replicas: 2)"
+ROLLING = "(spec.strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: %d, maxUnavailable: %d}})"
+START_FIRST = "may old and new pods run side by side? If so, start the new pod first " + ROLLING % (1, 0)
+STOP_FIRST = "stop the old pod first " + ROLLING % (0, 1)
+SHARE = "use a volume with accessModes: [ReadWriteMany]"
+NAME_TAINTS = "can you name the taints that the pods need?", "(spec.template.spec.tolerations: [])"
 
 SPREAD = (
     "topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, "
@@ -81,13 +87,13 @@ ADVICE = {
     ),
     "one pod that crashes": Advice(
         (deployment(1), service()),
-        "set spec.replicas to 2 or more, if the application can run twice",
+        (TWICE, TWO_PODS),
         (deployment(2), service()),
         CRASH,
     ),
     "two pods that crash": Advice(
         (deployment(2), service()),
-        "set spec.replicas to 3 or more",
+        "run 3 pods (spec.replicas: 3)",
         (deployment(3), service()),
         {"faults": {"crash-container": 2}, "workers": 1},
     ),
@@ -99,26 +105,25 @@ ADVICE = {
     ),
     "a rollout without a probe": Advice(
         (deployment(1, strategy="{}"), service()),
-        ADD_PROBE,
+        ("does it listen on port 80?", ADD_PROBE),
         (deployment(1, strategy="{}", container=PROBE), service()),
         ROLLOUT,
     ),
     "a rollout that stops the old pod first": Advice(
         (deployment(1, strategy=RECREATE, container=PROBE), service()),
-        "set spec.strategy.type to RollingUpdate, if the old and the new release can run side by side",
+        START_FIRST,
         (deployment(1, strategy="{type: RollingUpdate}", container=PROBE), service()),
         ROLLOUT,
     ),
     "a rollout that never starts a pod too many": Advice(
         (deployment(1, strategy=IN_PLACE, container=PROBE), service()),
-        "set maxSurge: 1 and maxUnavailable: 0 in spec.strategy.rollingUpdate",
+        START_FIRST,
         (deployment(1, strategy="{rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}", container=PROBE), service()),
         ROLLOUT,
     ),
     "a rollout with a volume for one pod at a time": Advice(
         (claim(), deployment(strategy=RECREATE, spec=USED, container=PROBE), service()),
-        "use a volume with accessModes: [ReadWriteMany], and "
-        "set spec.strategy.type to RollingUpdate, if the old and the new release can run side by side",
+        (START_FIRST, SHARE),
         (SHARED, deployment(strategy="{type: RollingUpdate}", spec=USED, container=PROBE), service()),
         ROLLOUT,
     ),
@@ -131,33 +136,31 @@ ADVICE = {
     ),
     "a rollout of a single pod with its own volume": Advice(
         (stateful_set(1, spec=CLAIMED), ONE_POD),
-        f"set spec.replicas to 2 or more, if its pods copy their data to each other, and {ADD_PROBE}",
+        ("do its pods copy their data to each other", TWO_PODS, ADD_PROBE),
         (stateful_set(2, spec=CLAIMED).replace("image: 'db:1'", f"image: 'db:1', {PROBE}"), ONE_POD),
         {"rollouts": 1, "actions": {"rollout-stateful-set": 1}},
     ),
     "a drain that takes the only pod": Advice(
         (deployment(1, container=PROBE), service()),
-        "set spec.replicas to 2 or more, if the application can run twice, and "
-        "add a PodDisruptionBudget with maxUnavailable: 1 for these pods",
+        (TWO_PODS, "(PodDisruptionBudget/web, spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}})"),
         (deployment(2, container=PROBE), service(), disruption_budget("maxUnavailable: 1")),
         DRAIN,
     ),
     "a budget that keeps the only pod": Advice(
         (deployment(1), service(), disruption_budget("minAvailable: 1")),
-        f"set spec.replicas to 2 or more, if the application can run twice, and {ADD_PROBE}",
+        (TWO_PODS, ADD_PROBE),
         (deployment(2, container=PROBE), service(), disruption_budget("maxUnavailable: 1")),
         DRAIN,
     ),
     "a budget that keeps all pods": Advice(
         (deployment(2, container=PROBE), service(), disruption_budget("minAvailable: 2")),
-        "replace minAvailable: 2 by maxUnavailable: 1",
+        "(spec: {minAvailable: null, maxUnavailable: 1})",
         (deployment(2, container=PROBE), service(), disruption_budget("maxUnavailable: 1")),
         DRAIN,
     ),
     "a lost worker with the volume": Advice(
         (claim(), deployment(strategy=RECREATE, spec=USED), service()),
-        "use a volume with accessModes: [ReadWriteMany], and set spec.replicas to 2 or more, if the application can "
-        f"run twice, and spread the pods over the workers: in spec.template.spec, add {SPREAD}",
+        (TWO_PODS, SPREAD, SHARE),
         (SHARED, deployment(2, strategy=RECREATE, spec=f"{USED}, {SPREAD}"), service()),
         LOST,
     ),
@@ -168,7 +171,7 @@ ADVICE = {
     ),
     "a quota without room for a rollout": Advice(
         (quota("pods: 2"), deployment(2, container=PROBE), service()),
-        "or set maxSurge: 0 and maxUnavailable: 1 in spec.strategy.rollingUpdate",
+        f"or {STOP_FIRST}",
         (quota("pods: 2"), deployment(2, strategy=IN_PLACE, container=PROBE), service()),
         ROLLOUT,
     ),
@@ -186,7 +189,7 @@ ADVICE = {
     ),
     "a rollout of pods that keep apart": Advice(
         (deployment(2, container=PROBE, spec=APART), service()),
-        "set maxSurge: 0 and maxUnavailable: 1 in spec.strategy.rollingUpdate, or add nodes",
+        f"{STOP_FIRST}, or add nodes",
         (deployment(2, strategy=IN_PLACE, container=PROBE, spec=APART), service()),
         {**ROLLOUT, "workers": 2},
     ),
@@ -248,7 +251,7 @@ ADVICE = {
     ),
     "a pod that stays on a lost worker": Advice(
         (deployment(spec="tolerations: [{operator: Exists}]"),),
-        "name only the taints that the pods need in spec.template.spec.tolerations, not those of lost nodes",
+        NAME_TAINTS,
         (deployment(spec="tolerations: [{key: dedicated, operator: Exists}]"),),
         LOST,
     ),
@@ -261,14 +264,13 @@ ADVICE = {
     ),
     "new pods on a lost worker": Advice(
         (deployment(spec="tolerations: [{operator: Exists, effect: NoSchedule}]"),),
-        "name only the taints that the pods need in spec.template.spec.tolerations, not those of lost nodes",
+        NAME_TAINTS,
         (deployment(spec="tolerations: [{key: dedicated, operator: Exists, effect: NoSchedule}]"),),
         LOST,
     ),
     "a worker that reboots": Advice(
         (deployment(1), service()),
-        f"set spec.replicas to 2 or more, if the application can run twice, and "
-        f"spread the pods over the workers: in spec.template.spec, add {SPREAD}",
+        (TWICE, TWO_PODS, SPREAD),
         (deployment(2, spec=SPREAD), service()),
         {"faults": {"reboot-node": 1}, "properties": ["service-available"]},
     ),
@@ -280,14 +282,13 @@ ADVICE = {
     ),
     "one pod on a lost worker": Advice(
         (deployment(1), service()),
-        f"set spec.replicas to 2 or more, if the application can run twice, and "
-        f"spread the pods over the workers: in spec.template.spec, add {SPREAD}",
+        (TWICE, TWO_PODS, SPREAD),
         (deployment(2, spec=SPREAD), service()),
         LOST,
     ),
     "all pods on a lost worker": Advice(
         (deployment(2), service()),
-        f"spread the pods over the workers: in spec.template.spec, add {SPREAD}",
+        f"spread the pods over the workers (spec.template.spec.{SPREAD})",
         (deployment(2, spec=SPREAD), service()),
         LOST,
     ),
@@ -329,5 +330,6 @@ def test_who_follows_the_advice_has_no_finding(case: Advice) -> None:
     refuted, changes = checked(case.manifests, case.setting, stop_at_first=True)
 
     assert refuted
-    assert case.text in changes
+    parts = [case.text] if isinstance(case.text, str) else case.text
+    assert any(all(part in each for part in parts) for each in changes)
     assert checked(case.changed, case.setting) == (set(), set())

@@ -50,20 +50,19 @@ def test_a_blocked_drain_names_its_budget() -> None:
     (happened,) = found.happened
     assert happened.startswith("kubectl drain kind-worker waits forever: PodDisruptionBudget/web forbids")
     assert happened.endswith("the eviction of web-a (healthy pods: 1, needed: 1)")
-    assert [line.partition(": ")[2] for line in found.change] == [
-        "PodDisruptionBudget/web: replace minAvailable: 1 by maxUnavailable: 1"
-    ]
+    [change] = found.change
+    assert "PodDisruptionBudget/web: may its only pod stop during a drain? If so, let one pod go at a time" in change
 
 
 def test_a_rollout_is_told_what_is_missing() -> None:
-    """If a rollout leaves no pod that answers, the advice names only the fields that are missing."""
+    """If a rollout leaves no pod that answers, the advice is a strategy, and not the probe that it has."""
     probe = "readinessProbe: {tcpSocket: {port: 80}}"
     at_once = deployment(2, strategy="{rollingUpdate: {maxUnavailable: 2}}", container=probe)
     c = running_cluster(at_once, service(), rollouts=1, actions={"rollout": 0})
     c = after(after(c, kubectl.rollout, "web"), deployment_controller.create_new_replica_set, "web")
     (found,) = service_unanswered(c, ServiceId("web"), ())
 
-    assert found.change[0].endswith("Deployment/web: set maxUnavailable: 0 in spec.strategy.rollingUpdate")
+    assert found.change[0].endswith("rollingUpdate: {maxSurge: 1, maxUnavailable: 0}})")
 
 
 def test_two_budgets_for_a_pod_are_named() -> None:
@@ -87,13 +86,13 @@ def test_a_lost_worker_says_where_the_pods_ran() -> None:
     pinned = deployment(2, spec=f"nodeSelector: {{kubernetes.io/hostname: {WORKER}}}")
 
     assert single.happened == ("no pod of Service/web answers (on kind-worker2, which is down: web-a)",)
-    assert "set spec.replicas to 2 or more" in single.change[0]
+    assert "run two pods (spec.replicas: 2)" in single.change[0]
     assert together.happened == (
         "no pod of Service/web answers (on kind-worker2, which is down: web-a and web-b)",
         "the scheduler prefers different workers for them, but nothing in the manifests requires it",
     )
     assert len(why(small_system(pinned, service(), **lost)).happened) == 1
-    assert "add topologySpreadConstraints" in together.change[0]
+    assert "spec.template.spec.topologySpreadConstraints: " in together.change[0]
 
 
 @pytest.mark.parametrize(
@@ -113,7 +112,7 @@ def test_a_job_waits_for_its_pod_on_a_lost_worker(tolerations: str, stays: str) 
     ("budget", "advice"),
     [
         ([], "add a PodDisruptionBudget"),
-        ([disruption_budget("maxUnavailable: 2")], "set maxUnavailable: 1 in PodDisruptionBudget/web"),
+        ([disruption_budget("maxUnavailable: 2")], "(PodDisruptionBudget/web, spec.maxUnavailable: 1)"),
     ],
     ids=["without a budget", "with a budget for all"],
 )

@@ -5,44 +5,49 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
+from clusterproof.models.kubernetes.components import admission, quotas, webhooks
+from clusterproof.models.kubernetes.decisions.resource_quota import constraints, pod_compute_usage
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
-from clusterproof.models.kubernetes.explain.diagnosis.rollouts import STOP_FIRST, could_stop_first
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, setting, workload_of
 from clusterproof.models.kubernetes.explain.refused_pods import owners_lacking_pods, refusals
 from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantity
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.admission_state import Resource
-from clusterproof.models.kubernetes.state.names import QuotaId
+from clusterproof.models.kubernetes.state.names import OwnerId, PodId, QuotaId
 from clusterproof.system import Diagnosis
 
 
 def pods_refused(c: Cluster) -> Iterator[Diagnosis]:
     """A diagnosis for every workload whose new pods are refused."""
+    lines: dict[tuple[PodId, OwnerId], list[str]] = {}
     for line, p, owner in refusals(c):
-        yield Diagnosis(happened=(line,), change=tuple(_changes(c, line, workload_of(c.scope, p, owner))))
+        lines.setdefault((p, owner), []).append(line)
+    for (p, owner), happened in lines.items():
+        yield Diagnosis(happened=tuple(happened), change=tuple(dict.fromkeys(_changes(c, p, owner))))
 
 
-def _changes(c: Cluster, refusal: str, workload: PodOwner | None) -> Iterator[str]:
-    for q, quota in c.scope.quotas.items():
-        if f"exceeded quota: {quota.manifest.metadata.name}," in refusal:
-            yield change(quota.manifest.source, f"ResourceQuota/{q}", _more_room(c, q))
-            if workload is not None and could_stop_first(c, workload):
-                yield workload.change(setting(STOP_FIRST.field, f"or {STOP_FIRST}"))
-    written = ""
-    if "must specify" in refusal:
-        written = "write these into the containers, or give the namespace a LimitRange with defaults"
-    if "violates PodSecurity" in refusal:
-        written = "change these fields of the pods, or lower the level in the labels of the Namespace"
-    if written:
-        yield written if workload is None else workload.change(written)
-    for scope in c.scope.webhooks:
-        if f'failed calling webhook "{scope.webhook.name}"' in refusal and scope.webhook.service:
-            namespace, _ = scope.webhook.service
-            others = yaml_line({"key": NAMESPACE_NAME_LABEL, "operator": "NotIn", "values": [namespace]})
-            text = f"set failurePolicy: Ignore, or add {others} to namespaceSelector.matchExpressions"
-            yield change(scope.source, f"webhook {scope.webhook.name}", text)
+def _changes(c: Cluster, p: PodId, owner: OwnerId) -> Iterator[str]:
+    """The fixes for each part of admission that refuses a pod."""
+    spec, namespace = c.scope.template(p, owner).spec, c.scope.namespace(p, owner)
+    workload = workload_of(c.scope, p, owner)
+    of_pods = workload.change if workload else str
+    if admission.forbidden(c, spec, namespace):
+        yield of_pods("change these fields of the pods, or lower the level in the labels of the Namespace")
+    for scope in webhooks.refusing(c, "CREATE", "Pod", namespace, admission.labels_of(c, p, owner)):
+        own = [scope.webhook.service[0]] if scope.webhook.service else []
+        others = yaml_line({"key": NAMESPACE_NAME_LABEL, "operator": "NotIn", "values": own})
+        text = f"set failurePolicy: Ignore, or add {others} to namespaceSelector.matchExpressions"
+        yield change(scope.source, f"webhook {scope.webhook.name}", text)
+    for q in quotas.of_namespace(c, namespace):
+        manifest = c.scope.quotas[q].manifest
+        if constraints(manifest.hard, spec):
+            yield of_pods("write these into the containers, or give the namespace a LimitRange with defaults")
+        elif c.quotas[q].observed and quotas.refusal(c, q, pod_compute_usage(spec)):
+            yield change(manifest.source, f"ResourceQuota/{q}", _more_room(c, q))
+            if fix := advice(stopping_first(c, workload)):
+                yield of_pods(setting(fix.field, f"or {fix}"))
 
 
 def _more_room(c: Cluster, q: QuotaId) -> str:

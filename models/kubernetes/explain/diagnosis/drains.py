@@ -9,8 +9,9 @@ from collections.abc import Iterator, Sequence
 
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of, covered_pods, wanted_status
-from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import changes_for_drains, one_at_a_time
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
+from clusterproof.models.kubernetes.explain.catalogue.budgets import one_at_a_time
+from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import changes_for_drains
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, workload_of
 from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import BudgetId, JobId, NodeId, PodId
 from clusterproof.system import Diagnosis
@@ -73,9 +74,9 @@ def _blocked(c: Cluster, n: NodeId, pods: Sequence[PodId], b: BudgetId) -> Diagn
     happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {series(pods)} ({counts})"
     if budget.desired_healthy < budget.expected_pods:
         text = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
-    elif manifest.min_available is not None:
-        text = f"replace minAvailable: {manifest.min_available} by {one_at_a_time(c, manifest.selector)}"
     else:
-        text = f"set {one_at_a_time(c, manifest.selector)}"
+        owner = workload_of(c.scope, pods[0], c.pods[pods[0]].owner)
+        target = owner and owner.target(c, pods)
+        text = advice(target and one_at_a_time(target), kinds=["PodDisruptionBudget"]) or "let it allow an eviction"
     first = change(manifest.source, name, text)
     return Diagnosis(happened=(happened,), change=(first, *changes_for_drains(c, pods)))

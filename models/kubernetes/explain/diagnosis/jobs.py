@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.decisions.job_containers import endless_container
-from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import delete_node_advice, tolerates_lost_node
+from clusterproof.models.kubernetes.explain.catalogue.nodes import tolerates_lost_node
+from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import delete_node_advice
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of_job
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.system import Diagnosis

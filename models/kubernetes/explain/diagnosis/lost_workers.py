@@ -8,12 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.components import node_objects, scheduler
-from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_TAINT
-from clusterproof.models.kubernetes.decisions.taint_eviction import Action, process_pod_on_node
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, setting, workload_of
+from clusterproof.models.kubernetes.explain.catalogue.nodes import leave_at_all, tolerates_lost_node
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, change, setting, workload_of
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, NodeId
 from clusterproof.system import Diagnosis
@@ -41,7 +39,7 @@ def pods_that_never_leave(c: Cluster) -> Iterator[Diagnosis]:
         if tolerates_lost_node(c.scope.template(p, pod.owner).spec):
             yield Diagnosis(
                 happened=(f"{p} stays on {pod.node}, which is down, because it tolerates lost nodes permanently",),
-                change=(delete_node_advice(pod.node) if keeps_its_name(c, pod) else _name_taints(workload),),
+                change=(delete_node_advice(pod.node) if keeps_its_name(c, pod) else _name_taints(c, workload),),
             )
 
 
@@ -63,7 +61,7 @@ def pods_put_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
             new_pods = f"new pods of {workload.name} may be put on {pod.node}"
             yield Diagnosis(
                 happened=(f"{new_pods}, which is down, again and again, because they tolerate its taints",),
-                change=(_name_taints(workload),),
+                change=(_name_taints(c, workload),),
             )
 
 
@@ -86,14 +84,10 @@ def daemon_rollouts_blocked(c: Cluster) -> Iterator[Diagnosis]:
             yield Diagnosis(happened=(happened,), change=(change(manifest.source, f"DaemonSet/{d}", text),))
 
 
-def _name_taints(workload: PodOwner) -> str:
-    text = "name only the taints that the pods need in {field}, not those of lost nodes"
-    return workload.change(setting(f"{workload.pod_spec}.tolerations", text))
-
-
-def tolerates_lost_node(spec: PodSpec) -> bool:
-    """Whether pods tolerate the unreachable taint without a time limit."""
-    return process_pod_on_node(spec.tolerations, [UNREACHABLE_TAINT], scheduled=False).action is Action.CANCEL
+def _name_taints(c: Cluster, workload: PodOwner) -> str:
+    target = workload.target(c)
+    otherwise = setting(f"{workload.pod_spec}.tolerations", "add tolerationSeconds for lost nodes in {field}")
+    return workload.change(advice(target and leave_at_all(target)) or otherwise)
 
 
 def delete_node_advice(n: NodeId) -> str:

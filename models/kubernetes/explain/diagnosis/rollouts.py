@@ -4,26 +4,26 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from clusterproof.models.kubernetes.api import Deployment
 from clusterproof.models.kubernetes.decisions.percent import max_surge
-from clusterproof.models.kubernetes.explain.catalogue import stop_first
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, inline, setting
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
+from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, setting
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId
 from clusterproof.system import Diagnosis
 
-STOP_FIRST = setting("spec.strategy.rollingUpdate", f"set {inline(stop_first())} in {{field}}")
-"""The change that stops an old pod before each new one is created."""
 
-
-def could_stop_first(c: Cluster, workload: PodOwner) -> bool:
-    """Whether a rollout waits for room for a surge pod, although it could stop one of several old pods first."""
-    if not workload.name.startswith("Deployment/") or (workload.replicas or 0) < 2:
-        return False
-    d = DeploymentId(workload.name.removeprefix("Deployment/"))
-    written = c.scope.deployments[d][-1]
+def stopping_first(c: Cluster, workload: PodOwner | None) -> Fix | None:
+    """The fix for a rollout that waits for a surge pod, although it could stop one of several old pods first."""
+    target = workload and workload.target(c)
+    if target is None or not isinstance(written := target.workload, Deployment) or written.replicas < 2:
+        return None
     surge = max_surge(written.strategy, written.replicas, written.max_surge, written.max_unavailable)
-    wanted = sum(c.replica_sets[r].replicas or 0 for r in c.scope.replica_sets_of(d) if r in c.replica_sets)
-    return bool(surge) and wanted > written.replicas
+    sets = c.scope.replica_sets_of(DeploymentId(name_of(written)))
+    wanted = sum(c.replica_sets[r].replicas or 0 for r in sets if r in c.replica_sets)
+    return stop_first(target) if surge and wanted > written.replicas else None
 
 
 def paused_deployments(c: Cluster, among: Collection[PodId] | None = None) -> Iterator[Diagnosis]:

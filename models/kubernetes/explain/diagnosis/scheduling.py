@@ -7,7 +7,9 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from clusterproof.models.kubernetes.api import LabelSelector, PodSpec
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.components import node_objects, scheduler
 from clusterproof.models.kubernetes.decisions.scheduler import (
     explain,
@@ -15,15 +17,14 @@ from clusterproof.models.kubernetes.decisions.scheduler import (
     fit_error,
     responsible_fields,
 )
-from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import UNSCHEDULABLE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import LABEL_MISSING
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import UNTOLERATED
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import IN_USE, NO_VOLUME
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
+from clusterproof.models.kubernetes.explain.catalogue.spread import even_spread
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
-from clusterproof.models.kubernetes.explain.diagnosis.rollouts import STOP_FIRST, could_stop_first
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, setting, workload_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId
@@ -37,9 +38,6 @@ _BY_REASON = {
 }
 """The advice for each reason that a filter gives."""
 
-_AWAY = (UNSCHEDULABLE, f"{UNTOLERATED} {{node.kubernetes.io/")
-"""The reasons of nodes that are cordoned, down or not ready."""
-
 
 def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
     """A diagnosis for the pods that no node accepts; those with the same reasons are combined."""
@@ -52,10 +50,9 @@ def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
             if len(reasons) == nodes:
                 workload = workload_of(c.scope, p, pod.owner)
                 changes = tuple(_changes(workload, list(reasons.values()), incoming, there))
-                if workload and could_stop_first(c, workload) and _fits_instead(incoming, there, workload.selector):
-                    changes = (
-                        workload.change(setting(STOP_FIRST.field, f"{STOP_FIRST}, or add nodes", adds_nodes=True)),
-                    )
+                fix = stopping_first(c, workload)
+                if workload and fix and _fits_instead(incoming, there, workload.selector):
+                    changes = (workload.change(advice(fix, adds_nodes=True)),)
                 groups.setdefault((fit_error(reasons, nodes), changes), []).append(p)
     for (error, changes), pods in groups.items():
         fit = "fits" if len(pods) == 1 else "fit"
@@ -70,7 +67,7 @@ def _changes(
     The taint of control-plane nodes counts only if there is no other reason.
     """
     fields = list(dict.fromkeys(field for reason in reasons for field in responsible_fields(reason)))
-    if fields == ["tolerations"] and any(reason.startswith(_AWAY) for reason in reasons):
+    if fields == ["tolerations"] and any(_is_away(node, pod) for node in nodes):
         yield "add a worker, or bring back the nodes that are down or cordoned"
         return
     if workload is None:
@@ -86,7 +83,7 @@ def _changes(
         texts = special or [fix.text if fix else "change {field}"]
         names = {
             "field": f"{workload.pod_spec}.{_rule_for_nodes(pod.spec) if field.startswith('nodeSelector') else field}",
-            "constraint": workload.even_spread(),
+            "constraint": yaml_line(even_spread(HOSTNAME, workload.selector, Ref.named(workload.name).kind))[1:-1],
             "labels": ",".join(f"{key}={value}" for key, value in pod.spec.node_selector.items()) or "what it asks for",
             "toleration": _toleration(pod, nodes),
             "softly": "remove minDomains and set" if _has_minimum(pod.spec) else "set",
@@ -96,6 +93,12 @@ def _changes(
         found += [(suffices is not None, each) for each in changes]
     enough = [text for suffices, text in found if suffices]
     yield from map(workload.change, enough or [text for _, text in found])
+
+
+def _is_away(node: NodeInfo, pod: PlacedPod) -> bool:
+    """Whether a node refuses a pod because it is cordoned, down or not ready."""
+    taint = find_untolerated_taint(node.taints, pod.spec.tolerations)
+    return node.unschedulable or (taint is not None and taint.key.startswith("node.kubernetes.io/"))
 
 
 def _fits_instead(pod: PlacedPod, nodes: Sequence[NodeInfo], selector: LabelSelector) -> bool:

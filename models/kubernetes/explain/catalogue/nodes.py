@@ -1,0 +1,125 @@
+"""Fixes of the rules that say on which nodes pods may run, and how long they stay on a lost one.
+
+Source: https://kubernetes.io/docs/concepts/scheduling-eviction/taint-and-toleration/#taint-based-evictions
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+import attrs
+
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_TAINT
+from clusterproof.models.kubernetes.decisions.taint_eviction import Action, process_pod_on_node
+from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
+from clusterproof.models.kubernetes.explain.catalogue.fix import (
+    Fix,
+    pod_fix,
+)
+from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twice
+from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import toleration
+from clusterproof.models.kubernetes.kubectl.api_objects.selectors import node_selector_term
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    template_of,
+)
+
+PLACES = (HOSTNAME, ZONE)
+"""The labels that say where a node is. They cannot be given to other nodes."""
+SHORT_SECONDS = 30
+"""The proposed time for which pods stay on a lost node, instead of the usual five minutes."""
+UNREACHABLE, NOT_READY = "node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready"
+_ONE_PLACE = "The pods may run in one place only"
+
+
+def allow_more_nodes(target: Target) -> Fix | None:
+    """Let pods that name a worker or a zone run elsewhere. For other labels, give them to more nodes.
+
+    Pods with a hostPath volume get no fix, because their data would be missing elsewhere.
+    """
+    workload, spec = target.workload, template_of(target.workload).spec
+    if isinstance(workload, api.DaemonSet) or template_of(target.written).spec.has_host_path:
+        return None
+    patch: dict[str, Any] = {}
+    if places := [key for key in spec.node_selector if key in PLACES]:
+        patch["nodeSelector"] = dict.fromkeys(places)
+    terms = spec.required_node_affinity
+    if terms is not None and (left := _elsewhere(terms)) != terms:
+        required = None if left is None else {"nodeSelectorTerms": list(map(node_selector_term, left))}
+        patch["affinity"] = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": required}}
+    if not patch:
+        return _label_more_nodes(workload)
+    question = "can the pods do without what is only there?"
+    return pod_fix(workload, patch).saying(_ONE_PLACE, "let them run elsewhere, too", question)
+
+
+def _label_more_nodes(workload: Workload) -> Fix | None:
+    """Give every node the labels that the pods ask for. For these pods, that is the same as having no selector."""
+    spec = template_of(workload).spec
+    if not spec.node_selector or spec.required_node_affinity:
+        return None
+    wanted = ",".join(f"{key}={value}" for key, value in spec.node_selector.items())
+    shown = {"kind": "Node", "metadata": {"labels": dict(spec.node_selector)}}
+    found = Fix(unwritable=pod_fix(workload, {"nodeSelector": None}).patches, shown=shown)
+    return found.saying(_ONE_PLACE, f"give more workers the label {wanted}", "can other workers run the pods?")
+
+
+def _elsewhere(terms: Sequence[api.NodeSelectorTerm]) -> tuple[api.NodeSelectorTerm, ...] | None:
+    """The terms without those expressions that name workers or zones; None if a term has no others."""
+    found = []
+    for term in terms:
+        others = tuple(each for each in term.match_expressions if each.key not in PLACES or each.operator != "In")
+        if not (others or term.match_fields):
+            return None
+        found.append(attrs.evolve(term, match_expressions=others))
+    return tuple(found)
+
+
+def leave_at_all(target: Target) -> Fix | None:
+    """Make pods that tolerate lost nodes permanently leave them after seconds.
+
+    That does not help pods whose replacements may go to the lost nodes, too. These have to tolerate less.
+    """
+    spec = template_of(target.workload).spec
+    cause = "Pods tolerate lost workers permanently, so that they are never replaced"
+    if isinstance(target.workload, api.DaemonSet):
+        return None
+    if not _returns_to_lost_nodes(spec):
+        found = leave_early(target) if tolerates_lost_node(spec) else None
+        return found and attrs.evolve(found, cause=cause)
+    named = [toleration(each) for each in spec.tolerations if each.key and each.key != UNREACHABLE]
+    question = "can you name the taints that the pods need? New pods go to lost workers, too."
+    found = pod_fix(target.workload, {"tolerations": named})
+    return found.saying(cause, "tolerate only these, and add them to this list", question)
+
+
+def leave_early(target: Target) -> Fix | None:
+    """Make pods leave a lost node after seconds instead of five minutes."""
+    spec, written = template_of(target.workload).spec, template_of(target.written).spec
+    is_decided = any(each.key in (UNREACHABLE, NOT_READY) for each in spec.tolerations)
+    if isinstance(target.workload, api.DaemonSet) or is_decided or _returns_to_lost_nodes(spec):
+        return None
+    fields = {"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": SHORT_SECONDS}
+    short = [{"key": key, **fields} for key in (UNREACHABLE, NOT_READY)]
+    # A patch replaces the whole list, and of several tolerations for a taint the first counts.
+    found = pod_fix(target.workload, {"tolerations": [*short, *map(toleration, spec.tolerations)]})
+    what_to_do, question = f"evict its pods {SHORT_SECONDS} seconds after their node fails", ""
+    if spec.tolerations:
+        what_to_do += ", with these in front of the other tolerations"
+    if written.has_host_path or (target.twice.answer is Twice.HAS_DATA and not written.claims):
+        question = "may a reboot of its worker cost the data in its pod? The pod is then replaced."
+    cause = "Pods on a lost worker are replaced after 5 minutes"
+    return attrs.evolve(found, shown={"tolerations": short}).saying(cause, what_to_do, question)
+
+
+def tolerates_lost_node(spec: api.PodSpec) -> bool:
+    """Whether pods tolerate the unreachable taint without a time limit."""
+    return process_pod_on_node(spec.tolerations, [UNREACHABLE_TAINT], scheduled=False).action is Action.CANCEL
+
+
+def _returns_to_lost_nodes(spec: api.PodSpec) -> bool:
+    """Whether the scheduler may put a new pod on a lost node, where it is evicted again."""
+    return any(tolerates_taint(each, api.Taint(key=UNREACHABLE, effect="NoSchedule")) for each in spec.tolerations)

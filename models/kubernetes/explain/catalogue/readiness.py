@@ -1,0 +1,72 @@
+"""Fixes of readiness: probes, and the gate that waits for a load balancer."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import product
+
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.decisions.ports import listening_port
+from clusterproof.models.kubernetes.explain.catalogue.fix import (
+    Fix,
+    object_fix,
+    pod_fix,
+)
+from clusterproof.models.kubernetes.explain.catalogue.target import Target
+from clusterproof.models.kubernetes.setup.workloads import (
+    template_of,
+)
+
+
+def add_readiness_probe(target: Target) -> Fix | None:
+    """Add a readiness probe to each container of the application that a Service leads to."""
+    probed = {each.name for each in template_of(target.workload).spec.containers if each.readiness_probe is not None}
+    ports = {c.name: port for c, port in reversed([*_reached(target)]) if c.name not in probed}
+    if not ports:
+        return None
+    containers = [{"name": name, "readinessProbe": {"tcpSocket": {"port": port}}} for name, port in ports.items()]
+    as_written = template_of(target.written).spec.containers
+    declared = {port.container_port for container in as_written for port in container.ports}
+    declared |= {number for each in as_written if (number := listening_port(each, ()))}
+    question = next((f"does it listen on port {port}?" for port in ports.values() if port not in declared), "")
+    found = pod_fix(target.workload, {"containers": containers})
+    return found.saying("No readiness probe", "add a readiness probe on the application's port", question)
+
+
+def _reached(target: Target) -> Iterator[tuple[api.Container, int]]:
+    """The application's containers that a Service leads to by TCP, each with a port that a probe can try; best first.
+
+    A probe on a port where nothing listens keeps every pod out, so ports that are merely assumed come last.
+    """
+    asked = [e.port if e.target_port is None else e.target_port for e in target.ports if e.protocol == "TCP"]
+    for port, container in product(asked, target.containers):
+        by_tcp = (each for each in container.ports if each.protocol == "TCP")
+        yield from ((container, each.container_port) for each in by_tcp if port in (each.name, each.container_port))
+    if len(template_of(target.written).spec.containers) == 1:
+        yield from ((target.containers[0], port) for port in asked if isinstance(port, int))
+
+
+def ask_earlier(target: Target) -> Fix | None:
+    """Remove the initial delay of late readiness probes, and shorten their period."""
+    early = {"readinessProbe": {"initialDelaySeconds": 0, "periodSeconds": 3}}
+    late = [{"name": each.name, **early} for each in template_of(target.workload).spec.containers if _is_late(each)]
+    if not late:
+        return None
+    cause = "The initial delay of the readiness probe keeps working pods out"
+    return pod_fix(target.workload, {"containers": late}).saying(cause, "let the probe ask from the beginning")
+
+
+def _is_late(container: api.Container) -> bool:
+    probe = container.readiness_probe
+    return probe is not None and probe.initial_delay_seconds + probe.period_seconds > 20
+
+
+def add_readiness_gate(target: Target) -> Fix | None:
+    """Label the Namespace, so that the AWS controller gives a readiness gate to the pods that are its targets."""
+    if not target.gate_labels:
+        return None
+    metadata = {"name": target.workload.metadata.namespace, "labels": dict.fromkeys(target.gate_labels, "enabled")}
+    return object_fix({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}).saying(
+        "No readiness gate, so old pods go before new ones get requests",
+        f"label the Namespace with {min(target.gate_labels)}, so that pods wait for their health check",
+    )

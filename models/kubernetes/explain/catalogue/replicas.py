@@ -1,0 +1,65 @@
+"""Fixes of the number of pods."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import attrs
+
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.explain.catalogue.fix import (
+    Fix,
+    head_of,
+    object_fix,
+    spec_fix,
+)
+from clusterproof.models.kubernetes.explain.catalogue.resources import raised_quotas
+from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twice
+
+
+def more_pods(target: Target) -> Fix | None:
+    """Run enough pods, and raise full ResourceQuotas for them. Without evidence, a second pod is a question."""
+    workload, twice = target.workload, target.twice
+    if not isinstance(workload, api.Deployment | api.StatefulSet) or not 0 < workload.replicas < target.pods_needed:
+        return None
+    if twice.is_against:
+        return None
+    found, what_to_do = _scaled(target)
+    if quotas := raised_quotas(target, added=target.pods_needed - workload.replicas):
+        found = attrs.evolve(found, patches=(*found.patches, *quotas))
+        what_to_do += f", and raise ResourceQuota/{quotas[0]['metadata']['name']} for it"
+    question = "may two pods run at the same time? Nothing in the manifests says so."
+    if isinstance(workload, api.StatefulSet) and workload.volume_claim_templates:
+        question = "do its pods copy their data to each other?"
+    question = question if workload.replicas == 1 and twice.answer is Twice.UNKNOWN else ""
+    endless = "One pod, which a PodDisruptionBudget does not let go"
+    return attrs.evolve(found.saying("One pod", what_to_do, question, if_endless=endless), evidence=twice.reason)
+
+
+def _scaled(target: Target) -> tuple[Fix, str]:
+    """The patch and its words. It is for the autoscaler, if there is one."""
+    scaler, count = target.scaler, target.pods_needed
+    pods = "two pods" if count == 2 else f"{count} pods"
+    if scaler is None:
+        return spec_fix(target.workload, {"replicas": count}), f"run {pods}"
+    head = head_of(scaler.api_version, scaler.kind, scaler.name, target.workload.metadata.namespace)
+    spec = {scaler.field: count} | ({} if scaler.may_grow else {scaler.field.replace("min", "max"): count})
+    return object_fix({**head, "spec": spec}), f"let the autoscaler keep {pods} at quiet times"
+
+
+def more_instances(target: Target) -> Fix | None:
+    """Ask the operator for enough pods to lose one, if the table of kinds says that more pods are safe."""
+    maker, workload = target.maker, target.workload
+    if maker is None or target.twice.answer is Twice.FORBIDDEN:
+        return None
+    if not isinstance(workload, api.Deployment | api.StatefulSet) or workload.replicas >= maker.safe_replicas:
+        return None
+    fields: Any = maker.safe_replicas
+    for name in reversed(maker.replicas_field.split(".")):
+        fields = {name: fields}
+    head = head_of(maker.api_version, maker.kind, maker.metadata.name, maker.metadata.namespace)
+    return object_fix({**head, **fields}).saying(
+        "One pod of an operator",
+        "let the operator run a second instance",
+        if_endless="One pod of an operator, whose budget does not let it go",
+    )

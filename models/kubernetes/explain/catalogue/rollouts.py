@@ -1,0 +1,87 @@
+"""Fixes of the way in which a new release replaces the old one."""
+
+from __future__ import annotations
+
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.explain.catalogue.fix import (
+    Fix,
+    head_of_workload,
+    spec_fix,
+)
+from clusterproof.models.kubernetes.explain.catalogue.readiness import add_readiness_probe
+from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twice
+
+_SIDE_BY_SIDE = "may old and new pods run side by side?"
+
+
+def start_first(target: Target) -> Fix | None:
+    """Start the new pod before the old one stops, unless the workload may run only once."""
+    workload, twice = target.workload, target.twice
+    if not isinstance(workload, api.Deployment):
+        return None
+    if twice.answer is Twice.FORBIDDEN or (workload.replicas == 1 and twice.is_against):
+        return None
+    is_alone = workload.replicas == 1 and workload.max_surge in (0, "0%") and twice.answer is Twice.UNKNOWN
+    question = _SIDE_BY_SIDE if is_alone or workload.strategy == "Recreate" else ""
+    found, cause = _rolling(workload, surge=1, unavailable=0), "A rollout stops old pods before new ones are ready"
+    return found and found.saying(cause, "start the new pod first", question)
+
+
+def start_first_with_probe(target: Target) -> Fix | None:
+    """Add a readiness probe and start the new pod first. Neither helps without the other."""
+    probed, rolled = add_readiness_probe(target), start_first(target)
+    if probed is None or rolled is None:
+        return None
+    return spec_fix(target.workload, {**rolled.shown["spec"], "template": {"spec": probed.shown}}).saying(
+        "A rollout stops old pods before new ones answer",
+        "start the new pod first, and wait until it listens",
+        rolled.question or probed.question,
+    )
+
+
+def stop_first(target: Target) -> Fix | None:
+    """Stop the old pod before the new one starts. For a single pod this is the strategy Recreate."""
+    workload, what_to_do, question = target.workload, "stop the old pod first", ""
+    if isinstance(workload, api.DaemonSet) and workload.strategy == "RollingUpdate":
+        found, what_to_do = _rolling(workload, surge=0, unavailable=1), "replace the pod of one node at a time"
+    elif not isinstance(workload, api.Deployment):
+        return None
+    elif workload.replicas != 1:
+        found = _rolling(workload, surge=0, unavailable=1)
+        if workload.strategy == "Recreate":
+            what_to_do, question = "replace one pod at a time", _SIDE_BY_SIDE
+    elif workload.strategy == "Recreate" or target.shares_a_disk:
+        return None  # another workload would keep the disk on its node, and the new pod might never start
+    else:
+        found = spec_fix(workload, {"strategy": {"type": "Recreate", "rollingUpdate": None}})
+        question = "may it be down during each rollout, and after a bad release until you roll back?"
+    endless = "A rollout never ends, because a new pod cannot start beside the old one"
+    return found and found.saying("A rollout stops all pods at once", what_to_do, question, if_endless=endless)
+
+
+def _rolling(workload: api.Deployment | api.DaemonSet, *, surge: int, unavailable: int) -> Fix | None:
+    """Set a rolling update, unless the workload has this one."""
+    if (workload.strategy, workload.max_surge, workload.max_unavailable) == ("RollingUpdate", surge, unavailable):
+        return None
+    field = "updateStrategy" if isinstance(workload, api.DaemonSet) else "strategy"
+    rolling = {"maxSurge": surge, "maxUnavailable": unavailable}
+    return spec_fix(workload, {field: {"type": "RollingUpdate", "rollingUpdate": rolling}})
+
+
+def keep_in_releases(target: Target) -> Fix | None:
+    """Remove the annotation that makes each release delete the workload."""
+    if not target.recreated_by:
+        return None
+    head, removed = head_of_workload(target.workload), {"annotations": {target.recreated_by: None}}
+    found = Fix(patches=({**head, "metadata": head["metadata"] | removed},), shown={"metadata": removed})
+    if target.recreated_by.endswith("/hook"):
+        return found.saying(
+            "The workload is a hook, so each release deletes it and creates it anew",
+            "remove the annotation that makes it a hook",
+            "can it be released without waiting for other hooks, and can the release adopt the existing object?",
+        )
+    return found.saying(
+        "Force=true with Replace=true, so Argo CD deletes the workload in each sync",
+        "remove these two sync options",
+        "do its releases leave the selector and other immutable fields alone?",
+    )

@@ -1,0 +1,123 @@
+"""Fixes of the spread of pods over workers and zones.
+
+Source: https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.explain.catalogue.fix import (
+    Fix,
+    Yaml,
+    pod_fix,
+)
+from clusterproof.models.kubernetes.explain.catalogue.target import Target
+from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import spread_constraint
+from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    kind_of,
+    replicas_of,
+    selector_of,
+    template_of,
+)
+
+EACH_RELEASE: Yaml = {"matchLabelKeys": ["pod-template-hash"]}
+"""Makes a constraint count only pods of the same release. Otherwise the departing pods decide the places."""
+WITHOUT_TAINTED_NODES: Yaml = {"nodeTaintsPolicy": "Honor"}
+"""Keeps a constraint from counting cordoned and lost nodes as empty places, for which pods would wait."""
+_VOLUMES_APART = "are its volumes spread over the zones, or yet to be made? A pod cannot leave the zone of its volume."
+"""A trial deploys everything anew. In a running cluster, the rollout of the fix would leave such a pod waiting."""
+_REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
+_DEFAULTS = {"nodeAffinityPolicy": "Honor", "nodeTaintsPolicy": "Ignore"}
+
+
+def even_spread(key: str, selector: api.LabelSelector, kind: str) -> Yaml:
+    """The fields of a pod spec that spread the pods of some kind of workload evenly. key: the topologyKey."""
+    constraint = {
+        "maxSkew": 1,
+        "topologyKey": key,
+        "whenUnsatisfiable": "DoNotSchedule",
+        "labelSelector": label_selector(selector),
+        **WITHOUT_TAINTED_NODES,
+        **(EACH_RELEASE if kind == "Deployment" else {}),
+    }
+    return {"topologySpreadConstraints": [constraint]}
+
+
+def over_workers(target: Target) -> Fix | None:
+    """Spread the pods evenly over the workers."""
+    found = _spread(target.workload, HOSTNAME)
+    return found and found.saying("Too many pods may be on one worker", "spread the pods over the workers")
+
+
+def over_zones(target: Target) -> Fix | None:
+    """Spread the pods evenly over the zones."""
+    found = _spread(target.workload, ZONE)
+    has_disks = isinstance(target.workload, api.StatefulSet) and target.workload.volume_claim_templates
+    what_to_do = "spread the pods over the zones; they then run only on workers that have the label of a zone"
+    return found and found.saying("Too many pods may be in one zone", what_to_do, _VOLUMES_APART if has_disks else "")
+
+
+def _spread(workload: Workload, key: str) -> Fix | None:
+    keys = [each.topology_key for each in hard_constraints(template_of(workload).spec)]
+    if (replicas_of(workload) or 0) < 2 or key in keys:
+        return None
+    return pod_fix(workload, even_spread(key, selector_of(workload), kind_of(workload)))
+
+
+def each_release(target: Target) -> Fix | None:
+    """Make the existing constraints of a Deployment count only the pods of the same release."""
+    constraints = template_of(target.workload).spec.topology_spread_constraints
+    lacking = (each for each in constraints if each.label_selector is not None and not each.match_label_keys)
+    found = _with_fields(target.workload, lacking, EACH_RELEASE) if kind_of(target.workload) == "Deployment" else None
+    return found and found.saying(
+        "A rollout undoes the spread, because the constraints count the old pods, too",
+        "add matchLabelKeys, so that only pods of the same release count",
+    )
+
+
+def leave_out_tainted(target: Target) -> Fix | None:
+    """Stop counting nodes as empty places if a taint keeps the pods out, as on cordoned and lost nodes."""
+    hard = hard_constraints(template_of(target.workload).spec)
+    found = _with_fields(target.workload, (e for e in hard if e.node_taints_policy != "Honor"), WITHOUT_TAINTED_NODES)
+    return found and found.saying(
+        "Pods wait for a worker that is cordoned or lost, because a spread constraint counts it as empty",
+        "add nodeTaintsPolicy: Honor, so that only workers that accept the pods count",
+    )
+
+
+def _with_fields(workload: Workload, constraints: Iterable[api.TopologySpreadConstraint], new: Yaml) -> Fix | None:
+    """Add fields to some constraints. Each is written whole, so that the user can paste it."""
+    written = [
+        {name: value for name, value in spread_constraint(each).items() if value != _DEFAULTS.get(name)} | dict(new)
+        for each in constraints
+    ]
+    return pod_fix(workload, {"topologySpreadConstraints": written}) if written else None
+
+
+def share_workers(target: Target) -> Fix | None:
+    """Replace a required anti-affinity by an even spread, so that there can be more pods than workers."""
+    workload = target.workload
+    apart = api.PodAffinityTerm(topology_key=HOSTNAME, label_selector=selector_of(workload))
+    if template_of(workload).spec.required_pod_anti_affinity != (apart,):  # else it keeps away from others, too
+        return None
+    even = even_spread(HOSTNAME, selector_of(workload), kind_of(workload))
+    return pod_fix(workload, {"affinity": {"podAntiAffinity": {_REQUIRED: None}}, **even}).saying(
+        "Pods that never share a worker need more workers than there are",
+        "replace the required podAntiAffinity by an even spread, or add workers",
+    )
+
+
+def keep_apart(target: Target) -> Fix | None:
+    """Never put two members of a quorum on one worker, even while another worker is away."""
+    workload, spec = target.workload, template_of(target.workload).spec
+    if not isinstance(workload, api.StatefulSet) or workload.replicas < 2 or spec.required_pod_anti_affinity:
+        return None
+    term = {"topologyKey": HOSTNAME, "labelSelector": label_selector(workload.selector)}
+    found = pod_fix(workload, {"affinity": {"podAntiAffinity": {_REQUIRED: [term]}}})
+    return found.saying("Two pods may be on one worker", "keep the pods apart")

@@ -1,0 +1,74 @@
+"""Fixes for pods that cannot start again."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
+from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
+from clusterproof.models.kubernetes.explain.catalogue.fix import (
+    Fix,
+    head_of,
+    object_fix,
+    pod_fix,
+    spec_fix,
+)
+from clusterproof.models.kubernetes.explain.catalogue.target import Target
+from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
+from clusterproof.models.kubernetes.setup.workloads import (
+    template_of,
+)
+
+
+def start_in_parallel(target: Target) -> Fix | None:
+    """Let a StatefulSet create all its pods at once."""
+    workload = target.workload
+    if not isinstance(workload, api.StatefulSet) or workload.pod_management_policy == "Parallel":
+        return None
+    return spec_fix(workload, {"podManagementPolicy": "Parallel"}).saying(
+        "OrderedReady creates the second pod when the first is ready, and the first needs a quorum for that",
+        "let the StatefulSet create all pods at once",
+        "can you create the StatefulSet anew (kubectl delete --cascade=orphan keeps its pods)?",
+    )
+
+
+def pull_if_not_present(target: Target) -> Fix | None:
+    """Let containers start from the image that their node has."""
+    spec = template_of(target.workload).spec
+    written = {
+        key: [{"name": each.name, "imagePullPolicy": "IfNotPresent"} for each in containers if each.pulls_always]
+        for key, containers in (("containers", spec.containers), ("initContainers", spec.init_containers))
+        if any(each.pulls_always for each in containers)
+    }
+    if not written:
+        return None
+    return pod_fix(target.workload, written).saying(
+        "With imagePullPolicy Always, each restart of a container needs the registry",
+        "start from the image that the node has",
+        "does every release get a new tag, so that a node never has an outdated image?",
+    )
+
+
+def leave_out_own_namespace(target: Target) -> Fix | None:
+    """Exclude the namespace of a webhook's own pods from the webhook, which cannot answer before they run."""
+    other = api.Requirement(key=NAMESPACE_NAME_LABEL, operator="NotIn", values=(target.workload.metadata.namespace,))
+    patches = [
+        {**head_of("admissionregistration.k8s.io/v1", each.kind, each.metadata.name), "webhooks": webhooks}
+        for each in target.webhooks
+        if (webhooks := _narrowed(each, other))
+    ]
+    if not patches:
+        return None
+    question = "may the other workloads of its namespace do without the webhook?" if target.shares_its_namespace else ""
+    cause = "A webhook refuses the pods that answer it"
+    return object_fix(*patches).saying(cause, "leave its own namespace out of the webhook", question)
+
+
+def _narrowed(configuration: WebhookConfiguration, other: api.Requirement) -> list[dict[str, Any]]:
+    """The webhooks that fail closed, each with one more expression. A patch replaces the whole list of them."""
+    return [
+        {"name": each.name, "namespaceSelector": label_selector(api.LabelSelector(match_expressions=(*own, other)))}
+        for each in configuration.webhooks
+        if each.failure_policy == "Fail" and other not in (own := each.namespace_selector.match_expressions)
+    ]
