@@ -9,7 +9,7 @@ from clusterproof import Claims, StepInfo, Whenever, always, claim, leads_to, st
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import node_objects
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
-from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import pod_requests, room_of
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of, pod_requests
 from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import UNSCHEDULABLE_TAINT
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
 from clusterproof.models.kubernetes.state import Cluster, DrainState, PodPhase
@@ -32,12 +32,12 @@ def node_capacity(c: Cluster, n: NodeId) -> Claims:
 
     A pod with spec.nodeName counts once the kubelet has admitted it.
     """
-    room = room_of(c.scope.nodes[n])
-    over = [resource for resource, amount in room.items() if c.pods.total(_requested, c, n, resource) > amount]
-    yield claim(not over, "requests fit into allocatable", n, lambda: c.pods.matching(_takes_room, c, n))
+    capacity = capacity_of(c.scope.nodes[n])
+    over = [resource for resource, amount in capacity.items() if c.pods.total(_requested, c, n, resource) > amount]
+    yield claim(not over, "requests fit into allocatable", n, lambda: c.pods.matching(_takes_capacity, c, n))
 
 
-def _takes_room(p: PodId, c: Cluster, n: NodeId) -> bool:
+def _takes_capacity(p: PodId, c: Cluster, n: NodeId) -> bool:
     pod = c.pods[p]
     if c.scope.named_node(p, pod.owner) is not None and p not in c.containers:
         return False
@@ -45,7 +45,7 @@ def _takes_room(p: PodId, c: Cluster, n: NodeId) -> bool:
 
 
 def _requested(p: PodId, c: Cluster, n: NodeId, resource: str) -> int:
-    if not _takes_room(p, c, n):
+    if not _takes_capacity(p, c, n):
         return 0
     return 1 if resource == "pods" else pod_requests(c.scope.template(p, c.pods[p].owner).spec).get(resource, 0)
 

@@ -53,7 +53,7 @@ def stateful_sets_converge(c: Cluster, s: StatefulSetId) -> Claims:
 def daemon_sets_converge(c: Cluster, d: DaemonSetId) -> Claims:
     """After the last fault, a DaemonSet has one ready pod on every node that should run it, and its status says so.
 
-    A node that is lost for good does not count, not even if the pods tolerate its taints. With OnDelete, pods may be
+    A node that is permanently lost does not count, not even if the pods tolerate its taints. With OnDelete, pods may be
     old.
     """
     daemon_set = c.daemon_sets.get(d)

@@ -142,7 +142,7 @@ def _common(listed: Iterable[Sequence[str]]) -> tuple[str, ...]:
 def _require_independence(result: CheckResult, names: Collection[str]) -> CheckResult:
     """Remove the properties that verify the independence of the groups. Unless they are PROVED, nothing is.
 
-    A refuted property stays refuted: the counterexample is possible while the other groups leave enough room.
+    A refuted property stays refuted: the counterexample is possible while the other groups leave enough capacity.
     """
     used = frozenset().union(*(each.rests_on for each in result.properties if each.name in names))
     asked = [attrs.evolve(e, reductions=e.reductions | used) for e in result.properties if e.name not in names]

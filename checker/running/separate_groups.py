@@ -34,7 +34,7 @@ MAX_PLACEMENTS, MAX_STATES_IN_GROUPS = 64, 20_000
 MAX_STATES = 300_000
 """How many states the search of the whole cluster may find."""
 OWN_TIMERS = SpecificAssumption(
-    "faults and users strike a workload only when one of its own timers is due; --slicing off adds those of the others"
+    "faults and users affect a workload only when one of its own timers is due; --slicing off adds those of the others"
 )
 """The assumption of a proof that was only made for a group, if the groups may notice each other's timers."""
 

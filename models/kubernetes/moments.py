@@ -1,7 +1,7 @@
 """Whether independent groups of workloads may notice each other's timers: see docs/adr/independent-searches.md.
 
 Faults, repairs and users act only at moments when a timer is due. In the whole cluster, one of them can start a timer
-in one group, and the next one can strike another group when that timer is due. A group alone lacks this moment.
+in one group, and the next one can affect another group when that timer is due. A group alone lacks this moment.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ def groups_may_lack_moments(scope: Scope, cluster: ClusterScope) -> bool:
     happening = {name for name, times in events.items() if times}
     if not commands and happening <= {"stop-control-plane", "crash-container"} and _outage_starts_no_timer(cluster):
         return events["crash-container"] > 1  # only the group of a crashed container has timers
-    return commands + sum(events.values()) > 1  # the first one strikes a cluster at rest
+    return commands + sum(events.values()) > 1  # the first one meets a converged cluster
 
 
 def _times(budget: Budget) -> float:
@@ -37,7 +37,7 @@ def _times(budget: Budget) -> float:
 
 
 def _outage_starts_no_timer(cluster: ClusterScope) -> bool:
-    """Whether the control plane can stop and start without any timer in a group that is at rest."""
+    """Whether the control plane can stop and start without any timer in a converged group."""
     if len(cluster.control_planes) > 1 or cluster.autoscalers or cluster.deployments_with_deadline:
         return False
     nodes = [node for n, node in cluster.nodes.items() if n in cluster.control_planes]  # a managed one is no node

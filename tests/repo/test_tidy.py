@@ -13,6 +13,8 @@ from support.harness.checkout import Checkout, inner_statements, parse
 FILE_LINES_MAX = 500
 FUNCTION_LINES_MAX = 70
 VAGUE_NAMES = {"common", "helper", "helpers", "misc", "util", "utils"}
+CENTRAL_TYPES = ("Answer", "Fix", "Manifests", "Outcome", "Property", "Ref", "System", "Trace", "Verdict", "Workload")
+RELEASED_ALIASES = {("checker/logs/validation.py", "Answer")}
 
 # Only absolute paths count. The alternatives prevent this line from matching itself.
 ONE_MACHINE_ONLY = re.compile(r"(?<![\w.])/(?:work|root|home|Users)/[\w.]")
@@ -83,6 +85,21 @@ def test_names_say_what_is_inside(checkout: Checkout) -> None:
     }
 
     assert vague == set()
+
+
+def test_central_types_have_one_meaning(checkout: Checkout) -> None:
+    """Each type that many packages use is defined once, so that its name needs no module beside it.
+
+    Other names may repeat: the API, the state and the decisions each have a `Job`, for example.
+    """
+    definition = re.compile(rf"^(?:class )?({'|'.join(CENTRAL_TYPES)})(?:[(:]| =)", re.MULTILINE)
+    found = {
+        (checkout.show(path), name)
+        for path in checkout.modules().values()
+        for name in definition.findall(path.read_text(encoding="utf-8"))
+    }
+
+    assert sorted(name for _, name in found - RELEASED_ALIASES) == sorted(CENTRAL_TYPES), sorted(found)
 
 
 def test_no_path_of_one_machine(checkout: Checkout) -> None:

@@ -123,7 +123,7 @@ def instant_of_target(request: Request, title: str) -> Any:
     require_cluster(subject.title, subject.system.initial_states[0])
     state = subject.system.initial_states[0] if subject.is_cluster else _settled(subject.system, preparation)
     if state is None or state.kubectl.applied < state.kubectl.to_apply:
-        why = subject.incomplete or preparation.cut or "it does not come to rest"
+        why = subject.incomplete or preparation.cut or "it does not converge"
         raise UsageError(f"{subject.title}: nothing is deployed yet: {why}")
     return Instant(cluster=state, at_seconds=0 if subject.system.timing == "timed" else None)
 

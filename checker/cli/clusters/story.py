@@ -192,7 +192,7 @@ class _Narrator:
     # ---------------------------------------------------------------- the fault
     def _fault(self, fault: str) -> Iterator[str]:
         before = self.story.state
-        struck = self.story.strike(fault)
+        struck = self.story.inject(fault)
         if struck is None:
             raise UsageError(f"{fault} cannot happen here: it affects nothing in this cluster")
         yield from ("", f"The fault: {fault}")

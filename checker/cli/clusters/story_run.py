@@ -90,7 +90,7 @@ class StoryRun:
             self._simulator.run()
         return self._new_steps()
 
-    def strike(self, fault: str) -> StoryStep | None:
+    def inject(self, fault: str) -> StoryStep | None:
         """Let a fault happen where it first can; None if it cannot."""
         return self._first(action for action in self._actions if action.fault and dashed(action.name) == fault)
 

@@ -85,7 +85,7 @@ class Session:
 
     # ---------------------------------------------------------------- several steps at once
     def run_on(self, choices: Choices, until: Until) -> Choices:
-        """Let the system act by itself: until time has to pass, or until it comes to rest or repeats itself.
+        """Let the system act by itself: until time has to pass, or until it converges or repeats itself.
 
         The action that has waited longest goes first. Faults and users do nothing.
         """

@@ -25,7 +25,7 @@ from clusterproof.checker.search.replay.whole_run import Run, run_of
 from clusterproof.data_classes import frozen
 
 FAULTS = ("crash-node", "reboot-node", "partition-node", "stop-control-plane", "crash-container")
-"""The faults that may strike a cluster, unless the user names others."""
+"""The faults that may happen in a cluster, unless the user names others."""
 MAX_WORKERS, MAX_DRAINS = 8, 3
 """How many workers may be drained, and how often each."""
 

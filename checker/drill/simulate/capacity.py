@@ -12,8 +12,8 @@ from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
     STANDARD_RESOURCES,
+    capacity_of,
     pod_requests,
-    room_of,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
@@ -86,7 +86,7 @@ def _depends_on_other_pods(spec: api.PodSpec) -> bool:
 
 
 def _fits(node: api.NodeSpec, requests: Mapping[str, int]) -> bool:
-    capacity = room_of(node)
+    capacity = capacity_of(node)
     stated = (name for name in requests if name in capacity or name not in UNLIMITED_UNLESS_STATED)
     return all(requests[name] <= capacity.get(name, 0) for name in stated)
 
@@ -111,7 +111,7 @@ def _after_losses(pool: Nodes) -> Iterator[Nodes]:
 
 def _holds(nodes: Nodes, demand: Mapping[str, int], largest: Counter[str], on_each_node: Counter[str]) -> bool:
     """Whether nodes can hold twice a demand, even if each wastes a gap that is just too small for the largest pod."""
-    capacities = list(map(room_of, nodes))
+    capacities = list(map(capacity_of, nodes))
     for name in {*demand, *on_each_node}:
         if name in UNLIMITED_UNLESS_STATED and any(name not in capacity for capacity in capacities):
             continue

@@ -9,15 +9,15 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.capacity import shortage
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import pod_requests, room_of
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of, pod_requests
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
 
 RESOURCES = ("cpu", "memory")
 MAX_POD_REQUESTS = {"cpu": 64_000, "memory": 2**40}
-"""Few machines have room for a pod of more than 64 cores or 1 TiB. It is probably a mistake, such as 100 for 100m."""
+"""Few machines can run a pod of more than 64 cores or 1 TiB. It is probably a mistake, such as 100 for 100m."""
 
 
-def with_room(topology: api.Topology, manifests: api.Manifests) -> api.Topology:
+def with_capacity(topology: api.Topology, manifests: api.Manifests) -> api.Topology:
     """Keep the nodes if all pods fit. Otherwise enlarge each node until it holds all pods, even during a rollout."""
     pods = [(Counter(pod_requests(spec)), count) for spec, count in _pods(manifests)]
     found = shortage(manifests, topology.nodes)
@@ -47,5 +47,5 @@ def _pods(manifests: api.Manifests) -> Iterator[tuple[api.PodSpec, int]]:
 
 
 def _fits(requests: Counter[str], node: api.NodeSpec) -> bool:
-    room = room_of(node)
-    return all(amount <= room.get(name, 0) for name, amount in requests.items() if name in RESOURCES or "/" in name)
+    capacity = capacity_of(node)
+    return all(amount <= capacity.get(name, 0) for name, amount in requests.items() if name in RESOURCES or "/" in name)

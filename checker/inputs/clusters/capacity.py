@@ -22,9 +22,9 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_ports import node_
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
     SEPARATOR,
     STANDARD_RESOURCES,
+    capacity_of,
     fits_request,
     pod_requests,
-    room_of,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import (
     hard_constraints,
@@ -179,38 +179,38 @@ class _Packing:
         self._nodes = {node.name: node for node in cluster.nodes if node.name != lost}
         self._classes = [[node.name for node in alike if node.name != lost] for alike in cluster.node_classes.values()]
         self._class_of = {name: number for number, alike in enumerate(self._classes) for name in alike}
-        self._room = {name: dict(room_of(node)) for name, node in self._nodes.items()}
-        self._order = sorted((-room.get("memory", 0), n, name) for n, (name, room) in enumerate(self._room.items()))
+        self._free = {name: dict(capacity_of(node)) for name, node in self._nodes.items()}
+        self._order = sorted((-free.get("memory", 0), n, name) for n, (name, free) in enumerate(self._free.items()))
         self._placed: dict[str, list[PlacedPod]] = {}
 
     def place(self, pods: _PodGroup) -> int:
         """Place as many pods as fit, each on the node with the most free memory. Return their number."""
         for placed in range(pods.count):
             allows = self._pod_filter_for(pods)
-            fitting = (n for n, (*_, name) in enumerate(self._order) if self._has_room(pods, name) and allows(name))
+            fitting = (n for n, (*_, name) in enumerate(self._order) if self._fits(pods, name) and allows(name))
             position = next(fitting, None)
             if position is None:
                 return placed
             full, number, name = self._order.pop(position)
             insort(self._order, (full + pods.requests.get("memory", 0), number, name))
-            for resource in pods.requests.keys() & self._room[name].keys():
-                self._room[name][resource] -= pods.requests[resource]
+            for resource in pods.requests.keys() & self._free[name].keys():
+                self._free[name][resource] -= pods.requests[resource]
             self._placed.setdefault(pods.name, []).append(attrs.evolve(pods.pod, node=name))
         return pods.count
 
     def shortage_for(self, pods: _PodGroup) -> str:
         """The resources that the first usable, full node lacks; empty if the pod is refused for other reasons."""
         near = self._neighbours_by_node(pods)
-        for name, room in self._room.items():
+        for name, free in self._free.items():
             is_open = name in pods.usable and not node_ports(pods.pod, self._info(name, near), ())
-            if is_open and (short := fits_request(pods.pod.spec, room, ())):
+            if is_open and (short := fits_request(pods.pod.spec, free, ())):
                 return SEPARATOR.join(each.reason for each in short)
         return ""
 
-    def _has_room(self, pods: _PodGroup, name: str) -> bool:
-        room = self._room[name]
+    def _fits(self, pods: _PodGroup, name: str) -> bool:
+        free = self._free[name]
         return name in pods.usable and all(
-            amount <= room.get(resource, amount if resource in _UNLIMITED else 0)
+            amount <= free.get(resource, amount if resource in _UNLIMITED else 0)
             for resource, amount in pods.requests.items()
         )
 

@@ -11,7 +11,7 @@ from typing import Any
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption
-from clusterproof.checker.inputs.clusters.assumed_capacity import with_room
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_capacity
 from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_labels
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.checker.inputs.clusters.parameters import (
@@ -140,7 +140,7 @@ def with_assumed_nodes(inputs: Inputs, request: Request) -> Inputs:
     """Give the nodes the capacity and the labels that pods require, unless the user describes them."""
     topology, manifests, assumed = inputs.topology, inputs.applied[0], [*inputs.assumed]
     if not (request.nodes or SIZES.keys() & request.settings.keys()):
-        larger = with_room(topology, manifests)
+        larger = with_capacity(topology, manifests)
         if larger != topology:
             assumed.append(
                 SpecificAssumption("size of the nodes: unknown without --nodes, so each has room for all pods")

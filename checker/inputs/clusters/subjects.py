@@ -131,8 +131,8 @@ class _Cluster:
                 continue
             asked = attrs.evolve(self.request, group=tuple(sorted(group.objects)))
             prepare = partial(_group_subject, self.title, asked, self.inputs)
-            room = partial(prepare, without_services(group)) if group.shares and not group.only_services else None
-            made = Group(request=asked, prepare=partial(prepare, group), prepare_independence=room)
+            alone = partial(prepare, without_services(group)) if group.shares and not group.only_services else None
+            made = Group(request=asked, prepare=partial(prepare, group), prepare_independence=alone)
             apart.append(attrs.evolve(made, size=len(group.objects) + group.pods, only_services=group.only_services))
         system = self.subject(Preparation(bounds=Bounds(states=0))).system
         subject = self._subject_of(system, start_text(self.scope.start, 0), len(apart))
@@ -176,11 +176,11 @@ def _group_subject(
     properties = chosen_properties(request)
     if group.only_services:
         properties = [each for each in properties if is_about_services(each)]
-    room = [keeps_to_its_share(group.shares)] if group.shares else []
+    shares = [keeps_to_its_share(group.shares)] if group.shares else []
     scope = cluster_scope(request, inputs)
-    cluster = _Cluster(title=title, request=request, inputs=inputs, scope=scope, properties=[*properties, *room])
+    cluster = _Cluster(title=title, request=request, inputs=inputs, scope=scope, properties=[*properties, *shares])
     subject = cluster.restricted(group.objects).subject(preparation)
-    return attrs.evolve(subject, independence_property=room[0].name if room else "")
+    return attrs.evolve(subject, independence_property=shares[0].name if shares else "")
 
 
 def _refusal_warnings(system: System[Any]) -> list[str]:

@@ -94,6 +94,8 @@ def load_object(target: str) -> Any:
     found: Any = module
     for part in attribute.split("."):
         if not hasattr(found, part):
+            if not _systems(found):
+                raise UsageError(f"{target}: there is no attribute {part!r}; write {part} = System(...) in {where}")
             raise unknown("attribute", part, _systems(found), target)
         found = getattr(found, part)
     return found

@@ -86,7 +86,7 @@ class DrillChoice:
     now: str = ""
     """The date to assume; empty for the present one."""
     node: str = ""
-    """The only worker that events strike; empty for all."""
+    """The only worker that events affect; empty for all."""
     zone: str = ""
 
 

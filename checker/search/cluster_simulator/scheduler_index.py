@@ -45,7 +45,7 @@ _RESOURCE_SCORES = ("NodeResourcesFit", "NodeResourcesBalancedAllocation")
 
 
 class _Placement(NamedTuple):
-    """The node on which a pod takes room."""
+    """The node on which a pod takes capacity."""
 
     node: NodeId
     owner: OwnerId | None
@@ -81,7 +81,7 @@ class SchedulerIndex:
         self._eligible: dict[Hashable, list[NodeId]] = {}
         self._full: dict[NodeId, NodeInfo] = {}
         self._resource_scores: dict[NodeId, dict[Hashable, int | None]] = {n: {} for n in scope.nodes}
-        self._room_freed, self._any_change = Cell(None), Cell(None)
+        self._capacity_freed, self._any_change = Cell(None), Cell(None)
         self._arrivals: defaultdict[Label, Cell] = defaultdict(lambda: Cell(None))
         for p, pod in scheduler.background_pods(scope):
             self._add(p, pod)
@@ -103,12 +103,12 @@ class SchedulerIndex:
         self._empty[n] = node
         self._eligible.clear()
         self._full.pop(n, None)
-        self._simulator.notify((self._room_freed, self._any_change))
+        self._simulator.notify((self._capacity_freed, self._any_change))
 
     def _pod_changed(self, p: PodId, place: _Placement | None) -> None:
         """Waiting pods try again only after a change that may help them, as with upstream's queueing hints."""
         was_there = self._nominated.pop(p, None) is not None or p in self._nodes_of
-        signals = [self._room_freed, self._any_change] if was_there else [self._any_change]
+        signals = [self._capacity_freed, self._any_change] if was_there else [self._any_change]
         if p in self._nodes_of:
             self._remove(p)
         if place is not None:
@@ -223,7 +223,7 @@ class SchedulerIndex:
         return found
 
     def _try_again_after(self, pod: PlacedPod, *, any_change: bool) -> None:
-        self._simulator.read(self._any_change if any_change else self._room_freed)
+        self._simulator.read(self._any_change if any_change else self._capacity_freed)
         for selector in _hard_selectors(pod.spec):
             for label in self._rarest_labels(selector):
                 self._simulator.read(self._arrivals[label])

@@ -59,7 +59,7 @@ def fair_loop(graph: LabelledEdges, constraints: FairnessConstraints, nearest: N
     """A short fair loop through the start, built with a search that stays inside the component.
 
     The walk is extended to the nearest step or state that satisfies a violated fairness constraint, until the shortest
-    way back to the start closes a fair loop. Each extension satisfies one constraint for good, so this ends.
+    way back to the start closes a fair loop. Each extension satisfies one more constraint, so this ends.
     """
     walk: Steps = ()
     while True:

@@ -114,7 +114,7 @@ class EngineRun:
     turns: Rows | None = field(default=None, repr=False)
     """The states in which an action with last=True runs."""
     postponed: bool = False
-    """Whether some actions ran last: see engines/postponed."""
+    """Whether some actions ran last: see engines/partial_order."""
     first_look: bool = False
     """Whether it stopped at a limit, and another search took over."""
     possible_marks: frozenset[str] = frozenset()

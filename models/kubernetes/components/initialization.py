@@ -80,8 +80,8 @@ def restarts_sidecars(container: Container, spec: PodSpec) -> bool:
     """Whether the kubelet restarts sidecars that exited: not if the containers of the pod have ended permanently."""
     state = "running" if container.state is ContainerState.RUNNING else "exited"
     exit_code = 0 if container.state is ContainerState.COMPLETED else 1
-    is_over_for_good = not should_container_be_restarted(state, exit_code, spec.restart_policy, pod_deleting=False)
-    if state == "exited" and is_over_for_good:
+    has_ended = not should_container_be_restarted(state, exit_code, spec.restart_policy, pod_deleting=False)
+    if state == "exited" and has_ended:
         return False
     containers = [RuntimeContainer(state=state, exit_code=exit_code) for _ in spec.containers]
     sidecars = map(is_sidecar, spec.init_containers)

@@ -1,7 +1,7 @@
 """Preemption: the scheduler deletes pods of lower priority to make room for a pod that fits on no node.
 
 Upstream deletes the victims and nominates the node within one scheduling cycle. Here each write is its own step: first
-the nomination, which reserves the room against pods that are not more important, then one victim after the other.
+the nomination, which keeps the space from pods that are not more important, then one victim after the other.
 Source: pkg/scheduler/framework/preemption/preemption.go (Preempt, prepareCandidate), pkg/scheduler/schedule_one.go
 """
 

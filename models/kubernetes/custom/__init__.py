@@ -1,4 +1,8 @@
-"""Custom controllers: a CustomResourceDefinition, its objects, and a reconcile function in Python."""
+"""Custom controllers: a CustomResourceDefinition, its objects, and a reconcile function in Python.
+
+Unlike in `models/operators`, the controller is written for the model, and runs among nodes and pods. The names that
+this file exports are promised in docs/api.md.
+"""
 
 from __future__ import annotations
 

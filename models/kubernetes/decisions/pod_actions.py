@@ -110,7 +110,7 @@ def _actions_without_sandbox(
 def compute_init_container_actions(
     restart_policy: str, containers: Sequence[RuntimeContainer], init_containers: Sequence[RuntimeContainer]
 ) -> tuple[bool, bool, tuple[int, ...], tuple[int, ...]]:
-    """(initialized, failed for good, init containers to start, to kill).
+    """(initialized, failed permanently, init containers to start, to kill).
 
     The last init container with a status decides, because earlier ones may have been removed. Before it, only sidecars
     are restarted. Once an application container exists, that is true of all init containers.

@@ -88,15 +88,15 @@ def get_phase(
     return _phase_when_all_stopped(restart_policy, containers, pod_is_terminal and not static)
 
 
-def _phase_when_all_stopped(restart_policy: str, containers: Sequence[ContainerView], for_good: bool) -> str:
+def _phase_when_all_stopped(restart_policy: str, containers: Sequence[ContainerView], is_terminal: bool) -> str:
     succeeded = all(
         container.state is ContainerState.TERMINATED and container.exit_code == 0 for container in containers
     )
-    if restart_policy == "Always" and not for_good:
+    if restart_policy == "Always" and not is_terminal:
         return "Running"
     if succeeded:
         return "Succeeded"
-    return "Failed" if for_good or restart_policy == "Never" else "Running"
+    return "Failed" if is_terminal or restart_policy == "Never" else "Running"
 
 
 def _failed_initialization(container: ContainerView) -> bool:

@@ -43,7 +43,7 @@ class Origin(Enum):
     OUTSIDE = "anywhere else"
 
 
-class Verdict(Enum):
+class PacketVerdict(Enum):
     """The proxy's verdict for a packet to a Service."""
 
     FORWARD = "forward"
@@ -55,7 +55,7 @@ class Verdict(Enum):
 class Route:
     """The endpoints to which a packet may go."""
 
-    verdict: Verdict
+    verdict: PacketVerdict
     endpoints: tuple[EndpointView, ...] = ()
     masquerade: bool = False
     """Whether the endpoint sees the node's address instead of the client's."""
@@ -169,5 +169,5 @@ def route(
         use_local, masquerade = False, True
     endpoints = (categorized.local if use_local else categorized.cluster) or ()
     if endpoints:
-        return Route(verdict=Verdict.FORWARD, endpoints=endpoints, masquerade=masquerade)
-    return Route(verdict=Verdict.DROP if use_local and categorized.has_any else Verdict.REJECT)
+        return Route(verdict=PacketVerdict.FORWARD, endpoints=endpoints, masquerade=masquerade)
+    return Route(verdict=PacketVerdict.DROP if use_local and categorized.has_any else PacketVerdict.REJECT)

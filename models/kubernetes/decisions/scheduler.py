@@ -28,9 +28,9 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_name import OTHER_
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import PORT_TAKEN, node_ports, ports_conflict
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
     SEPARATOR,
+    capacity_of,
     fits_request,
     node_resources_fit,
-    room_of,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import UNSCHEDULABLE, node_unschedulable
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import (
@@ -206,8 +206,8 @@ def depends_on_pods(pod: PlacedPod, nodes: Sequence[NodeSpec], others: Sequence[
         if any(term_matches(other, term, pod) for term in other.spec.required_pod_anti_affinity):
             return True
     everyone = [other.spec for other, count in population for _ in range(count)]
-    sizes = {frozenset(room_of(node).items()): room_of(node) for node in nodes if may_run_on(pod.spec, node)}
-    return any(_room_can_run_out(pod.spec, size, everyone) for size in sizes.values())
+    sizes = {frozenset(capacity_of(node).items()): capacity_of(node) for node in nodes if may_run_on(pod.spec, node)}
+    return any(_capacity_can_run_out(pod.spec, size, everyone) for size in sizes.values())
 
 
 def is_constrained_by(pod: PlacedPod, other: PlacedPod) -> bool:
@@ -224,6 +224,6 @@ def is_constrained_by(pod: PlacedPod, other: PlacedPod) -> bool:
     )
 
 
-def _room_can_run_out(pod: PodSpec, allocatable: Mapping[str, int], everyone: Sequence[PodSpec]) -> bool:
+def _capacity_can_run_out(pod: PodSpec, allocatable: Mapping[str, int], everyone: Sequence[PodSpec]) -> bool:
     """Whether the pod fits a node of this size while it is empty, but not with all other pods on it."""
     return not fits_request(pod, allocatable, ()) and bool(fits_request(pod, allocatable, everyone))

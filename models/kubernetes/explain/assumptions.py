@@ -75,11 +75,11 @@ ALWAYS = (
 """The assumptions of every verdict about a cluster. docs/kubernetes-model.md lists them in a table."""
 
 HIGHEST_SCORE = Assumption(
-    "the scheduler chooses a node with the highest score (default profile, images on every node, nodes of {room} "
+    "the scheduler chooses a node with the highest score (default profile, images on every node, nodes of {size} "
     "without other pods)",
     "all properties: other nodes may have the highest score if nodes have another size or run other pods",
 )
-"""Replaces the first of ALWAYS if the scheduler uses scores. {room} stands for the size of the nodes."""
+"""Replaces the first of ALWAYS if the scheduler uses scores. {size} stands for the size of the nodes."""
 
 
 def assumptions(
@@ -92,7 +92,7 @@ def assumptions(
     """
     any_node, *first, last = (each.says for each in ALWAYS)
     scores_decide = scope.scheduler == "highest-score"
-    scheduler = HIGHEST_SCORE.says.format(room=node_size(list(scope.nodes.values()))) if scores_decide else any_node
+    scheduler = HIGHEST_SCORE.says.format(size=node_size(list(scope.nodes.values()))) if scores_decide else any_node
     lines: list[str] = [scheduler, *first, *_control_planes(scope), last, *_traffic_assumptions(scope.traffic)]
     if start == "deployed":
         lines.append("the check begins when all pods run, in the placements that were found for kubectl apply")

@@ -113,7 +113,7 @@ def _describe_controller(route: WrittenObject, route_class: RouteClass) -> str:
 def _named_sender(written: WrittenObject) -> Sender | None:
     name = written.metadata.annotations.get(SENDER)
     if name is not None and name not in SENDERS:
-        problem = f"{quoted(name)} is no sender; write one of {', '.join(SENDERS)}"
+        problem = f"{quoted(name)} is no known proxy or load balancer; write one of {', '.join(SENDERS)}"
         line = written.line("metadata.annotations")
         raise ManifestError(written.source.file, line, f"metadata.annotations.{SENDER}", problem)
     return None if name is None else SENDERS[name]

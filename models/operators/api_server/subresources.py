@@ -10,6 +10,7 @@ from attrs import evolve
 from clusterproof.models.kubernetes.api.rest import errors
 from clusterproof.models.kubernetes.api.rest.decoding import DecodingError, decoded
 from clusterproof.models.kubernetes.api.rest.schemas import built_in_schema
+from clusterproof.models.kubernetes.api.rest.selection import selector_text
 from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at
 from clusterproof.models.operators.api_server.deletion import delete
 from clusterproof.models.operators.api_server.etcd import find_all
@@ -54,7 +55,9 @@ def _path(x: Exchange, name: str) -> str:
 
 
 def _scale_of(x: Exchange, body: Body) -> Body:
-    selector = value_at(body, _path(x, "labelSelectorPath")) if x.kind.is_custom else _selector_text(body)
+    selector = (
+        value_at(body, _path(x, "labelSelectorPath")) if x.kind.is_custom else selector_text(body["spec"]["selector"])
+    )
     scale = {
         "apiVersion": "autoscaling/v1",
         "kind": "Scale",
@@ -67,16 +70,6 @@ def _scale_of(x: Exchange, body: Body) -> Body:
         raise errors.StatusError(500, "InternalError", message)
     found: Body = decoded(scale, built_in_schema(_SCALE), [])
     return found
-
-
-def _selector_text(workload: Body) -> str:
-    selector = workload["spec"]["selector"]
-    terms = [(key, f"{key}={value}") for key, value in selector.get("matchLabels", {}).items()]
-    for each in selector.get("matchExpressions", ()):
-        key, values = each["key"], ",".join(sorted(each.get("values", ())))
-        plain = {"Exists": key, "DoesNotExist": f"!{key}"}.get(each["operator"])
-        terms.append((key, plain or f"{key} {each['operator'].lower()} ({values})"))
-    return ",".join(text for _, text in sorted(terms))
 
 
 def evict(x: Exchange) -> Handled:

@@ -109,6 +109,7 @@ def test_a_mistake_is_one_line_and_exit_code_2(command: Command, words: list[str
     ("target", "line"),
     [
         ("bridge.py", "bridge.py: which attribute is the system? write bridge.py:system"),
+        ("math:system", "math:system: there is no attribute 'system'; write system = System(...) in math"),
         ("bridge.py:sistem", "bridge.py:sistem: there is no attribute 'sistem'; did you mean system?"),
         ("bridge:number", "bridge:number is of type int; write a System, or a function that returns one"),
     ],

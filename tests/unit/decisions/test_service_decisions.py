@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.decisions.proxy import (
     Categorized,
     EndpointView,
     Origin,
-    Verdict,
+    PacketVerdict,
     categorize_endpoints,
     route,
 )
@@ -78,10 +78,10 @@ def test_a_node_without_local_endpoints_drops_what_comes_from_outside() -> None:
     found = categorize_endpoints([endpoint("a")], external_policy_local=True, externally_accessible=True)
     none = categorize_endpoints([endpoint("a", "dead")], external_policy_local=True, externally_accessible=True)
 
-    assert Verdict.DROP is route(found, Origin.OUTSIDE, True, external_policy_local=True).verdict
-    assert Verdict.FORWARD is route(found, Origin.POD, True, external_policy_local=True).verdict
-    assert Verdict.REJECT is route(none, Origin.OUTSIDE, True, external_policy_local=True).verdict
-    assert Verdict.REJECT is route(Categorized(), Origin.POD, False).verdict
+    assert PacketVerdict.DROP is route(found, Origin.OUTSIDE, True, external_policy_local=True).verdict
+    assert PacketVerdict.FORWARD is route(found, Origin.POD, True, external_policy_local=True).verdict
+    assert PacketVerdict.REJECT is route(none, Origin.OUTSIDE, True, external_policy_local=True).verdict
+    assert PacketVerdict.REJECT is route(Categorized(), Origin.POD, False).verdict
 
 
 @pytest.mark.parametrize(("origin", "masquerade"), [(Origin.POD, False), (Origin.NODE, True), (Origin.OUTSIDE, True)])

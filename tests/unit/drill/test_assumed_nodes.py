@@ -23,7 +23,7 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.drill.plan.grouping import applications
-from clusterproof.checker.inputs.clusters.assumed_capacity import with_room
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_capacity
 from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_labels
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
@@ -98,7 +98,7 @@ def test_local_disk_is_on_some_node() -> None:
 )
 def test_nodes_are_as_large_as_needed(written: Any, resource: str, amount: int) -> None:
     """Nodes keep their size if all pods fit, otherwise each holds all of them twice, as during a rollout."""
-    found = with_room(managed_topology(2), read(written))
+    found = with_capacity(managed_topology(2), read(written))
 
     assert [node.allocatable[resource] for node in found.nodes] == [amount] * 2
 

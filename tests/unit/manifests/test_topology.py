@@ -6,7 +6,7 @@ import pytest
 
 from clusterproof.models.kubernetes import builtin
 from clusterproof.models.kubernetes.api import PortMapping, Taint
-from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import room_of
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.manifests.topology import DEFAULT_VERSION, PLATFORM_LABELS
 from clusterproof.models.kubernetes.topology import load_topology
@@ -59,8 +59,8 @@ def test_the_control_plane_requests_room_on_its_node():
     """A control-plane node has less room for pods than a worker of the same size."""
     control_plane, worker, _ = load_topology(None).nodes
 
-    assert room_of(worker) == worker.allocatable
-    assert {name: amount - room_of(control_plane)[name] for name, amount in room_of(worker).items()} == {
+    assert capacity_of(worker) == worker.allocatable
+    assert {name: amount - capacity_of(control_plane)[name] for name, amount in capacity_of(worker).items()} == {
         "cpu": 650,
         "memory": 100 * 2**20,
         "pods": 4,

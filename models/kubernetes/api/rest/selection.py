@@ -98,3 +98,17 @@ def _field_text(body: Mapping[str, Json], path: str) -> str:
     values = (value_at(body, each) for each in _STORED_AS.get(path, (path,)))
     value = next((each for each in values if each not in (None, "")), _ZEROS.get(path, ""))
     return value if isinstance(value, str) else text_of(value)
+
+
+def selector_text(selector: Mapping[str, Json]) -> str:
+    """A label selector as a query writes it, in the order of the keys. Source: Requirement.String
+
+    >>> selector_text({"matchLabels": {"b": "1"}, "matchExpressions": [{"key": "a", "operator": "DoesNotExist"}]})
+    '!a,b=1'
+    """
+    terms = [(key, f"{key}={value}") for key, value in (selector.get("matchLabels") or {}).items()]
+    for each in selector.get("matchExpressions") or ():
+        key, values = each["key"], ",".join(sorted(each.get("values") or ()))
+        plain = {"Exists": key, "DoesNotExist": f"!{key}"}.get(each["operator"])
+        terms.append((key, plain or f"{key} {each['operator'].lower()} ({values})"))
+    return ",".join(text for _, text in sorted(terms))

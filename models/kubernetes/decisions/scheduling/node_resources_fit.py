@@ -46,15 +46,15 @@ class InsufficientResource:
         return TOO_MANY_PODS if self.resource == "pods" else f"Insufficient {self.resource}"
 
 
-def room_of(node: NodeSpec) -> Mapping[str, int]:
+def capacity_of(node: NodeSpec) -> Mapping[str, int]:
     """The allocatable resources of a node, less the requests of the control plane's static pods."""
     taken = CONTROL_PLANE_REQUESTS if node.role == "control-plane" else {}
     return {name: max(0, amount - taken.get(name, 0)) for name, amount in node.allocatable.items()}
 
 
 def node_resources_fit(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> str | None:
-    """Refuse a node that lacks room, naming every resource that is short."""
-    short = _insufficient(pod.requests, room_of(node.spec), node.requested, len(node.pods))
+    """Refuse a node that lacks capacity, naming every resource that is short."""
+    short = _insufficient(pod.requests, capacity_of(node.spec), node.requested, len(node.pods))
     return SEPARATOR.join(each.reason for each in short) or None
 
 

@@ -1,1 +1,4 @@
-"""A read-only API server for the steps of a trace: discovery, objects, tables, selectors and watches."""
+"""A read-only API server for the steps of a trace: discovery, objects, tables, selectors and watches.
+
+It opens no socket: `serve` and the built-in client both ask it. Rules that any API server has belong in `api/rest/`.
+"""

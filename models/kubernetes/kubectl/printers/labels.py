@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from clusterproof.models.kubernetes.api.rest.selection import selector_text
+
 NONE = "<none>"
 
 
@@ -19,16 +21,4 @@ def format_labels(labels: Mapping[str, str] | None) -> str:
 
 def format_label_selector(selector: Mapping[str, Any] | None) -> str:
     """`a=1,b in (x,y),!c` in the order of the keys, or `<none>` for none and for one that selects everything."""
-    if selector is None:
-        return NONE
-    parts = [(key, f"{key}={value}") for key, value in (selector.get("matchLabels") or {}).items()]
-    for expression in selector.get("matchExpressions") or ():
-        key, values = expression["key"], ",".join(sorted(expression.get("values") or ()))
-        text = {
-            "In": f"{key} in ({values})",
-            "NotIn": f"{key} notin ({values})",
-            "Exists": key,
-            "DoesNotExist": f"!{key}",
-        }[expression["operator"]]
-        parts.append((key, text))
-    return ",".join(text for _, text in sorted(parts)) or NONE
+    return selector_text(selector or {}) or NONE

@@ -63,7 +63,7 @@ def any_state_after_apply(
     without_faults: Callable[[Sequence[Cluster]], System[Cluster]],
     come_to_rest: RunToQuiescence[Cluster],
 ) -> Cluster | None:
-    """A state in which a check may begin, after steps in any order; None if the cluster did not come to rest."""
+    """A state in which a check may begin, after steps in any order; None if the cluster did not converge."""
 
     def find(states: Sequence[Cluster]) -> StableStates:
         last = come_to_rest(without_faults(states))

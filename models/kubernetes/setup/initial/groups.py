@@ -21,7 +21,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, is_constrained_by, may_run_on
-from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import pod_requests, room_of
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of, pod_requests
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.setup.constants.documents import Named, name_of
 from clusterproof.models.kubernetes.setup.constants.needs import SERVICE
@@ -293,12 +293,12 @@ def _shares(
 ) -> dict[ObjectName, Share] | None:
     """The largest shares that fit on every node together: empty if all pods fit, None if no shares do."""
     specs = [template.spec for each in workloads for template in each.templates]
-    rooms = [room_of(node) for node in nodes if any(may_run_on(spec, node) for spec in specs)]
+    sizes = [capacity_of(node) for node in nodes if any(may_run_on(spec, node) for spec in specs)]
     for part in parts:
         used: Counter[str] = Counter()
         for each in workloads:
             used.update({name: amount * each.share(part) for name, amount in each.requests().items()})
-        if all(used[name] <= amount for room in rooms for name, amount in room.items()):
+        if all(used[name] <= amount for size in sizes for name, amount in size.items()):
             if part == 1:
                 return {}
             return {each.name: Share(pods=frozenset(each.pods), max_pods=each.share(part)) for each in workloads}

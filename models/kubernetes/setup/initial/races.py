@@ -1,7 +1,7 @@
 """Partial-order reduction for `start: deployed`: finds the steps whose order may change the stable state.
 
 While a cluster only grows, a step enables others and disables none, so it may be taken first. The exceptions are
-steps that take a scarce resource: room on a node, a quota, a volume. Once anything else happens, such as the
+steps that take a scarce resource: the capacity of a node, a quota, a volume. Once anything else happens, such as the
 deletion of a pod, all orders are tried. See docs/reductions.md.
 """
 
@@ -50,12 +50,12 @@ CREATING: frozenset[Action[...]] = frozenset(
         daemonset_controller.create_pod,
     }
 )
-"""The actions that create quotas, or objects that quotas count. A pod with a nodeName takes room there at once."""
+"""The actions that create quotas, or objects that quotas count. A pod with a nodeName takes capacity there at once."""
 
 MOUNTING: frozenset[Action[...]] = frozenset(
     {volume_controllers.provision, kubelet.start_container, kubelet.reject_pod}
 )
-"""The actions that take a volume, or room that the scheduler has not reserved."""
+"""The actions that take a volume, or capacity that the scheduler has not reserved."""
 
 GROWING: frozenset[Action[...]] = frozenset(
     {
