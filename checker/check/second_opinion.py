@@ -33,6 +33,9 @@ MAX_STATES, MAX_RUNS = 1_100, 100_000
 MIN_SAMPLE = 1_500
 """The least number of runs of actions in a sample. They take a tenth of the time that a check needs to start."""
 
+STATEMENTS_PER_CALL = 20
+"""So many single statements take as long as the call of a whole function."""
+
 OVERTIME = 0.05
 """If the search for other properties has used up the time limit, the kernel may take this share of it in addition."""
 
@@ -104,7 +107,8 @@ def _ask(opinion: _Opinion, result: CheckResult, options: Options) -> SecondOpin
 
 def runs_for(result: CheckResult) -> int:
     """The runs of actions that take about a tenth of the time of a check, estimated from its counts."""
-    return MIN_SAMPLE + sum(one.calls for one in result.statistics) // 5 + 3 * math.isqrt(result.transitions)
+    calls = sum(one.calls // (STATEMENTS_PER_CALL if one.in_statements else 1) for one in result.statistics)
+    return MIN_SAMPLE + calls // 10 + math.isqrt(result.transitions)
 
 
 def _may_be_small(result: CheckResult, compiled: Compiled) -> bool:

@@ -1,4 +1,4 @@
-"""The number of calls of each function, and the functions that the learned engine cannot learn."""
+"""The number of calls of each function, for `--stats`."""
 
 from __future__ import annotations
 
@@ -17,28 +17,24 @@ class FunctionStatistics:
     calls: int
     ways_to_read: int = 0
     """The number of paths in its decision tree."""
-    slots: tuple[str, ...] = ()
-    """The paths of the slots that it reads."""
-    called_directly: bool = False
-    """Whether learning was given up, so that the function is called for every state."""
+    in_statements: bool = False
+    """Whether these are the calls of its single statements, with any arguments."""
     chooses_at: str = ""
     """The file and line of `choose`, if the action is slow."""
 
 
 def joined_statistics(parts: Iterable[FunctionStatistics]) -> tuple[FunctionStatistics, ...]:
     """The statistics of several searches, one for each name, the most frequent calls first."""
-    known: dict[str, FunctionStatistics] = {}
+    known: dict[tuple[str, bool], FunctionStatistics] = {}
     for part in parts:
-        before = known.get(part.name)
-        known[part.name] = (
+        before = known.get((part.name, part.in_statements))
+        known[part.name, part.in_statements] = (
             part
             if before is None
             else evolve(
                 part,
                 calls=part.calls + before.calls,
                 ways_to_read=max(part.ways_to_read, before.ways_to_read),
-                slots=tuple(dict.fromkeys((*before.slots, *part.slots))),
-                called_directly=part.called_directly or before.called_directly,
                 chooses_at=part.chooses_at or before.chooses_at,
             )
         )
@@ -46,17 +42,15 @@ def joined_statistics(parts: Iterable[FunctionStatistics]) -> tuple[FunctionStat
 
 
 def statistics_rows(statistics: Sequence[FunctionStatistics], limit: int = 12) -> list[str]:
-    """The functions with the most calls, and all that are called directly with the slots that they read."""
-    shown = [one for number, one in enumerate(statistics) if number < limit or one.called_directly]
+    """The functions with the most calls."""
+    shown = statistics[:limit]
     rows = [f"{one.calls:,} calls of {one.name}, {one.ways_to_read:,} ways to read" for one in shown]
     for number, one in enumerate(shown):
-        if one.called_directly:
-            rows[number] = (
-                f"{one.calls:,} calls of {one.name}, directly for every state: it reads {', '.join(one.slots)}"
-            )
+        if one.in_statements:
+            rows[number] = f"{one.calls:,} calls of single statements of {one.name}"
         if one.chooses_at:
             rows[number] += f"; faster: take what it chooses as a parameter, or choose from a SetOf ({one.chooses_at})"
-    rest = [one for one in statistics[limit:] if not one.called_directly]
+    rest = statistics[limit:]
     if rest:
         rows.append(f"{sum(one.calls for one in rest):,} calls of {len(rest):,} others")
     return rows

@@ -15,7 +15,7 @@ from attrs import Factory
 
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
-from clusterproof.runtime.plain_values import plain_identity
+from clusterproof.runtime.plain_values import plain_identity, token_of
 from clusterproof.runtime.records import hints_of_fields, is_named_tuple
 from clusterproof.state_class import is_state_class
 
@@ -34,7 +34,7 @@ class DeclaredTypes:
     checked: set[tuple[int, str]] = Factory(set)
     """The (slot, character) of each value that was checked."""
     _members: dict[int, tuple[type, Any, set[Any]] | None] = Factory(dict)
-    """For a slot with a `tuple[T, ...]` or `frozenset[T]`: this class, T, and the identities of members that fit."""
+    """For a slot with a `tuple[T, ...]` or `frozenset[T]`: this class, T, and the tokens of members that fit."""
 
     @property
     def warnings(self) -> list[str]:
@@ -49,6 +49,10 @@ class DeclaredTypes:
             warning = f"{where}: {path} gets {part!r}{f' in {inner}' if inner else ''}, outside its type {_text(hint)}"
             self._warnings.setdefault((where, _text(hint)), warning)
 
+    def fits(self, slot: int, value: Any) -> bool:
+        """Whether a value has the type of its slot."""
+        return self._members_fit(slot, value) or not _misfits(value, self.hints.get(slot, Any), "")
+
     def _members_fit(self, slot: int, value: Any) -> bool:
         """Whether a value is a collection of the declared kind whose members fit. Each member is checked once."""
         if slot not in self._members:
@@ -60,11 +64,11 @@ class DeclaredTypes:
         cls, hint, fitting = known
         if not isinstance(value, cls) or not (identity := plain_identity(value)):
             return False
-        if not fitting.issuperset(identity[1]):
+        if not fitting.issuperset(identity[1:]):
             members: Any = value
-            if any(plain_identity(each) not in fitting and _misfits(each, hint, "") for each in members):
+            if any(token_of(each) not in fitting and _misfits(each, hint, "") for each in members):
                 return False
-            fitting.update(identity[1])
+            fitting.update(identity[1:])
         return True
 
 

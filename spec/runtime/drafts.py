@@ -121,6 +121,13 @@ class Drafts:
     """The drafts of this run."""
     _spare: dict[Shape, list[tuple[Node, _DraftReader]]] = Factory(dict)
     """The drafts of earlier runs, for reuse."""
+    has_changed_a_draft: bool = False
+    """Whether this run has changed an object after it had assigned it."""
+
+    @property
+    def is_unused(self) -> bool:
+        """Whether this run has only read and assigned scalars, so that every view is at its place."""
+        return not (self._moved or self._used or self._frozen or self._hashed)
 
     # ---------------------------------------------------------------- changes
     def before_change(self, node: Node) -> None:
@@ -130,6 +137,7 @@ class Drafts:
             _refuse(f"{node.shape.path} is changed {self._frozen[node]}")
         if (source := self._sources.pop(node, None)) is None:
             return
+        self.has_changed_a_draft = True
         if self.reader.recorder.tracks_lines and id(source) in self._stored:  # and not a default
             written = (self.reader.recorder.writes, *(reader.values for _, reader in self._used))
             if any(_holds(value, source) for values in written for value in values.values()):
@@ -295,8 +303,9 @@ class Drafts:
 
     def reset(self) -> None:
         """Put every view back, for the next run."""
-        if not (self._moved or self._used or self._frozen or self._hashed):
+        if not (self._moved or self._used or self._frozen or self._hashed):  # as `is_unused`, without a call
             return
+        self.has_changed_a_draft = False
         for (node, key), (first, _) in self._moved.items():
             node.children[key] = first
         for node, value in self._hashed.items():

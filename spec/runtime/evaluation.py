@@ -6,7 +6,7 @@ runs once for each option of `choose`, so one evaluation contains all outcomes.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator, Iterator
+from collections.abc import Callable, Generator, Iterable, Iterator
 from functools import partial
 from types import GeneratorType
 from typing import Any, TypeVar
@@ -114,7 +114,7 @@ def _yielded(prop: Property[Any], clauses: Any) -> Iterator[Any]:
         raise SpecError(message + "  write yield claim(...) or yield from other(...), and `return` without a value")
 
 
-def _numbered(goal: Claim, texts: dict[str, int]) -> Claim:
+def numbered(goal: Claim, texts: dict[str, int]) -> Claim:
     """Give a goal a text of its own, because engines tell goals apart by it. texts: counts the earlier goals."""
     number = texts[goal.says] = texts.get(goal.says, 0) + 1
     return goal if number == 1 else evolve(goal, says=f"{goal.says} #{number}")
@@ -143,21 +143,23 @@ class Evaluator:
     """If set to a list, it collects the exceptions that end runs of actions early."""
     recorder: Recorder = field(init=False)
     declared_writes: DeclaredWrites = field(init=False)
-    _before: Reader = field(init=False)
-    _after: Reader = field(init=False)
-    _drafts: Drafts = field(init=False)
-    _view: Any = field(init=False)
+    before: Reader = field(init=False)
+    """Reads the state, or the state before a step."""
+    after: Reader = field(init=False)
+    drafts: Drafts = field(init=False)
+    view: Any = field(init=False)
+    """The state as functions get it."""
     _after_view: Any = field(init=False, default=None)
     _with_pushdown: dict[Callable[..., Any], Callable[..., Any]] = field(init=False, factory=dict)
 
     def __attrs_post_init__(self) -> None:
         self.recorder = Recorder(timed=self.timed, has_expiries=self.schema.is_own, state_class=self.schema.root.cls)
         self.declared_writes = DeclaredWrites(self.schema)
-        self._before = self._reader(offset=0)
-        self._after = self._reader(offset=len(self.schema.slots))
-        self._drafts = Drafts(self._before, make_node)
-        self.recorder.replaced = self._drafts.replaced
-        self._view = make_node(self.schema.root, self._before, self._drafts).view
+        self.before = self._reader(offset=0)
+        self.after = self._reader(offset=len(self.schema.slots))
+        self.drafts = Drafts(self.before, make_node)
+        self.recorder.replaced = self.drafts.replaced
+        self.view = make_node(self.schema.root, self.before, self.drafts).view
 
     def _reader(self, offset: int) -> Reader:
         schema = self.schema
@@ -165,6 +167,21 @@ class Evaluator:
             return SplitReader(self.recorder, offset, None, schema.visible, schema.split, self.new)
         return Reader(self.recorder, offset, None, schema.visible)
 
+    @property
+    def after_view(self) -> Any:
+        """The state after a step, as step properties get it."""
+        if self._after_view is None:
+            self._after_view = make_node(self.schema.root, self.after, self.drafts).view
+        return self._after_view
+
+    def needs_whole_function(self, reads: Iterable[int]) -> bool:
+        """Whether a single statement with these reads needs tests that only its whole function can pass."""
+        schema = self.schema
+        if schema.foreign.watched or not schema.serial_slots:
+            return bool(schema.foreign.watched)
+        return any(slot in schema.serial_slots or slot - len(schema.slots) in schema.serial_slots for slot in reads)
+
+    # ---------------------------------------------------------------- actions
     def run_action(
         self, action: DeclaredAction, arguments: tuple[Any, ...], row: str, who: str, budget_slot: int = -1
     ) -> Evaluation:
@@ -189,12 +206,12 @@ class Evaluator:
     ) -> Evaluation:
         recorder = self.recorder
         recorder.begin(who, may_write=False)
-        self._before.row = row
+        self.before.row = row
         outcomes: list[ActionOutcome] = []
         exhausted: list[str] = []
         try:
             with recording(recorder):
-                if budget_slot >= 0 and self._before.read(budget_slot, "budget") == 0:
+                if budget_slot >= 0 and self.before.read(budget_slot, "budget") == 0:
                     return self._evaluation(outcomes, exhausted)
                 if not self._runs(action, arguments):
                     return self._evaluation(outcomes, exhausted)
@@ -204,21 +221,21 @@ class Evaluator:
                     self._run_branch(action, arguments, row, outcomes, exhausted)
                     if not recorder.next_branch():
                         return self._evaluation(outcomes, exhausted)
-                    self._drafts.reset()
+                    self.drafts.reset()
                     recorder.begin_branch()
         finally:
-            self._drafts.reset()
-            self._before.row = None
+            self.drafts.reset()
+            self.before.row = None
 
     def gate(self, action: DeclaredAction, arguments: tuple[Any, ...], row: str) -> tuple[bool, tuple[int, ...]]:
         """Whether the component of an action runs on a row, and the slots that this depends on."""
         self.recorder.begin(str(action), may_write=False)
-        self._before.row = row
+        self.before.row = row
         try:
             with recording(self.recorder):
                 return self._runs(action, arguments), self.recorder.all_reads()
         finally:
-            self._before.row = None
+            self.before.row = None
 
     def _runs(self, action: DeclaredAction, arguments: tuple[Any, ...]) -> bool:
         runs_when = action.component.runs_when
@@ -230,7 +247,7 @@ class Evaluator:
         except Disabled:
             return False
         finally:
-            self._drafts.reset()
+            self.drafts.reset()
 
     def _run_branch(
         self,
@@ -247,8 +264,8 @@ class Evaluator:
             enabled = False
             if self.stops is not None:
                 self.stops.append(stop)
-        self._checked(self._drafts.refuse_changed_sources)
-        self.schema.foreign.refuse_changes(self._before.row or "", recorder.who, action.function)
+        self._checked(self.drafts.refuse_changed_sources)
+        self.schema.foreign.refuse_changes(self.before.row or "", recorder.who, action.function)
         went_on = enabled and recorder.part_is_empty  # the function swallowed it, for example with a bare `except:`
         if recorder.part is not None and (recorder.indivisible or went_on):
             raise IndivisibleError(recorder.who)
@@ -262,8 +279,8 @@ class Evaluator:
             return
         if returned is not None or action.has_result:
             returned = result_of(action, returned, recorder)
-        self._checked(self._drafts.commit)
-        refuse_writes_to_deleted(self.schema, self._before)
+        self._checked(self.drafts.commit)
+        refuse_writes_to_deleted(self.schema, self.before)
         refuse_open_latches(self.schema, recorder)
         self.declared_writes.refuse_others(recorder.writes, action, arguments, recorder.who)
         outcome = outcome_of(self.schema, recorder, returned)
@@ -278,7 +295,7 @@ class Evaluator:
     def _call(self, function: Callable[..., Any], arguments: tuple[Any, ...], action: DeclaredAction) -> Any:
         try:
             try:
-                return self._called(function)(self._view, *arguments)
+                return self._called(function)(self.view, *arguments)
             finally:
                 self._raise_caught()
         except SpecError as error:
@@ -345,13 +362,11 @@ class Evaluator:
     ) -> Judgement:
         recorder = self.recorder
         recorder.begin(prop.name, may_write=False)
-        self._before.row, self._after.row = row, after
-        views: tuple[Any, ...] = (self._view,)
+        self.before.row, self.after.row = row, after
+        views: tuple[Any, ...] = (self.view,)
         info, given = None, arguments
         if prop.kind == "step":
-            if self._after_view is None:
-                self._after_view = make_node(self.schema.root, self._after, self._drafts).view
-            views = (self._view, self._after_view)
+            views = (self.view, self.after_view)
             if prop.wants_step:
                 info, given = step, prop.with_step_info(arguments, step)
         try:
@@ -372,8 +387,8 @@ class Evaluator:
         except (Exception, SystemExit) as error:
             raise UserCodeError(prop.name, error, at(line_of(error))) from error
         finally:
-            self._drafts.reset()
-            self._before.row = self._after.row = None
+            self.drafts.reset()
+            self.before.row = self.after.row = None
 
     def _until_left_out(
         self, claims: Any, prop: Property[Any], arguments: tuple[Any, ...]
@@ -402,7 +417,7 @@ class Evaluator:
                 message = f"{prop.name} yields {clause!r}.\n"
                 raise SpecError(message + "  write yield claim(condition, 'what it says', who)")
             reads = self.recorder.all_reads()
-            claims.append((_numbered(clause, texts) if prop.kind == "reachable" else clause, reads[known:] or reads))
+            claims.append((numbered(clause, texts) if prop.kind == "reachable" else clause, reads[known:] or reads))
             known = len(reads)
         if (errors := self.recorder.language_errors) and not all(made.holds for made, _ in claims):
             errors[:] = [error for error in errors if not isinstance(error, DroppedClaimError)]  # `if c: yield c`

@@ -20,7 +20,7 @@ from clusterproof.runtime.source_lines import at, first_line
 class ForeignObjects:
     """Watches the mutable values of a schema."""
 
-    _watched: dict[int, dict[str, tuple[str, Any, list[Any]]]] = Factory(dict)
+    watched: dict[int, dict[str, tuple[str, Any, list[Any]]]] = Factory(dict)
     """For each slot and character: the path, the value and its original content."""
     _refused: SpecError | None = None
     """The first error. It is raised from then on, because the shared value is corrupt."""
@@ -28,11 +28,11 @@ class ForeignObjects:
     def watch(self, slot: int, character: str, path: str, value: Any) -> None:
         """Remember what a new value of a slot contains, if that can change."""
         if content := _content(value):
-            self._watched.setdefault(slot, {})[character] = path, value, content
+            self.watched.setdefault(slot, {})[character] = path, value, content
 
     def refuse_changes(self, row: str, who: str, function: Any) -> None:
         """Raise SpecError if a function has changed a value of a row."""
-        for slot, values in self._watched.items():
+        for slot, values in self.watched.items():
             if self._refused is None and row[slot] in values:
                 path, value, content = values[row[slot]]
                 if _content(value) != content:

@@ -50,18 +50,8 @@ def outcome_of(schema: Schema, recorder: Recorder, result: Any) -> ActionOutcome
     writes: list[tuple[int, str]] = []
     fresh_slots: list[int] = []
     for number in sorted(recorder.writes):
-        slot, value = schema.slots[number], recorder.writes[number]
-        if slot.role == "timer" and not recorder.timed:
-            value = schema.untimed(value)
         try:
-            if slot.role == "timer" and not (value is None or isinstance(value, Timer)):
-                _refuse_no_timer(slot, value, recorder.who)
-            elif slot.role in _SERIALS:
-                _refuse_plain_number(slot, value, recorder)
-            elif isinstance(value, SerialNumber) or is_fresh(value):
-                _refuse_no_serial(slot, value, recorder.who)
-            if type(value) is SerialNumber:
-                value = int.__int__(value) - value.shift  # int() is refused
+            value = stored_value(schema, recorder, number)
             if is_fresh(value):
                 fresh_slots.append(number)
             else:
@@ -69,6 +59,20 @@ def outcome_of(schema: Schema, recorder: Recorder, result: Any) -> ActionOutcome
         except SpecError as error:
             raise SpecError(f"{error}{at(recorder.lines.get(number, '') if recorder.tracks_lines else '')}") from None
     return ActionOutcome(", ".join(recorder.labels), tuple(writes), tuple(fresh_slots), tuple(recorder.marks), result)
+
+
+def stored_value(schema: Schema, recorder: Recorder, number: int) -> Any:
+    """The value that a run has assigned to a slot, as a row holds it. Raises SpecError if the slot cannot hold it."""
+    slot, value = schema.slots[number], recorder.writes[number]
+    if slot.role == "timer" and not (value is None or isinstance(value, Timer)):
+        _refuse_no_timer(slot, value, recorder.who)
+    elif slot.role in _SERIALS:
+        _refuse_plain_number(slot, value, recorder)
+    elif isinstance(value, SerialNumber) or is_fresh(value):
+        _refuse_no_serial(slot, value, recorder.who)
+    if type(value) is SerialNumber:
+        return int.__int__(value) - value.shift  # int() is refused
+    return schema.untimed(value) if slot.role == "timer" and not recorder.timed else value
 
 
 def with_unique_labels(outcomes: list[ActionOutcome]) -> tuple[ActionOutcome, ...]:

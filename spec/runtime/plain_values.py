@@ -10,38 +10,67 @@ from __future__ import annotations
 import enum
 from functools import cache
 from typing import Any, Literal
+from weakref import WeakValueDictionary
 
 from clusterproof.runtime.records import SIMPLE, is_named_tuple, parts_of
 from clusterproof.state_class import is_state_class
 
 MAX_CACHED = 1 << 16
 
-_cached: dict[int, tuple[Any, Any]] = {}
-"""A cache by `id`: a plain value and its identity. The entry keeps the value alive, so that its `id` stays unique."""
+
+class Token:
+    """Stands for a plain value inside others. Equal values have the same token, which is hashed in constant time."""
+
+    __slots__ = ("__weakref__",)
+
+
+_tokens: WeakValueDictionary[Any, Token] = WeakValueDictionary()
+"""The token for each identity, as long as anything holds it."""
+
+_by_id: dict[int, Token] = {}
+_kept: list[Any] = []
+"""The values in `_by_id`. They stay alive, so that their `id` stays unique."""
+
+_last: tuple[Any, Any] = None, (type(None), None)
+"""The value whose identity was last computed, with it. An assignment asks for it several times."""
 
 
 def plain_identity(value: Any) -> Any:
-    """The same as `records.identity_of` for a plain value, and None for any other."""
+    """A key that distinguishes plain values as `records.identity_of` does; None for any other value."""
+    global _last  # noqa: PLW0603  (a cache)
     cls: Any = type(value)
     if cls in SIMPLE:
         return cls, repr(value) if cls is float else value
-    known = _cached.get(id(value))
-    if known is not None:
-        return known[1]
+    if (last := _last)[0] is value:
+        return last[1]
     kind = _kind_of(cls)
     if kind in ("other", "enum"):
         return (cls, value) if kind == "enum" else None
-    parts = value if cls is tuple else frozenset.__iter__(value) if kind == "set" else parts_of(value) or ()
-    inner = [known[1] if (known := _cached.get(id(part))) else plain_identity(part) for part in parts]
-    if not all(inner):
-        return None
-    if kind == "set":  # sets are large, and seldom members of others
-        return frozenset, frozenset(inner)
-    if len(_cached) >= MAX_CACHED:
-        _cached.clear()
-    identity = cls, tuple(inner)
-    _cached[id(value)] = value, identity
+    parts = value if cls is tuple else [*(frozenset.__iter__(value) if kind == "set" else parts_of(value) or ())]
+    inner: list[Any] = [*map(_by_id.get, map(id, parts))]
+    while None in inner:
+        at = inner.index(None)
+        inner[at] = token_of(parts[at])
+        if inner[at] is None:
+            return None
+    if kind == "set":
+        inner.sort(key=id)
+    identity = cls, *inner
+    _last = value, identity
     return identity
+
+
+def token_of(value: Any) -> Token | None:
+    """The token of a plain value; None for any other value."""
+    token = _by_id.get(id(value))
+    if token is None and (identity := plain_identity(value)):
+        token = _tokens.get(identity) or _tokens.setdefault(identity, Token())
+        if len(_kept) >= MAX_CACHED:
+            _by_id.clear()
+            _kept.clear()
+        _kept.append(value)
+        _by_id[id(value)] = token
+    return token
 
 
 @cache

@@ -150,6 +150,8 @@ class Recorder:
     marks: list[str] = Factory(list)
     labels: list[str] = Factory(list)
     """The texts of this run's choices and result."""
+    has_labels: bool = True
+    """Whether `labels` is needed."""
     picks: list[int] = Factory(list)
     """The index of the option to take at each choice."""
     option_counts: list[int] = Factory(list)
@@ -196,7 +198,7 @@ class Recorder:
     def begin(self, who: str, *, may_write: bool) -> None:
         """Forget the previous evaluation."""
         self.who = who
-        self.may_write = may_write
+        self.may_write, self.has_labels = may_write, True
         self.reads = {}
         self.needs_id = self.indivisible = False
         self.picks = []
@@ -205,6 +207,13 @@ class Recorder:
         if self.comparisons.were_made:
             self.comparisons = Comparisons()
         self.begin_action()
+
+    def begin_statement(self, reads: dict[int, str | None]) -> None:
+        """Begin a single statement of a function, which has no labels and names no lines; see `cutting`."""
+        if self.has_labels or self.may_write or self.folds_begun or self.marks or self.language_errors:
+            self.begin("a statement", may_write=False)  # a statement of a property leaves nothing else to forget
+        self.reads = reads
+        self.may_write = self.tracks_lines = self.has_labels = False
 
     def begin_action(self) -> None:
         """Begin the function itself, once its component is known to run."""

@@ -102,7 +102,7 @@ class Schema:
         """The character that stands for a value in a slot."""
         codes = self._encode[slot]
         plain = plain_identity(value)
-        key = plain or identity_of(value)
+        key = plain or plain_identity(ordered(value)) or identity_of(value)
         try:
             code = codes.get(key)
         except TypeError:
@@ -161,17 +161,28 @@ class Schema:
         lines: the line that assigned each slot.
         otherwise: the place to name for the other slots.
         """
-        written = dict(writes)
-        if self.types.checked.issuperset(written.items()):
-            return
+        for slot, character in self._unchecked(dict(writes)):
+            self.types.checked.add((slot, character))
+            value = self.decode[slot][ord(character)]
+            self.types.check(slot, self.slots[slot].path, value, lines.get(slot) or otherwise)
+
+    def have_declared_types(self, written: dict[int, str]) -> bool:
+        """Whether no value is outside the type of its field, except those that have a warning already."""
+        for slot, character in self._unchecked(written):
+            if not self.types.fits(slot, self.decode[slot][ord(character)]):
+                return False
+            self.types.checked.add((slot, character))
+        return True
+
+    def _unchecked(self, written: dict[int, str]) -> list[tuple[int, str]]:
+        """The writes whose values were not checked yet, without those that delete an object."""
+        found = []
         for slot, character in written.items():
-            if (slot, character) in self.types.checked:
-                continue
-            entry = self.presence_slots[slot]
-            if entry not in written or self.decode[entry][ord(written[entry])]:  # else its object does not exist
-                self.types.checked.add((slot, character))
-                value = self.decode[slot][ord(character)]
-                self.types.check(slot, self.slots[slot].path, value, lines.get(slot) or otherwise)
+            if (slot, character) not in self.types.checked:
+                entry = self.presence_slots[slot]
+                if entry not in written or self.decode[entry][ord(written[entry])]:
+                    found.append((slot, character))
+        return found
 
     def value_at(self, row: str, slot: int) -> Any:
         """The value of one slot of a row."""

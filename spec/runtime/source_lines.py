@@ -14,13 +14,16 @@ from clusterproof.runtime.external_inputs import BUILT_IN
 _ENTRY = "clusterproof.runtime.evaluation"
 """The module that calls the functions of a specification."""
 
+_ENGINES = "clusterproof.checker.search."
+"""The package that calls single statements of these functions."""
+
 _LIBRARIES = (BUILT_IN, "attr.", "collections.", "copy.", "functools.", "contextlib.")
 
 
 def user_frames() -> Iterator[FrameType]:
     """The running functions that the user wrote, from the innermost one to the action or property."""
     frame = inspect.currentframe()
-    while frame is not None and frame.f_globals.get("__name__") != _ENTRY:
+    while frame is not None and not str(frame.f_globals.get("__name__")).startswith((_ENTRY, _ENGINES)):
         if _is_of_user(frame):
             yield frame
         frame = frame.f_back

@@ -89,7 +89,7 @@ def test_counts_and_memory():
 
 def test_statistics_count_each_call_once():
     """The row for the other functions adds up those that have no row of their own."""
-    calls = {"often": 100, "seldom": 10, "direct": 1}
-    statistics = [FunctionStatistics(name=name, calls=n, called_directly=name == "direct") for name, n in calls.items()]
+    calls = {"often": 100, "seldom": 10, "once": 1}
+    statistics = [FunctionStatistics(name=name, calls=n) for name, n in calls.items()]
 
-    assert statistics_rows(statistics, 1)[-1] == "10 calls of 1 others"
+    assert statistics_rows(statistics, 1)[-1] == "11 calls of 2 others"

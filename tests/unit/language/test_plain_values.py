@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import enum
 from typing import Any, NamedTuple
 
@@ -62,7 +63,8 @@ def test_cached_answers_are_the_general_ones(some):
     with pytest.MonkeyPatch.context() as patched:
         patched.setattr(plain_values, "MAX_CACHED", 3)
         for _ in range(2):
-            assert [*map(plain_identity, some)] == [*map(identity_of, some)]
+            quick, general = [*map(plain_identity, some)], [*map(identity_of, copy.deepcopy(some))]
+            assert [*map(quick.index, map(plain_identity, copy.deepcopy(some)))] == [*map(general.index, general)]
             assert [*map(sort_key, OrderedSet(some))] == sorted(map(sort_key, frozenset(some)))
 
 

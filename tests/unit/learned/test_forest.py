@@ -46,7 +46,7 @@ def test_answers_survive_new_columns(rows):
     leaves = []
     for row in rows:
         if columns.fit((slot, chr(value)) for slot, value in enumerate(row) if value != rows[0][slot]):
-            forest.rebuild()
+            forest.follow_columns()
         leaves.append(learn(forest, row))
         assert [found(forest, known) for known in rows[: len(leaves)]] == leaves
 

@@ -23,7 +23,7 @@ from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPT
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.learned.exploration import Explored, explore
 from clusterproof.checker.search.engines.learned.family_findings import answer_renamed
-from clusterproof.checker.search.engines.learned.learning.division import is_faster_in_parts, merging_saves_little
+from clusterproof.checker.search.engines.learned.learning.division import is_faster_in_parts
 from clusterproof.checker.search.engines.learned.orbits import (
     Classes,
     SymmetryLost,
@@ -34,6 +34,7 @@ from clusterproof.checker.search.engines.learned.orbits import (
     used_new_pools,
     without_ids_of,
 )
+from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little
 from clusterproof.checker.search.engines.learned.splitting import run_split
 from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.monitor import LIVENESS, needs_every_state

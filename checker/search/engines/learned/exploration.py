@@ -124,7 +124,7 @@ def _run_of(
         rows=rows,
         levels=search.level_counts,
         chance_missed=chance_missed(search.states, search.options.fingerprint_bits),
-        statistics=search.learner.statistics(),
+        statistics=search.cuts.statistics(),
         symmetry="none" if search.orbits is None else str(search.orbits.merging),
         merged=frozenset() if classes is None else classes.hints,
         full_states=search.full_states,

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import random
-from math import factorial, prod
 from pathlib import Path
 
 import attrs
 from attrs import field
 
+from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.symmetry.declared import sampled_rows
 from clusterproof.data_classes import frozen
@@ -21,9 +21,6 @@ from clusterproof.runtime.instances import Instance
 
 SAMPLED, MIN_IDS = 24, 3
 """The number of states in which the choices of actions are sampled, and the fewest ids that justify a division."""
-
-MAX_RENAMINGS = 24
-"""With more renamings of ids, symmetry reduction may save more than dividing actions."""
 
 
 @frozen
@@ -60,14 +57,6 @@ def allows_partial_evaluations(compiled: Compiled, options: Options) -> bool:
     consumers = compiled.observe, compiled.shared_cache, options.checkpoints
     shared = any(other is not None for other in consumers)
     return options.reductions and compiled.divisible and not (compiled.system.recomputes or shared)
-
-
-def merging_saves_little(compiled: Compiled) -> bool:
-    """Whether merging states would save at most a factor of `MAX_RENAMINGS`."""
-    pools = {shape.key_type for shape in compiled.schema.root.walk() if shape.kind == "table"}
-    universes = compiled.schema.universes
-    renamings = prod(factorial(len(universes.get(hint, ()))) for hint in {*compiled.system.symmetric, *pools})
-    return renamings <= MAX_RENAMINGS
 
 
 def is_faster_in_parts(compiled: Compiled, options: Options) -> bool:

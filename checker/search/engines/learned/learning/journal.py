@@ -14,8 +14,9 @@ from numpy.typing import NDArray
 
 from clusterproof.data_classes import define
 
-ACTION, LEARN, DIRECT_ACTION, STATE, STEP, ABANDON, DIRECT_STATE, RENAME = range(8)
-"""The kinds of calls. LEARN adds the results of the ACTION calls before it to the trees; RENAME creates values."""
+ACTION, LEARN, STATE, STEP, RENAME, CUT_ACTION, CUT_PROPERTY, MISSES, CLEAR, FIT, NAME, JUDGE = range(12)
+"""The kinds of calls. LEARN adds the results of the ACTION calls before it to the trees, and RENAME gives new values
+their keys for symmetry. The others are those of `Cuts`."""
 
 
 @define(eq=False)
@@ -26,11 +27,18 @@ class Journal:
     """The row of each call is stored as its differences from this one."""
     kinds: array[int] = field(init=False, factory=lambda: array("B"))
     roots: array[int] = field(init=False, factory=lambda: array("i"))
-    effects: array[int] = field(init=False, factory=lambda: array("i"))
+    effects: array[int] = field(init=False, factory=lambda: array("q"))
     ends: array[int] = field(init=False, factory=lambda: array("q"))
     """The end of each call's differences in `slots` and `values`."""
     slots: array[int] = field(init=False, factory=lambda: array("I"))
     values: array[int] = field(init=False, factory=lambda: array("I"))
+    misses: array[int] = field(init=False, factory=lambda: array("i"))
+    """The misses of pieces. Their call has their number as its root, and their width as its effect."""
+
+    def record_misses(self, misses: NDArray[np.int32]) -> None:
+        """Add the learning of some misses of pieces."""
+        self.record(MISSES, len(misses), effect=misses.shape[1])
+        self.misses.frombytes(misses.tobytes())
 
     def record(self, kind: int, root: int = -1, row: str = "", effect: int = -1) -> None:
         """Add one call."""
@@ -46,4 +54,5 @@ class Journal:
     def arrays(self) -> dict[str, NDArray[np.generic]]:
         """The journal as named arrays."""
         calls = np.array([self.kinds, self.roots, self.effects, self.ends], np.int64)
-        return {"calls": calls, "differences": np.array([self.slots, self.values], np.uint32)}
+        differences = np.array([self.slots, self.values], np.uint32)
+        return {"calls": calls, "differences": differences, "misses": np.array(self.misses, np.int32)}

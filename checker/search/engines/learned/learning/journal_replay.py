@@ -7,16 +7,8 @@ from collections.abc import Callable, Iterator
 import numpy as np
 from numpy.typing import NDArray
 
-from clusterproof.checker.search.engines.learned.learning.journal import (
-    ABANDON,
-    ACTION,
-    DIRECT_ACTION,
-    DIRECT_STATE,
-    LEARN,
-    RENAME,
-    STATE,
-    STEP,
-)
+from clusterproof.checker.search.engines.learned.learning import journal
+from clusterproof.checker.search.engines.learned.learning.cuts import Cuts
 from clusterproof.checker.search.engines.learned.learning.learner import Learner
 from clusterproof.checker.search.engines.learned.machine_code.model_hash import canonical, digest
 from clusterproof.checker.search.engines.learned.trees.transitions import Transition
@@ -25,33 +17,51 @@ from clusterproof.runtime.compiled import Compiled
 
 
 def replay(
-    learner: Learner, calls: NDArray[np.int64], differences: NDArray[np.uint32], rename: Callable[[], None]
+    cuts: Cuts,
+    calls: NDArray[np.int64],
+    differences: NDArray[np.uint32],
+    misses: NDArray[np.int32],
+    rename: Callable[[], None],
 ) -> None:
     """Repeat the calls. Raises the exception of a function that raised none when it was recorded."""
-    pending: list[tuple[int, str, Transition]] = []
+    learner, pending = cuts.learner, list[tuple[int, str, Transition]]()
     for kind, root, effect, row in _rows(learner.initial_rows[0], calls, differences):
-        if kind == ACTION:
-            pending.append((root, row, learner.evaluate_action(root, row)))
-        elif kind == LEARN:
-            learner.learn_actions(pending)
-            pending = []
-        elif kind == DIRECT_ACTION:
-            learner.evaluate_directly(root, row)
-        elif kind == RENAME:
-            rename()
-        elif kind == ABANDON:
-            learner.abandon(root, for_states=bool(effect))
+        match kind:
+            case journal.ACTION:
+                pending.append((root, row, learner.evaluate_action(root, row)))
+            case journal.LEARN:
+                learner.learn_actions(pending)
+                pending = []
+            case journal.STATE | journal.STEP:
+                _learn_property(learner, kind, root, row, effect)
+            case journal.RENAME:
+                rename()
+            case journal.CUT_ACTION:
+                cuts.cut_action(root)
+            case journal.CUT_PROPERTY:
+                cuts.cut_property(root)
+            case journal.MISSES:
+                cuts.learn(misses[: root * effect].reshape(root, effect), lambda _: None)
+                misses = misses[root * effect :]
+            case journal.CLEAR:
+                cuts.clear()
+            case journal.FIT:
+                cuts.fit(root, effect)
+            case journal.NAME:
+                cuts.name(root, effect & 0xFFFFFFFF, effect >> 32)
+            case journal.JUDGE:
+                cuts.leaf(learner.findings[root], effect)
+
+
+def _learn_property(learner: Learner, kind: int, root: int, row: str, effect: int) -> None:
+    finding = learner.finding_of_step(root) if kind == journal.STEP else learner.state_findings[root]
+    try:
+        if kind == journal.STEP:
+            learner.learn_step(root, row, effect)
         else:
-            finding = learner.finding_of_step(root) if kind == STEP else learner.state_findings[root]
-            try:
-                if kind == STATE:
-                    learner.learn_state(root, row)
-                elif kind == DIRECT_STATE:
-                    learner.check_directly(root, row)
-                else:
-                    learner.learn_step(root, row, effect)
-            except (UserCodeError, ImpureError) as error:
-                finding.error = error
+            learner.learn_state(root, row)
+    except (UserCodeError, ImpureError) as error:
+        finding.error = error
 
 
 def _rows(
@@ -78,8 +88,7 @@ def _texts(learner: Learner) -> Iterator[str | bytes]:
         yield repr(forest.direct)
         yield forest.roots.tobytes()
         yield forest.nodes.tobytes()
-    effects = learner.effects.arrays()
-    for part in (effects.leaves, effects.records, effects.writes, effects.raw, effects.delta):
+    for part in learner.effects.lasting_arrays():
         yield part.tobytes()
     for instance, effect in learner.effects.by_number:
         yield repr(

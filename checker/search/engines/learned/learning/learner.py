@@ -2,24 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+import math
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
-import numpy as np
 from attrs import evolve, field
-from numpy.typing import NDArray
 
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.search.engines.learned.learning import journal
 from clusterproof.checker.search.engines.learned.learning.division import Division, chooses_at
-from clusterproof.checker.search.engines.learned.learning.hit_rates import HitRates
 from clusterproof.checker.search.engines.learned.learning.journal import Journal
 from clusterproof.checker.search.engines.learned.orbits import Classes, SymmetryCheck
 from clusterproof.checker.search.engines.learned.orbits.merging import equivalent_slots
 from clusterproof.checker.search.engines.learned.trees.bundles import Bundles
 from clusterproof.checker.search.engines.learned.trees.columns import Columns
 from clusterproof.checker.search.engines.learned.trees.effects import Effects
-from clusterproof.checker.search.engines.learned.trees.forest import Forest
+from clusterproof.checker.search.engines.learned.trees.forest import MAX_CHILDREN, Forest
 from clusterproof.checker.search.engines.learned.trees.judgements import Judgements
 from clusterproof.checker.search.engines.learned.trees.transitions import Transition, Transitions
 from clusterproof.checker.search.engines.reference.purity import functions_of
@@ -31,11 +30,7 @@ from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled, priority
 from clusterproof.runtime.evaluation import Judgement
 from clusterproof.runtime.instances import Instance
-from clusterproof.runtime.schema import patch
 from clusterproof.runtime.split_sets import NewMembers
-
-ABANDON_MIN_STATES, ABANDON_SHARE = 1 << 16, 0.5
-"""From this number of states on, a tree is abandoned if more than this share of the recent states added a path."""
 
 MANY_PATHS = 1000
 """An action with more paths is slow."""
@@ -77,24 +72,17 @@ class Learner:
     step_judgements: Judgements = field(init=False, factory=Judgements)
     calls: dict[str, int] = field(init=False, factory=dict)
     """The number of calls of each function, by name."""
-    action_paths: NDArray[np.int64] = field(init=False)
-    """The number of paths ever learned for each root in `actions`."""
-    state_paths: NDArray[np.int64] = field(init=False)
-    """The same for `states`."""
-    abandoned: dict[str, set[int]] = field(init=False, factory=dict)
-    """The slots that each directly called function has read, by name."""
+    calls_of: Counter[object] = field(init=False, factory=Counter)
+    """The same for each action and property, with any arguments."""
+    roots_of: Counter[object] = field(init=False)
+    """The number of instances of each action and property."""
     journal: Journal | None = field(init=False, default=None)
     """Records the calls, for checkpoints."""
     symmetry_check: SymmetryCheck | None = field(init=False, default=None)
     """Verifies that merged ids are interchangeable."""
     distinguished: dict[Property[Any], frozenset[Any]] = field(init=False, factory=dict)
     """The id types that each property distinguishes. Its results on merged states are invalid."""
-    hit_rates: HitRates = field(init=False, factory=HitRates)
     _unfolded: set[object] = field(init=False, factory=set)
-    states_at_review: int = field(init=False, default=0)
-    """The number of states when `abandon_useless_trees` last ran."""
-    paths_before: tuple[NDArray[np.int64], NDArray[np.int64]] = field(init=False)
-    """`action_paths` and `state_paths` at that time."""
     _transitions: Transitions = field(init=False)
     _judge: JudgeFunction = field(init=False)
     _step_roots: list[tuple[Finding, Instance | None]] = field(init=False, factory=list)
@@ -120,10 +108,9 @@ class Learner:
         ]
         self.state_findings = [f for f in self.findings if f.kind != "step" and f.instance.prop is not NO_DEADLOCK]
         self.step_findings = [finding for finding in self.findings if finding.kind == "step"]
-        self.action_paths = np.zeros(len(self.instances), np.int64)
-        self.state_paths = np.zeros(len(self.state_findings), np.int64)
-        self.paths_before = self.action_paths.copy(), self.state_paths.copy()
         self._number_step_roots()
+        properties = (finding.instance.prop for finding in (*self.state_findings, *(f for f, _ in self._step_roots)))
+        self.roots_of = Counter((*(instance.action for instance in self.instances), *properties))
         self.initial_rows = compiled.initial_rows()
         equals = {} if self.classes is None else equivalent_slots(compiled, self.classes.of)
         self.columns = Columns(self.initial_rows[0], equals)
@@ -139,7 +126,8 @@ class Learner:
         self.last_bundles, self.no_bundles = Bundles(self.actions, regular, end), Bundles(self.actions, 0, 0)
         self.fault_bundles = Bundles(self.actions, end + (self.clock >= 0), len(self.instances))
         self.states = Forest(self.columns, [finding.instance.prop.name for finding in self.state_findings])
-        self.steps = Forest(self.columns, [finding.instance.prop.name for finding, _ in self._step_roots])
+        names = [finding.instance.prop.name for finding, _ in self._step_roots]
+        self.steps = Forest(self.columns, names, math.inf if compiled.schema.serial_slots else MAX_CHILDREN)
 
     def _known_values(self) -> Iterator[tuple[int, str]]:
         """The last known value of each slot that has had several. Making room for them early saves rebuilds."""
@@ -159,75 +147,29 @@ class Learner:
             self._step_roots += [(finding, by) for by in by_number] if finding.wants_step else [(finding, None)]
 
     # ---------------------------------------------------------------- learning
-    def evaluate_action(self, root: int, row: str) -> Transition:
-        """The transition of an instance on a row. Raises the exceptions of its function."""
+    def record(self, kind: int, root: int = -1, row: str = "", effect: int = -1) -> None:
+        """Record a call in the journal, if there is one."""
         if self.journal is not None:
-            self.journal.record(journal.ACTION, root, row)
-        return self._transition(root, row)
+            self.journal.record(kind, root, row, effect)
 
-    def _transition(self, root: int, row: str) -> Transition:
-        self._count(str(self.instances[root]))
+    def evaluate_action(self, root: int, row: str) -> Transition:
+        """The transition of an instance on a row, for `learn_actions`. Raises the exceptions of its function."""
+        self.record(journal.ACTION, root, row)
+        return self.transition(root, row)
+
+    def transition(self, root: int, row: str) -> Transition:
+        """The same, without an entry in the journal."""
+        self._count(str(self.instances[root]), self.instances[root].action)
         return self._transitions.of(row, self.instances[root])
-
-    def evaluate_directly(self, root: int, row: str) -> int:
-        """The leaf of an instance whose tree was abandoned. Raises the exceptions of its function."""
-        before = self._version()
-        transition = self._transition(root, row)
-        self.fit([(root, row, transition)])
-        leaf = self.effects.leaf(self.instances[root], transition, row)
-        self._record_direct(journal.DIRECT_ACTION, root, row, changed=self._version() != before)
-        return leaf
-
-    def _record_direct(self, kind: int, root: int, row: str, *, changed: bool) -> None:
-        """Record a direct call, unless it changed nothing."""
-        if self.journal is not None and changed:
-            self.journal.record(kind, root, row)
-
-    def _version(self) -> tuple[int, ...]:
-        """Counts that grow whenever a direct call of an action changes the learner; empty without a journal."""
-        if self.journal is None:
-            return ()
-        pools = self.compiled.evaluator.recorder.pools
-        return (
-            len(self.effects.exhausted_seen),
-            sum(self.columns.capacity),
-            len(pools),
-            self._value_count(),
-            *self._symmetry_version(),
-        )
-
-    def _symmetry_version(self) -> tuple[int, ...]:
-        """Counts that grow whenever the symmetry check changes its own later behaviour."""
-        symmetry_check = self.symmetry_check
-        if symmetry_check is None:
-            return ()
-        return (
-            symmetry_check.thorough_checks,
-            len(symmetry_check.unfolded),
-            len(self.distinguished),
-            self._value_count(),
-        )
-
-    def _value_count(self) -> int:
-        """The number of values that all slots have had so far."""
-        return sum(map(len, self.compiled.schema.decode))
-
-    def record_renaming(self, rename: Callable[[], None]) -> None:
-        """Call `rename`, and record the call if it created values."""
-        before = self._value_count()
-        rename()
-        if self.journal is not None and self._value_count() != before:
-            self.journal.record(journal.RENAME)
 
     def learn_actions(self, results: Sequence[tuple[int, str, Transition]]) -> None:
         """Add triples of root, row and transition to the trees."""
-        if self.journal is not None and results:
-            self.journal.record(journal.LEARN)
+        if results:
+            self.record(journal.LEARN)
         self.fit(results)
         self._forget_unfolded()
         for root, row, known in results:  # a later call of this batch may have ruled out the folds
             transition = known.unfolded() if self.instances[root].action in self._unfolded else known
-            self.action_paths[root] += 1
             leaf = self.effects.leaf(self.instances[root], transition, row)
             self.actions.add(root, row, transition.reads, transition.folds, leaf)
 
@@ -244,86 +186,34 @@ class Learner:
             for effect in transition.effects:
                 written += [(s, c) for s, c in effect.writes if row[s] != c or s not in read]
                 written += effect.raw
-        if self.columns.fit(written):
+        self.make_room(written)
+
+    def make_room(self, values: Iterable[tuple[int, str]]) -> None:
+        """Create columns with room for these pairs of slot and character."""
+        if self.columns.fit(values):
             for forest in (self.actions, self.states, self.steps):
-                forest.rebuild()
-
-    def abandon_useless_trees(self, states: int) -> None:
-        """Abandon the trees to which most states add a path, because their paths are rarely used again.
-
-        The review is repeated whenever the number of states has doubled, because all trees grow at the beginning.
-        """
-        since = states - self.states_at_review
-        if states < ABANDON_MIN_STATES or since < self.states_at_review:
-            return
-        self.states_at_review = states
-        known = (self.actions, self.states), (self.action_paths, self.state_paths), self.paths_before
-        for forest, paths, before in zip(*known, strict=True):
-            new = paths - before
-            before[:] = paths
-            for root in np.flatnonzero(new > since * ABANDON_SHARE).tolist():
-                if root not in forest.direct and not (forest is self.actions and root == self.clock):
-                    self.abandon(root, for_states=forest is self.states)
-
-    def follow_hit_rates(self, states: int) -> None:
-        """Count more states, and pause or resume the learning of properties according to their hit rates."""
-        if self.options.checkpoints is not None:  # a resumed search does not know the counts
-            return
-        for root, learns in self.hit_rates.changes(states, self.state_paths.tolist()):
-            if learns:
-                self.abandoned.pop(self.states.names[root], None)
-                self.states.resume(root)
-            elif root not in self.states.direct:
-                self.hit_rates.pause(root, self.states.slots_read(root))
-                self.abandon(root, for_states=True)
-
-    def abandon(self, root: int, *, for_states: bool = False) -> None:
-        """Abandon the tree of an action, or of a state property."""
-        if self.journal is not None:
-            self.journal.record(journal.ABANDON, root, effect=int(for_states))
-        forest = self.states if for_states else self.actions
-        self.abandoned[forest.names[root]] = forest.slots_read(root)
-        forest.abandon(root)
+                forest.follow_columns()
 
     def learn_state(self, root: int, row: str) -> None:
         """Evaluate a property on a state, and add the path to its tree. Raises its exceptions."""
-        if self.journal is not None:
-            self.journal.record(journal.STATE, root, row)
-        judgement, leaf = self._evaluate_property(root, row)
-        self.states.add(root, row, judgement.reads, judgement.folds, leaf)
-        self.state_paths[root] += 1
-
-    def check_directly(self, root: int, row: str) -> int:
-        """Evaluate a property on a state without learning, and return the leaf. Raises its exceptions."""
-        if self.journal is None:
-            return self._evaluate_property(root, row)[1]
-        before = len(self.state_judgements.results), *self._symmetry_version()
-        _, leaf = self._evaluate_property(root, row)
-        changed = (len(self.state_judgements.results), *self._symmetry_version()) != before
-        self._record_direct(journal.DIRECT_STATE, root, row, changed=changed)
-        return leaf
-
-    def _evaluate_property(self, root: int, row: str) -> tuple[Judgement, int]:
+        self.record(journal.STATE, root, row)
         finding = self.state_findings[root]
-        self._count(self.states.names[root])
-        judgement = self._judge(finding.instance, row)
-        if self.symmetry_check is not None:
-            judgement = self._check_symmetry(judgement, finding, row)
-        return judgement, self.state_judgements.leaf(finding, judgement)
+        judgement = self.judgement(finding, row)
+        self.states.add(root, row, judgement.reads, judgement.folds, self.state_judgements.leaf(finding, judgement))
 
     def learn_step(self, root: int, row: str, number: int) -> None:
         """Evaluate a step property on the effect with this number, and add the path. Raises its exceptions."""
-        if self.journal is not None:
-            self.journal.record(journal.STEP, root, row, number)
-        by, effect = self.effects.by_number[number]
-        finding, _ = self._step_roots[root]
-        self._count(finding.instance.prop.name)
-        after = patch(patch(row, effect.writes), effect.raw)
-        info = by.info if finding.wants_step else None
-        judgement = self._judge(finding.instance, row, after, info)
-        judgement = self._check_symmetry(judgement, finding, row, after, by)
+        self.record(journal.STEP, root, row, number)
+        step, finding = self.effects.step(self.compiled, number, row), self.finding_of_step(root)
+        judgement = self.judgement(finding, row, step.raw, step.instance)
         leaf = self.step_judgements.leaf(finding, judgement)
-        self.steps.add(root, row + after, judgement.reads, judgement.folds, leaf)
+        self.steps.add(root, row + step.raw, judgement.reads, judgement.folds, leaf)
+
+    def judgement(self, finding: Finding, row: str, after: str | None = None, by: Instance | None = None) -> Judgement:
+        """Evaluate a property on a state, or on the step of an instance. Raises its exceptions."""
+        self._count(finding.instance.prop.name, finding.instance.prop)
+        judgement = self._judge(finding.instance, row, after, by.info if by and finding.wants_step else None)
+        return self._check_symmetry(judgement, finding, row, after, by)
 
     def _check_symmetry(
         self, judgement: Judgement, finding: Finding, row: str, after: str | None = None, by: Instance | None = None
@@ -382,15 +272,11 @@ class Learner:
                 name=name,
                 calls=calls,
                 ways_to_read=known.get(name, 0),
-                slots=tuple(self._slot_names(sorted(self.abandoned.get(name, ())))),
-                called_directly=name in self.abandoned,
-                chooses_at=chooses.get(name, "") if known.get(name, 0) > MANY_PATHS or name in self.abandoned else "",
+                chooses_at=chooses.get(name, "") if known.get(name, 0) > MANY_PATHS else "",
             )
             for name, calls in self.calls.items()
         ]
 
-    def _slot_names(self, slots: Sequence[int]) -> list[str]:
-        return [self.compiled.schema.slots[slot].path for slot in slots]
-
-    def _count(self, name: str) -> None:
+    def _count(self, name: str, function: object) -> None:
         self.calls[name] = self.calls.get(name, 0) + 1
+        self.calls_of[function] += 1

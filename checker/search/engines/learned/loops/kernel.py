@@ -46,7 +46,8 @@ class Level(NamedTuple):
     marks: NDArray[np.uint8]
     """[rows]: ROW_DONE, FAULTS_DONE and MOVED."""
     direct: NDArray[np.int32]
-    """[abandoned trees, rows]: the encoded leaf that each direct call gave; 0 before the call."""
+    """[rows, abandoned trees]: the encoded leaves that pieces have computed, from the row `first_direct` on."""
+    first_direct: int
     first_number: int
     """The state number of the first row."""
 

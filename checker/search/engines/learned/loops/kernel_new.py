@@ -10,7 +10,7 @@ from clusterproof.checker.search.engines.learned.loops.kernel import Found, Step
 from clusterproof.checker.search.engines.learned.loops.kernel_table import NEW
 from clusterproof.checker.search.engines.learned.machine_code.machine_code import compiled
 from clusterproof.checker.search.engines.learned.machine_code.prefetching import prefetch
-from clusterproof.checker.search.engines.learned.trees.effects import END, FIRST, LABEL
+from clusterproof.checker.search.engines.learned.trees.effects import END, FIRST, LABEL, NAME
 
 AHEAD = 16
 """The prefetch distance, in edges."""
@@ -50,7 +50,7 @@ def keep_new(
         for word in range(found.hashes.shape[1]):
             found.hashes[new, word] = steps.hashes[step, word]
         found.origins[new, 0] = first_number + r
-        found.origins[new, 1] = effect
+        found.origins[new, 1] = records[effect, NAME]
         if graph:
             table.state[steps.buckets[step]] = known_states + new
         new += 1

@@ -22,6 +22,7 @@ from clusterproof.checker.search.engines.learned.trees.effects import (
     FIRST,
     FLAGS,
     LABEL,
+    NAME,
     RAW,
     RENUMBERS,
     EffectArrays,
@@ -127,12 +128,12 @@ def check_steps(
                 root = trees.active[prop, 0] + trees.active[prop, 1] * effects.records[effect, LABEL]
                 child, hole = walk(pair, 0, trees.nodes, int(trees.roots[root]), -1 - root)
                 if child == -1:
-                    record_miss(misses, counts, r, root, hole, effect)
+                    record_miss(misses, counts, r, root, hole, int(effects.records[effect, NAME]))
                     missed = True
                 elif not trees.seen[-2 - child]:
                     trees.seen[-2 - child] = 1
                     trees.first_seen[-2 - child, 0] = level.first_number + r
-                    trees.first_seen[-2 - child, 1] = effect
+                    trees.first_seen[-2 - child, 1] = effects.records[effect, NAME]
             for write in range(effects.records[effect, FIRST], effects.records[effect, END]):
                 pair[0, columns + effects.writes[write, 0]] = rows[r, effects.writes[write, 0]]
             for write in range(effects.records[effect, RAW], effects.records[effect + 1, RAW]):

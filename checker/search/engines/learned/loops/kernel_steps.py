@@ -51,9 +51,9 @@ MAX_DIRECT = 2**20
 
 @subroutine
 def child_of_root(level: Level, r: int, trees: Trees, root: int) -> int:
-    """The top of a tree, or the result of the direct call if the tree was abandoned."""
+    """The top of a tree, or the leaf from its pieces if the tree was abandoned."""
     child = int(trees.roots[root])
-    return child if child >= DIRECT + MAX_DIRECT else int(level.direct[child - DIRECT, r])
+    return child if child >= DIRECT + MAX_DIRECT else int(level.direct[r - level.first_direct, child - DIRECT])
 
 
 @subroutine
@@ -155,7 +155,7 @@ def add_last(
             return leaves
     if trees.clock < 0:
         return leaves
-    child, hole = walk(level.rows, r, trees.nodes, int(trees.roots[trees.clock]), -1 - trees.clock)
+    child, hole = walk(level.rows, r, trees.nodes, child_of_root(level, r, trees, trees.clock), -1 - trees.clock)
     if child == -1:
         record_miss(misses, counts, r, trees.clock, hole, -1)
         return -1

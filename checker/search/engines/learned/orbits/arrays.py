@@ -40,10 +40,12 @@ class OrbitArrays:
         merging = merging_of(compiled, classes)
         return cls(columns, merging, tuple(OrbitKeys(compiled, merging, seed) for seed in range(1 + wide)))
 
-    def update(self, pause: Callable[[], None] = lambda: None) -> None:
-        """Add keys for the values that have appeared: see `OrbitKeys.update`."""
+    def update(self, pause: Callable[[], None] = lambda: None) -> bool:
+        """Add keys for the values that have appeared, and return whether there were any: see `OrbitKeys.update`."""
+        known = self.keys[0].known
         for keys in self.keys:
             keys.update(pause)
+        return self.keys[0].known > known
 
     def arrays(self) -> Orbits:
         """Return the arrays for compiled code. A new value or column invalidates them."""

@@ -28,6 +28,9 @@ from clusterproof.runtime.shapes import Shape
 
 MAX_RENAMINGS = 120
 
+FEW_RENAMINGS = 24
+"""With no more renamings than this, a faster way to run the functions saves more than merging states."""
+
 ClassId = tuple[int, Any]
 """An interchangeable id: the number of its class, and the id."""
 
@@ -72,6 +75,14 @@ def merging_of(compiled: Compiled, classes: Classes, *, max_renamings: int = MAX
         renamings=tuple(all_renamings(permuted)),
         left_out=left_out,
     )
+
+
+def merging_saves_little(compiled: Compiled) -> bool:
+    """Whether merging states would save at most a factor of `FEW_RENAMINGS`."""
+    pools = {shape.key_type for shape in compiled.schema.root.walk() if shape.kind == "table"}
+    universes = compiled.schema.universes
+    renamings = prod(factorial(len(universes.get(hint, ()))) for hint in {*compiled.system.symmetric, *pools})
+    return renamings <= FEW_RENAMINGS
 
 
 def _bipartition(

@@ -144,7 +144,7 @@ class Checkpointer:
         learner = self.search.learner
         calls, differences = archive.array("calls", [np.int64], 4, -1), archive.array("differences", [np.uint32], 2, -1)
         try:
-            replay(learner, calls, differences, self._rename)
+            replay(self.search.cuts, calls, differences, archive.array("misses", [np.int32], -1), self._rename)
         except (SpecError, UserCodeError) as error:
             raise archive.error(f"does not fit this model: {' '.join(str(error).split())}") from None
         if digest_of(learner) != archive.header["learned"]:
@@ -152,7 +152,7 @@ class Checkpointer:
 
     def _rename(self) -> None:
         if self.search.orbits is not None:
-            self.search.orbits.update()
+            self.search.orbit_arrays(self.search.orbits)
 
     def _check_levels(self, archive: Archive, *, ended: bool) -> None:
         """Refuse an ended search that has a frontier, and an unfinished one that has none."""

@@ -62,6 +62,10 @@ class Expansion:
         """The number of effects that changed nothing."""
         return int(self.counts[:, kernel.STUTTERING].sum())
 
+    def taken(self) -> NDArray[np.int32]:
+        """The row and the effect of each step that changes the state, in order."""
+        return np.concatenate([self.output.steps.origins[first:end] for first, end in self.spans.tolist()])
+
     def take_steps(
         self,
         trees: kernel.Trees,

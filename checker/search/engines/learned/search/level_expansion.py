@@ -11,17 +11,19 @@ from attrs import field
 from numpy.typing import NDArray
 
 from clusterproof.checker.results.stop_reason import calls_bound
+from clusterproof.checker.search.engines.learned.learning.cuts import MAX_ROWS
 from clusterproof.checker.search.engines.learned.loops import kernel
 from clusterproof.checker.search.engines.learned.orbits import SymmetryLost, used_new_pools
 from clusterproof.checker.search.engines.learned.search.expansion import Expansion
 from clusterproof.checker.search.engines.learned.search.output_arrays import MAX_STEPS
 from clusterproof.checker.search.engines.learned.search.overflow import Overflow
 from clusterproof.checker.search.engines.learned.search.search_data import FIRST_CHUNK, MAX_CHUNK, SearchData
+from clusterproof.checker.search.engines.learned.trees.effects import NO_PASSING_EFFECTS, PassingEffects
 from clusterproof.checker.search.shared.stopping import Cut
 from clusterproof.data_classes import define
 
 SMALL_CHUNK = 1 << 12
-"""The limit for a chunk if memory is scarce or functions are called directly: limits are checked between chunks."""
+"""The limit for a chunk if memory is scarce: limits are checked between chunks."""
 
 LITTLE_MEMORY = 2 << 30
 """With a lower limit on memory, the steps from a large chunk would take too much of it."""
@@ -37,11 +39,9 @@ class LevelExpansion:
     overflow: Overflow
     inside: NDArray[np.bool_]
     """The mask of the states that satisfy the constraint. Only these are expanded."""
-    direct: NDArray[np.int32] = field(init=False)
+    direct: NDArray[np.int32] = field(init=False, factory=lambda: np.zeros((0, 0), np.int32))
     """See `kernel.Level.direct`."""
-
-    def __attrs_post_init__(self) -> None:
-        self.direct = np.zeros((0, len(self.inside)), np.int32)
+    first_direct: int = field(init=False, default=0)
 
     def run(self) -> Iterator[int]:
         """Take all steps, and yield the number of new states with no fault, with one fault, and so on.
@@ -83,11 +83,10 @@ class LevelExpansion:
             if len(deferred):
                 waiting.append(deferred)
                 self._learn(holes)
-                learner.abandon_useless_trees(search.states)
-            needs_pauses = (
-                learner.actions.direct or (search.options.bounds.memory_bytes or LITTLE_MEMORY) < LITTLE_MEMORY
+            largest = (
+                SMALL_CHUNK if (search.options.bounds.memory_bytes or LITTLE_MEMORY) < LITTLE_MEMORY else MAX_CHUNK
             )
-            largest = SMALL_CHUNK if needs_pauses else MAX_CHUNK
+            largest = min(largest, MAX_ROWS) if learner.actions.direct or search.cuts.findings else largest
             many_misses = len(deferred) > search.chunk // 8
             search.chunk = max(search.chunk // 2, FIRST_CHUNK) if many_misses else min(2 * search.chunk, largest)
 
@@ -103,10 +102,9 @@ class LevelExpansion:
         search, learner = self.search, self.search.learner
         output, columns = search.output, learner.columns
         self.overflow.allow(self._pause)
-        if learner.actions.direct:
-            self._call_functions(todo, done)
+        passing = self._follow_pieces(todo, done)
         search.level = self.overflow.widened(search.level)
-        expansion = Expansion(output, self._kernel_level(), todo, learner.effects.arrays(), done, search.states)
+        expansion = Expansion(output, self._kernel_level(), todo, learner.effects.arrays(passing), done, search.states)
         output.make_scratch(expansion.parts, len(learner.instances) + 1, len(columns.slots), columns.kind)
         step_trees = search.monitor.step_trees(expansion.parts)
         missed = expansion.take_steps(
@@ -117,7 +115,13 @@ class LevelExpansion:
         )
         if step_trees is not None:
             learner.step_judgements.merge(step_trees.seen, step_trees.first_seen)
-        self._request_memory(expansion)
+        learner.effects.note_seen(passing)
+        try:
+            search.monitor.check_steps(search.level, expansion, search.watchdog)
+            self._request_memory(expansion)
+        except BaseException:  # the rows count as not expanded
+            expansion.undo()
+            raise
         limit = search.max_states()
         full = expansion.look_up(limit)
         expansion.keep(columns)
@@ -137,18 +141,14 @@ class LevelExpansion:
         return kernel.Trees(learner.actions.nodes, learner.actions.roots, *bundles, learner.queue_end, clock)
 
     def _request_memory(self, expansion: Expansion) -> None:
-        """Request the memory for new states. Raises Cut if there is not enough; then the rows count as not expanded."""
+        """Request the memory for new states. Raises Cut if there is not enough."""
         search = self.search
 
         def grow() -> None:
             expansion.level = self._kernel_level()  # it may be in a file since the first attempt
             search.watchdog.reserve(search.output.growth_bytes(search.states, expansion.steps, len(search.findings)))
 
-        try:
-            self.overflow.allow(grow)
-        except Cut:
-            expansion.undo()
-            raise
+        self.overflow.allow(grow)
 
     def _pause(self) -> None:
         """Report the progress, and compare it with the limits. Raises Cut."""
@@ -163,30 +163,36 @@ class LevelExpansion:
     def _kernel_level(self) -> kernel.Level:
         """The level as compiled loops take it."""
         search = self.search
-        return kernel.Level(search.level, search.hashes, search.marks[-1], self.direct, search.trail.first[-1])
+        return kernel.Level(
+            search.level, search.hashes, search.marks[-1], self.direct, self.first_direct, search.trail.first[-1]
+        )
 
-    def _call_functions(self, todo: NDArray[np.int32], done: int) -> None:
-        """Call the functions whose trees were abandoned, on every row of the chunk."""
+    def _follow_pieces(self, todo: NDArray[np.int32], done: int) -> PassingEffects:
+        """Compute the leaves of the actions whose trees were abandoned, on every row of the chunk. Raises Cut."""
         search, learner = self.search, self.search.learner
-        without_tree = learner.actions.direct
-        if len(self.direct) < len(without_tree):
-            more = np.zeros((len(without_tree) - len(self.direct), len(self.inside)), np.int32)
-            self.direct = np.concatenate([self.direct, more])
-        faults = learner.fault_bundles.first
-        roots = [(n, root) for n, root in enumerate(without_tree) if (root >= faults) == (done == kernel.FAULTS_DONE)]
-        for index in todo.tolist() if roots else ():
+        abandoned, faults = learner.actions.direct, learner.fault_bundles.first
+        wanted = [n for n, root in enumerate(abandoned) if (root >= faults) == (done == kernel.FAULTS_DONE)]
+        if not wanted:
+            return NO_PASSING_EFFECTS
+        self._stop_after_many_calls()
+        first, indices = search.trail.first[-1], todo.tolist()
+
+        def pause(row: int) -> None:
+            search.error_state = first + indices[row]
             search.watchdog.check_deadline()
-            row = learner.columns.row(search.level[index])
-            for number, root in roots:
-                if not self.direct[number, index]:
-                    search.error_state = search.trail.first[-1] + index
-                    self.direct[number, index] = -2 - learner.evaluate_directly(root, row)
+
+        rows = learner.columns.slots_of(search.level[todo])
+        leaves, passing = search.cuts.steps([abandoned[number] for number in wanted], rows, pause)
+        self.first_direct = indices[0]
+        self.direct = np.empty((indices[-1] - indices[0] + 1, len(abandoned)), np.int32)
+        self.direct[np.ix_(todo - self.first_direct, wanted)] = leaves
+        self._refuse_new_pools()
+        return passing
 
     def _learn(self, holes: NDArray[np.int32]) -> None:
         """Call the function behind each hole, and add the results to the trees. Raises Cut."""
-        search, learner, limit = self.search, self.search.learner, self.search.options.max_calls
-        if limit is not None and sum(learner.calls.values()) >= limit:
-            raise Cut(calls_bound(limit))
+        search, learner = self.search, self.search.learner
+        self._stop_after_many_calls()
         results = []
         of_rows = [(index, list(of_row)) for index, of_row in groupby(_distinct(holes), itemgetter(0))]
         rows = learner.columns.rows(search.level[[index for index, _ in of_rows]])
@@ -194,12 +200,21 @@ class LevelExpansion:
             state = search.trail.first[-1] + index
             for _, root, effect in of_row:
                 search.watchdog.check_deadline()
-                if effect < 0:
+                if effect >= 0:
+                    search.monitor.learn_step(root, row, effect, state)
+                elif not search.cuts.takes_action(root, search.states):
                     search.error_state = state
                     results.append((root, row, learner.evaluate_action(root, row)))
-                else:
-                    search.monitor.learn_step(root, row, effect, state)
         learner.learn_actions(results)
+        self._refuse_new_pools()
+
+    def _stop_after_many_calls(self) -> None:
+        search, limit = self.search, self.search.options.max_calls
+        if limit is not None and search.learner.calls_of.total() + search.cuts.cache.misses >= limit:
+            raise Cut(calls_bound(limit))
+
+    def _refuse_new_pools(self) -> None:
+        search = self.search
         if search.classes is not None and used_new_pools(search.compiled, search.classes):
             raise SymmetryLost(frozenset(), "an action used a pool that was unknown before")
 

@@ -2,25 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from contextlib import suppress
 from typing import Any
 
 import numpy as np
 from attrs import field
 from numpy.typing import NDArray
 
+from clusterproof.checker.results.stop_reason import seconds_bound
+from clusterproof.checker.search.engines.learned.learning.cuts import FAILED, MAX_ROWS, Cuts
 from clusterproof.checker.search.engines.learned.learning.learner import Learner
 from clusterproof.checker.search.engines.learned.loops import kernel
 from clusterproof.checker.search.engines.learned.loops.kernel_properties import StateTrees, StepTrees, check_states
+from clusterproof.checker.search.engines.learned.search.expansion import Expansion
 from clusterproof.checker.search.engines.learned.search.output_arrays import MISSES, OutputArrays, counts_of
 from clusterproof.checker.search.engines.learned.search.trail import Trail
-from clusterproof.checker.search.engines.learned.trees.columns import DECODED_AT_ONCE
-from clusterproof.checker.search.engines.learned.trees.judgements import GIVEN
+from clusterproof.checker.search.engines.learned.trees.columns import Columns
+from clusterproof.checker.search.engines.learned.trees.effects import END, FIRST, LABEL, NAME, EffectArrays
+from clusterproof.checker.search.engines.learned.trees.judgements import GIVEN, Judgements
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, NO_DEADLOCK_CLAIM, Finding, Location
+from clusterproof.checker.search.shared.stopping import Cut, Watchdog
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
-from clusterproof.runtime.instances import Step
-from clusterproof.runtime.schema import patch
 
 MIN_EVALUATED = 1 << 13
 """The fewest states in a part."""
@@ -31,6 +34,7 @@ class TreeMonitor:
     """Evaluates properties on states and steps with the trees of a learner, and updates their findings."""
 
     learner: Learner
+    cuts: Cuts
     trail: Trail
     refuted: bool = field(init=False, default=False)
     """Whether a claim was violated."""
@@ -53,10 +57,9 @@ class TreeMonitor:
             part = rows[start : start + MISSES]
             todo, values = np.arange(len(part), dtype=np.int32), np.zeros((len(findings), len(part)), np.uint8)
             self._check_with_trees(part, first + start, todo, values, output)
-            self._check_directly(part, first + start, values)
+            with suppress(Cut):
+                self._check_in_pieces(part, first + start, values)
             liveness_values[:, start : start + len(part)] = values[is_liveness]
-            self.learner.abandon_useless_trees(self.trail.states)
-            self.learner.follow_hit_rates(len(part))
         self._report_states()
         self.add_liveness_values(liveness_values)
 
@@ -86,7 +89,7 @@ class TreeMonitor:
             active = [
                 root
                 for root, finding in enumerate(learner.state_findings)
-                if finding.error is None and root not in learner.states.direct
+                if finding.error is None and finding not in self.cuts.findings
             ]
             counts = counts_of(output.threads.parts(len(todo), MIN_EVALUATED))
             output.make_parts(len(counts))
@@ -101,35 +104,38 @@ class TreeMonitor:
             for (index, root), row in zip(first_holes[:, :2].tolist(), texts, strict=True):
                 self._learn_state(root, row, first + index)
 
-    def _check_directly(self, rows: NDArray[Any], first: int, values: NDArray[np.uint8]) -> None:
-        """Call the properties whose trees were abandoned, on every row."""
+    def _check_in_pieces(self, rows: NDArray[Any], first: int, values: NDArray[np.uint8]) -> None:
+        """Evaluate the properties that were cut, on every row. Raises Cut when the time is over."""
         learner, judgements = self.learner, self.learner.state_judgements
-        for start in range(0, len(rows) if learner.states.direct else 0, DECODED_AT_ONCE):
-            texts = list(learner.columns.rows(rows[start : start + DECODED_AT_ONCE]))
-            for root in learner.states.direct:
-                leaves = np.array(self._call(root, texts, first + start), np.int64)
-                learner.hit_rates.count_calls(root, texts)
-                values[root, start : start + len(leaves)] = judgements.value.array[leaves]
-                for leaf, index in zip(*np.unique(leaves, return_index=True), strict=True):
-                    if not judgements.seen.array[leaf]:
-                        judgements.seen.array[leaf], judgements.first_seen.array[leaf, 0] = 1, first + start + index
 
-    def _call(self, root: int, rows: Sequence[str], first: int) -> list[int]:
-        """The leaves of a property for some states, until it raises an exception or the time is over."""
-        learner, leaves = self.learner, list[int]()
-        finding = learner.state_findings[root]
-        try:
-            for row in rows if finding.error is None else ():
-                if learner.options.is_late:
-                    break
-                leaves.append(learner.check_directly(root, row))
-        except (UserCodeError, ImpureError) as error:
-            finding.error, finding.error_location = error, self._location(first + len(leaves))
-        return leaves
+        def pause(_row: int) -> None:
+            if learner.options.is_late:
+                raise Cut(seconds_bound(learner.options.bounds.seconds or 0), by_chance=True)
+
+        for start in range(0, len(rows), MAX_ROWS):
+            roots = [root for root, finding in enumerate(learner.state_findings) if self._is_in_pieces(finding)]
+            if not roots:
+                return
+            findings, registers = (
+                [learner.state_findings[root] for root in roots],
+                learner.columns.slots_of(rows[start : start + MAX_ROWS]),
+            )
+            for root, finding, leaves in zip(roots, findings, self.cuts.judge(findings, registers, pause), strict=True):
+                values[root, start : start + len(leaves)] = judgements.value.array[leaves]
+                for leaf, index in _first_of_each(leaves, judgements):
+                    if leaf == FAILED:
+                        finding.error_location = self._location(first + start + index)
+                    else:
+                        judgements.note_seen(leaf, first + start + index)
+
+    def _is_in_pieces(self, finding: Finding) -> bool:
+        return finding in self.cuts.findings and finding.error is None
 
     def _learn_state(self, root: int, row: str, state: int) -> None:
         finding = self.learner.state_findings[root]
         if finding.error is not None or self.learner.options.is_late:
+            return
+        if self.cuts.takes_property(finding, root, self.trail.states):
             return
         try:
             self.learner.learn_state(root, row)
@@ -164,7 +170,7 @@ class TreeMonitor:
         active = [
             (base, finding.wants_step)
             for base, finding in zip(learner.step_base, learner.step_findings, strict=True)
-            if finding.error is None
+            if finding.error is None and finding not in self.cuts.findings
         ]
         return StepTrees(
             learner.steps.nodes,
@@ -176,12 +182,33 @@ class TreeMonitor:
     def learn_step(self, root: int, row: str, effect: int, state: int) -> None:
         """Learn the result of a step property for an effect in a state, or record its exception."""
         finding = self.learner.finding_of_step(root)
-        if finding.error is not None:
+        if finding.error is not None or self.cuts.takes_property(finding, root, self.trail.states):
             return
         try:
             self.learner.learn_step(root, row, effect)
         except (UserCodeError, ImpureError) as error:
             finding.error, finding.error_location = error, self._step_location(row, effect, state)
+
+    def check_steps(self, level: NDArray[Any], expansion: Expansion, watchdog: Watchdog) -> None:
+        """Evaluate the step properties that were cut, on the steps of a chunk. Raises Cut."""
+        learner, judgements, first = self.learner, self.learner.step_judgements, self.trail.first[-1]
+        taken = expansion.taken() if any(map(self._is_in_pieces, learner.step_findings)) else ()
+        for start in range(0, len(taken), MAX_ROWS):
+            findings = [finding for finding in learner.step_findings if self._is_in_pieces(finding)]
+            if not findings:
+                return
+            rows, effects = taken[start : start + MAX_ROWS].T
+            registers, names = _registers_of_steps(learner.columns, level[rows], effects, expansion.effects)
+            results = self.cuts.judge(findings, registers, lambda _: watchdog.check_deadline())
+            for finding, leaves in zip(findings, results, strict=True):
+                for leaf, index in _first_of_each(leaves, judgements):
+                    state, name = first + int(rows[index]), int(names[index])
+                    if leaf == FAILED:
+                        finding.error_location = self._step_location(
+                            learner.columns.row(level[rows[index]]), name, state
+                        )
+                    else:
+                        judgements.note_seen(leaf, state, name)
 
     def report_steps(self, rows: NDArray[Any]) -> None:
         """Report the results that step properties first gave on the steps from this level."""
@@ -205,8 +232,26 @@ class TreeMonitor:
         return Location(distance=(self.trail.depth_of(state), self.trail.faults_of(state), state), state=state)
 
     def _step_location(self, row: str, number: int, state: int) -> Location:
-        instance, effect = self.learner.effects.by_number[number]
-        after = patch(row, effect.writes)
-        step = Step(instance, effect.label, after, patch(after, effect.raw), effect.marks)
-        distance = (self.trail.depth_of(state) + 1, self.trail.faults_of(state) + instance.fault, state)
+        step = self.learner.effects.step(self.learner.compiled, number, row)
+        distance = (self.trail.depth_of(state) + 1, self.trail.faults_of(state) + step.instance.fault, state)
         return Location(distance=distance, state=state, step=step)
+
+
+def _first_of_each(leaves: NDArray[np.int32], judgements: Judgements) -> list[tuple[int, int]]:
+    """Each leaf that the search has not reached before, or FAILED, with the index at which it first occurs."""
+    new = np.flatnonzero((leaves == FAILED) | (judgements.seen.array[leaves] == 0))
+    distinct, first = np.unique(leaves[new], return_index=True)
+    return list(zip(distinct.tolist(), new[first].tolist(), strict=True))
+
+
+def _registers_of_steps(
+    columns: Columns, rows: NDArray[Any], effects: NDArray[np.int32], arrays: EffectArrays
+) -> tuple[NDArray[np.int32], NDArray[np.int32]]:
+    """The first registers for the steps with these rows and effects (see `PieceCache`), and the effects' names."""
+    records, after = arrays.records[effects], rows.copy()
+    lengths = records[:, END] - records[:, FIRST]
+    steps = np.repeat(np.arange(len(rows)), lengths)
+    writes = arrays.writes[np.arange(len(steps)) + (records[:, END] - np.cumsum(lengths))[steps]]
+    after[steps, writes[:, 0]] = writes[:, 1]
+    notes_and_actors = np.stack([np.zeros(len(rows), np.int32), records[:, LABEL]], axis=1)
+    return np.hstack([columns.slots_of(rows), columns.slots_of(after), notes_and_actors]), records[:, NAME]

@@ -38,7 +38,6 @@ def header_of(search: SearchData) -> dict[str, Any]:
         "full_states": search.full_states,
         "chunk": search.chunk,
         "calls": learner.calls,
-        "looked_at": learner.states_at_review,
         "refuted": search.monitor.refuted,
         "findings": [_finding_json(finding) for finding in search.findings],
     }
@@ -54,9 +53,6 @@ def arrays_of(search: SearchData) -> dict[str, Sequence[NDArray[Any]]]:
         "origins": search.trail.origins,
         "marks": search.marks,
         "edges": search.output.edges or [np.zeros((0, 3), np.uint32)],
-        "learned_per_root": [learner.action_paths],
-        "actions_before": [learner.paths_before[0]],
-        "states_before": [learner.paths_before[1]],
         "leaves_seen": [effects.exhausted_seen],
         "ways_seen": [effects.seen],
         "states_seen": [states.seen.items],
@@ -166,10 +162,6 @@ def _restore_output(search: SearchData, archive: Archive) -> None:
 
 def _restore_learner(search: SearchData, archive: Archive) -> None:
     learner = search.learner
-    learner.action_paths[:] = archive.array("learned_per_root", [np.int64], len(learner.action_paths))
-    for before, name in zip(learner.paths_before, ("actions_before", "states_before"), strict=True):
-        before[:] = archive.array(name, [np.int64], len(before))
-    learner.states_at_review = int(archive.header["looked_at"])
     learner.calls = {str(name): int(times) for name, times in archive.header["calls"].items()}
     effects = learner.effects
     effects.exhausted_seen[:] = archive.array("leaves_seen", [np.uint8], len(effects.exhausted_seen))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import partial
 from typing import Any
 
 import numpy as np
@@ -14,6 +13,8 @@ from clusterproof.checker.results.stop_reason import (
     StopReason,
     states_bound,
 )
+from clusterproof.checker.search.engines.learned.learning import journal
+from clusterproof.checker.search.engines.learned.learning.cuts import Cuts
 from clusterproof.checker.search.engines.learned.learning.learner import Learner
 from clusterproof.checker.search.engines.learned.loops.kernel_orbits import Orbits
 from clusterproof.checker.search.engines.learned.orbits import Classes, OrbitArrays
@@ -62,6 +63,7 @@ class SearchData:
     """The number of outcomes that changed nothing."""
     seconds: float = 0.0
     learner: Learner = field(init=False)
+    cuts: Cuts = field(init=False)
     output: OutputArrays = field(init=False)
     orbits: OrbitArrays | None = field(init=False, default=None)
     trail: Trail = field(init=False)
@@ -84,10 +86,11 @@ class SearchData:
         if classes is not None:
             self.orbits = OrbitArrays.of(self.compiled, self.learner.columns, classes, wide=wide)
             self.orbits.update(Watchdog(self.options, []).check_deadline)
+        self.cuts = Cuts(self.learner, 0 if self.orbits is None else 1 + len(self.orbits.merging.renamings))
         threads = Threads(self.options.workers)
         self.output = OutputArrays(wide=wide, graph=self.wants_graph, merging=classes is not None, threads=threads)
         self.trail = Trail(self.compiled, self.learner.effects, self.learner.initial_rows)
-        self.monitor = TreeMonitor(self.learner, self.trail)
+        self.monitor = TreeMonitor(self.learner, self.cuts, self.trail)
 
     # ---------------------------------------------------------------- results
     @property
@@ -130,7 +133,8 @@ class SearchData:
     # ---------------------------------------------------------------- for the expansion
     def orbit_arrays(self, orbits: OrbitArrays) -> Orbits:
         """The keys for the fingerprints of orbits, updated with all values that have appeared."""
-        self.learner.record_renaming(partial(orbits.update, self.watchdog.check_deadline))
+        if orbits.update(self.watchdog.check_deadline):
+            self.learner.record(journal.RENAME)
         return orbits.arrays()
 
     def max_states(self) -> int:

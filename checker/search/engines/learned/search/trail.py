@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from bisect import bisect_right
 
-import attrs
 import numpy as np
 from attrs import field
 from numpy.typing import NDArray
@@ -12,9 +11,7 @@ from numpy.typing import NDArray
 from clusterproof.checker.search.engines.learned.trees.effects import Effects
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.data_classes import define
-from clusterproof.errors import ImpureError
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.schema import patch
 
 
 @define(eq=False)
@@ -66,9 +63,9 @@ class Trail:
         steps: list[StepName] = []
         rows = [self.initial_rows[state]]
         for number in reversed(taken):
-            instance, effect = self.effects.by_number[number]
-            rows.append(self._after(rows[-1], number))
-            steps.append((instance, effect.label))
+            step = self.effects.repeated_step(self.compiled, number, rows[-1])
+            rows.append(step.row)
+            steps.append((step.instance, step.label))
         return Path(steps=tuple(steps), rows=tuple(rows))
 
     def row(self, state: int, known: dict[int, str]) -> str:
@@ -84,22 +81,5 @@ class Trail:
             state = before
         row = known[state]
         for state, number in reversed(taken):
-            row = known[state] = patch(row, self.effects.by_number[number][1].writes)
+            row = known[state] = self.effects.step(self.compiled, number, row).row
         return row
-
-    def _after(self, row: str, number: int) -> str:
-        """The row after an effect, computed by the functions themselves."""
-        compiled = self.compiled
-        instance, effect = self.effects.by_number[number]
-        if instance is compiled.clock:
-            later = compiled.advance_clock(row)
-            if later is not None:
-                return later[1]
-        else:
-            acting = instance if effect.part is None else attrs.evolve(instance, part=effect.part)
-            outcomes = compiled.evaluate(row, acting).outcomes
-            if effect.number < len(outcomes):
-                step = compiled.step(row, instance, outcomes[effect.number])
-                if step is not None:
-                    return step.row
-        raise ImpureError(f"{instance} did something else when it was called again: it depends on more than the state")

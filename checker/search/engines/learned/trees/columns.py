@@ -105,11 +105,14 @@ class Columns:
         """Convert an array [rows, columns] to rows."""
         slots = len(self.first_row)
         for start in range(0, len(values), DECODED_AT_ONCE):
-            part = values[start : start + DECODED_AT_ONCE]
-            characters = np.tile(self._first, (len(part), 1))
-            characters[:, self._slot_array[: part.shape[1]]] = part  # columns may have been added since
-            text = characters.tobytes().decode("utf-32-le", "surrogatepass")
+            text = self.slots_of(values[start : start + DECODED_AT_ONCE]).tobytes().decode("utf-32-le", "surrogatepass")
             yield from (text[at : at + slots] for at in range(0, len(text), slots))
+
+    def slots_of(self, values: NDArray[Any]) -> NDArray[np.int32]:
+        """Convert an array [rows, columns] to an array [rows, slots]."""
+        codes = np.tile(self._first.astype(np.int32), (len(values), 1))
+        codes[:, self._slot_array[: values.shape[1]]] = values  # columns may have been added since
+        return codes
 
     def first_values(self, start: int) -> list[int]:
         """The constant values that the columns from `start` on had before they became columns."""

@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import numpy as np
-from attrs import field
+from attrs import evolve, field
 from numpy.typing import NDArray
 
 from clusterproof.checker.search.engines.learned.trees.columns import Columns
 from clusterproof.checker.search.engines.learned.trees.growing import Growing
 from clusterproof.checker.search.engines.learned.trees.transitions import Effect, Transition, Writes
 from clusterproof.data_classes import define
-from clusterproof.runtime.instances import Instance
+from clusterproof.errors import ImpureError
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance, Step
+from clusterproof.runtime.schema import patch
 
 DISABLED = 0
 """The leaf without a step."""
@@ -34,11 +37,12 @@ STEPPED, CHANGED = range(2)
 """The columns of `EffectArrays.seen`: an effect has changed the view of step properties, or the row itself."""
 
 
-FIRST, SURE, END, RAW, FLAGS, LABEL = range(6)
+FIRST, SURE, END, RAW, FLAGS, LABEL, NAME = range(7)
 """The columns of `EffectArrays.records`.
 
 `writes[FIRST:SURE]` are blind: their slots were not read, so they may change nothing. `writes[SURE:END]` always change
-the row. RAW is the first entry in `raw`, FLAGS has AWAITED and RENUMBERS, and LABEL is the number of the instance."""
+the row. RAW is the first entry in `raw`, FLAGS has AWAITED and RENUMBERS, and LABEL is the number of the instance.
+NAME is the effect itself; for a passing effect, it is the lasting one that stands for it."""
 
 
 _Changes = tuple[Writes, Writes, str]
@@ -54,7 +58,7 @@ class EffectArrays(NamedTuple):
     exhausted_seen: NDArray[np.uint8]
     """[leaves]: 1 once the search has reached a leaf with the flag EXHAUSTED."""
     records: NDArray[np.int32]
-    """[effects + 1, 6]: see FIRST."""
+    """[effects + 1, 7]: see FIRST."""
     writes: NDArray[np.int32]
     """[writes, 2]: column and value."""
     raw: NDArray[np.int32]
@@ -65,6 +69,21 @@ class EffectArrays(NamedTuple):
     """[effects, 2]: see STEPPED."""
     max_effects: int
     """An upper bound on the effects in one state."""
+
+
+class PassingEffects(NamedTuple):
+    """The effects that statements have computed for one chunk of rows. Each step may have its own, so none is kept."""
+
+    leaves: NDArray[np.int32]
+    """The first effect of each leaf."""
+    first_writes: NDArray[np.int32]
+    """The first write of each effect."""
+    names: NDArray[np.int32]
+    """See NAME."""
+    writes: NDArray[np.int32]
+
+
+NO_PASSING_EFFECTS = PassingEffects(*[np.zeros(0, np.int32)] * 3, np.zeros((0, 2), np.int32))
 
 
 @define(eq=False)
@@ -80,6 +99,8 @@ class Effects:
     """The instance and the pools of each leaf with the flag EXHAUSTED."""
     max_effects: dict[Instance, int] = field(init=False, factory=dict)
     """The largest number of effects in one leaf, for each instance or part."""
+    names: set[int] = field(init=False, factory=set)
+    """The effects that only stand for passing ones. They have no label and no writes."""
     _leaves: dict[object, int] = field(init=False, factory=dict)
     _leaf: Growing = field(init=False)
     _exhausted_seen: Growing = field(init=False)
@@ -91,7 +112,7 @@ class Effects:
 
     def __attrs_post_init__(self) -> None:
         self._leaf, self._exhausted_seen = Growing(np.int32, 2), Growing(np.uint8)
-        self._effect, self._delta, self._seen = Growing(np.int32, 6), Growing(np.uint64, 2), Growing(np.uint8, 2)
+        self._effect, self._delta, self._seen = Growing(np.int32, 7), Growing(np.uint64, 2), Growing(np.uint8, 2)
         self._writes, self._raw = Growing(np.int32, 2), Growing(np.int32, 2)
         self._add_leaf(0)
 
@@ -107,12 +128,47 @@ class Effects:
             self._add(instance, transition, row, changes)
         return known
 
-    def arrays(self) -> EffectArrays:
+    def add_name(self, instance: Instance, outcome: int, marks: tuple[str, ...]) -> int:
+        """Add an effect that stands for all passing ones of an instance with this index and these marks."""
+        self._add_leaf(0, self._effect.size)
+        self._add_effect(instance, Effect(outcome, "", (), marks=marks, awaited=instance.urgent), "", (), ())
+        self.max_effects[instance] = max(self.max_effects.get(instance, 0), outcome + 1)
+        self.names.add(self._effect.size - 1)
+        return self._effect.size - 1
+
+    def of_leaf(self, leaf: int) -> list[Effect]:
+        """The effects of a leaf."""
+        end = self._leaf.items[leaf + 1, 0] if leaf + 1 < self._leaf.size else self._effect.size
+        return [effect for _, effect in self.by_number[self._leaf.items[leaf, 0] : end]]
+
+    @property
+    def leaf_count(self) -> int:
+        """The number of leaves. The passing ones come after them."""
+        return self._leaf.size
+
+    def _put_behind(self, passing: PassingEffects) -> None:
+        """Store passing effects behind the others, with the entries that end the last ranges."""
+        count, leaves = len(passing.names), np.zeros((len(passing.leaves) + 1, 2), np.int32)
+        leaves[:, 0] = self._effect.size + np.append(passing.leaves, count)
+        records = np.zeros((count + 1, 7), np.int32)
+        records[:, FIRST] = self._writes.size + np.append(passing.first_writes, len(passing.writes))
+        records[:-1, SURE] = records[:-1, END] = records[1:, FIRST]
+        records[:, RAW] = self._raw.size
+        records[:-1, FLAGS:] = self._effect.items[:, FLAGS:].take(passing.names, axis=0)
+        self._leaf.put_behind(leaves)
+        self._effect.put_behind(records)
+        self._writes.put_behind(passing.writes)
+        self._delta.put_behind(np.zeros((count, 2), np.uint64))
+        self._seen.put_behind(np.zeros((count, 2), np.uint8))
+
+    def note_seen(self, passing: PassingEffects) -> None:
+        """Record which passing effects have changed a row."""
+        changed = self._seen.array[self._seen.size : self._seen.size + len(passing.names), CHANGED]
+        self._seen.array[np.flatnonzero(np.bincount(passing.names[changed > 0]))] = 1
+
+    def arrays(self, passing: PassingEffects = NO_PASSING_EFFECTS) -> EffectArrays:
         """Return the arrays for compiled code. A new leaf invalidates them."""
-        self._leaf.reserve(1)
-        self._effect.reserve(1)
-        self._leaf.array[self._leaf.size] = self._effect.size, 0
-        self._effect.array[self._effect.size] = (*[self._writes.size] * 3, self._raw.size, 0, 0)
+        self._put_behind(passing)
         return EffectArrays(
             leaves=self._leaf.array,
             exhausted_seen=self._exhausted_seen.array,
@@ -123,6 +179,31 @@ class Effects:
             seen=self._seen.array,
             max_effects=sum(self.max_effects.values()),
         )
+
+    def lasting_arrays(self) -> list[NDArray[Any]]:
+        """The arrays without passing effects and spare capacity."""
+        return [each.items for each in (self._leaf, self._effect, self._writes, self._raw, self._delta)]
+
+    def step(self, compiled: Compiled, number: int, row: str) -> Step:
+        """The step that an effect takes from a row. Raises ImpureError."""
+        instance, effect = self.by_number[number]
+        if number not in self.names:
+            after = patch(row, effect.writes)
+            return Step(instance, effect.label, after, patch(after, effect.raw), effect.marks)
+        return self.repeated_step(compiled, number, row)
+
+    def repeated_step(self, compiled: Compiled, number: int, row: str) -> Step:
+        """The same, computed by the function itself."""
+        instance, effect = self.by_number[number]
+        if instance is compiled.clock:
+            if (later := compiled.advance_clock(row)) is not None:
+                return Step(instance, later[0], later[1], later[1])
+        else:
+            acting = instance if effect.part is None else evolve(instance, part=effect.part)
+            for outcome in compiled.evaluate(row, acting).outcomes[effect.number : effect.number + 1]:
+                if (step := compiled.step(row, instance, outcome)) is not None:
+                    return step
+        raise ImpureError(f"{instance} did something else when it was called again: it depends on more than the state")
 
     @property
     def exhausted_seen(self) -> NDArray[np.uint8]:
@@ -157,7 +238,9 @@ class Effects:
         self._delta.append(columns.difference(row, certain))
         renumbers = bool(effect.raw) and any(row[slot] != character for slot, character in effect.raw)
         flags = AWAITED * effect.awaited + RENUMBERS * renumbers
-        self._effect.append((start, start + len(blind), self._writes.size, raw, flags, instance.number))
+        self._effect.append(
+            (start, start + len(blind), self._writes.size, raw, flags, instance.number, self._effect.size)
+        )
         self._seen.append((0, 0))
         self.by_number.append((self.whole.get(instance, instance), effect))
 

@@ -31,8 +31,10 @@ COLUMN_BITS = 20
 COLUMN_MASK = (1 << COLUMN_BITS) - 1
 
 DIRECT = -(2**31)
-"""The root of the n-th abandoned tree is DIRECT + n. Its function is called directly for every row."""
+"""The root of the n-th abandoned tree is DIRECT + n. Its leaves come from pieces: see `learning/cuts.py`."""
 
+MAX_CHILDREN = 1 << 10
+"""A node has room for every value of its column. A tree that needs a wider node has to be abandoned."""
 
 MAX_SEGMENT = 8
 """The limit on slots in a segment. Short segments let paths share their beginnings."""
@@ -60,6 +62,9 @@ class Forest:
     """Slots without a column are constant, and get no nodes."""
     names: Sequence[str]
     """The name of each root's function, for messages."""
+    max_children: float = MAX_CHILDREN
+    too_wide: set[int] = field(init=False, factory=set)
+    """The roots that read a column with more values. They learn nothing, so their holes stay."""
     nodes: NDArray[np.int64] = field(init=False)
     """An inner node at position p has its child for value v at p + v: HOLE, a leaf, or an inner node."""
     roots: NDArray[np.int64] = field(init=False)
@@ -71,7 +76,7 @@ class Forest:
     direct: list[int] = field(init=False, factory=list)
     """The roots whose trees were abandoned."""
     layout: int = field(init=False, default=0)
-    """Counts the rebuilds, which invalidate positions in `nodes`."""
+    """Counts the changes that invalidate positions in `nodes`."""
     _points: int = field(init=False)
     _joined: dict[tuple[int, Join], int] = field(init=False, factory=dict)
     """The point for the beginning of a fold and a result so far."""
@@ -80,6 +85,7 @@ class Forest:
     _used: int = field(init=False, default=0)
     _node_view: memoryview = field(init=False)
     _column_of: list[int] = field(init=False)
+    _widths: list[float] = field(init=False)
 
     def __attrs_post_init__(self) -> None:
         self._points = len(self.names)
@@ -97,7 +103,11 @@ class Forest:
         self._positions = {}
         before, columns = self.columns.column_of, len(self.columns.slots)
         self._column_of = [*before, *(column if column < 0 else columns + column for column in before)]
+        self._widths = self._present_widths()
         self.layout += 1
+
+    def _present_widths(self) -> list[float]:
+        return [min(capacity, self.max_children + 1) for capacity in self.columns.capacity]
 
     def add(self, root: int, row: str, reads: tuple[int, ...], folds: Folds | None, leaf: int) -> None:
         """Learn the path of one evaluation. For a step, `row` is two rows side by side.
@@ -131,40 +141,42 @@ class Forest:
             self.segments[segment] = end
         return end
 
-    def rebuild(self) -> None:
-        """Rebuild the trees from the segments, after columns were added or enlarged."""
+    def follow_columns(self) -> None:
+        """Rebuild the trees if columns were added or enlarged, unless those were too wide already."""
+        if self._widths != self._present_widths():
+            self._rebuild()
+
+    def _rebuild(self) -> None:
         self._clear()
         for segment, end in self.segments.items():
             self._insert(segment, end)
 
     def abandon(self, root: int) -> None:
-        """Drop the tree of a root, whose function is called for every row from now on."""
+        """Stop using the tree of a root. Its nodes go with the next rebuild."""
+        self.roots[root] = DIRECT + len(self.direct)
         self.direct.append(root)
-        self.forget({root})
-
-    def resume(self, root: int) -> None:
-        """Learn an abandoned tree again. This renumbers the other abandoned trees."""
-        self.direct.remove(root)
-        self.rebuild()
+        self.segments = {segment: end for segment, end in self.segments.items() if segment.root != root}
+        self.layout += 1
 
     def forget(self, roots: Container[int]) -> None:
         """Drop the learned paths of some roots."""
         self.paths = [0 if root in roots else paths for root, paths in enumerate(self.paths)]
         self.segments = {segment: end for segment, end in self.segments.items() if segment.root not in roots}
-        self.rebuild()
-
-    def slots_read(self, root: int) -> set[int]:
-        """The slots that a function has read."""
-        return {slot for segment in self.segments if segment.root == root for slot in segment.slots}
+        self._rebuild()
 
     def _insert(self, segment: Segment, end: int) -> None:
         """Walk down from the start of a stretch, adding the nodes that are missing."""
+        if segment.root in self.too_wide or segment.root in self.direct:
+            return
         position = -1 - segment.root if segment.start == segment.root else self._positions[segment.start]
         child = self._child(position)
         for slot, character in zip(segment.slots, segment.values, strict=True):
             column = self._column_of[slot]
             if column < 0:
                 continue
+            if child == HOLE and self._widths[column % len(self._widths)] > self.max_children:
+                self.too_wide.add(segment.root)
+                return
             if child == HOLE:
                 child = self._new_node(column)
                 self._set(position, child)

@@ -52,6 +52,16 @@ class Growing:
         self.size += 1
         return self.size - 1
 
+    def extend(self, items: NDArray[Any]) -> None:
+        """Add many items."""
+        self.put_behind(items)
+        self.size += len(items)
+
+    def put_behind(self, items: NDArray[Any]) -> None:
+        """Store items in the spare capacity, where they stay until the array grows."""
+        self.reserve(len(items))
+        self.array[self.size : self.size + len(items)] = items
+
     @property
     def items(self) -> NDArray[Any]:
         """The items without the spare capacity."""

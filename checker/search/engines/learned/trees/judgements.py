@@ -52,6 +52,10 @@ class Judgements:
             self._unreported.add(known)
         return known
 
+    def note_seen(self, leaf: int, state: int, effect: int = 0) -> None:
+        """Record where the search has first reached a leaf."""
+        self.seen.array[leaf], self.first_seen.array[leaf] = 1, (state, effect)
+
     def for_parts(self, parts: int) -> tuple[NDArray[np.uint8], NDArray[np.int64]]:
         """Return `seen` and `first_seen` for each part of a loop; `merge` combines them again."""
         seen, first_seen = self.seen.array[np.newaxis], self.first_seen.array[np.newaxis]
