@@ -16,7 +16,7 @@ from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 from clusterproof.models.operators.running.loading import existing_path
 
-Manifests = str | Path | Mapping[str, Any] | Sequence["str | Path | Mapping[str, Any]"]
+GivenManifests = str | Path | Mapping[str, Any] | Sequence["str | Path | Mapping[str, Any]"]
 """A file, a folder, YAML text, an object as a dict, or a list of these."""
 
 Cascade = Literal["background", "foreground", "orphan"]
@@ -26,7 +26,7 @@ Cascade = Literal["background", "foreground", "orphan"]
 class Apply:
     """The step that `apply` returns."""
 
-    manifests: Manifests
+    manifests: GivenManifests
 
 
 @frozen
@@ -55,7 +55,7 @@ class Wait:
 UserStep = Apply | Edit | Delete | Wait
 
 
-def apply(manifests: Manifests) -> Apply:
+def apply(manifests: GivenManifests) -> Apply:
     """The user creates or changes objects, one after the other, as `kubectl apply` does."""
     return Apply(manifests)
 
@@ -79,7 +79,7 @@ def wait(seconds: int) -> Wait:
     return Wait(int(seconds))
 
 
-def objects_in(manifests: Manifests, relative_to: Path) -> Iterator[Body]:
+def objects_in(manifests: GivenManifests, relative_to: Path) -> Iterator[Body]:
     """The objects of manifests, as plain data. Raises SpecError."""
     if isinstance(manifests, Mapping):
         yield _checked(json.loads(json.dumps(manifests)), "the dict")

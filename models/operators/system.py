@@ -29,7 +29,7 @@ from clusterproof.models.operators.narration import objects_shown, worth_showing
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.oracle import Oracle
 from clusterproof.models.operators.running.replacing import services_in
-from clusterproof.models.operators.scenario import Apply, Manifests, UserStep, objects_in
+from clusterproof.models.operators.scenario import Apply, GivenManifests, UserStep, objects_in
 from clusterproof.models.operators.starting import Loader
 from clusterproof.models.operators.steps.faults import start_process
 from clusterproof.models.operators.steps.reconciling import canonical
@@ -48,8 +48,8 @@ def operator_system(
     operator: str | Path | ModuleType | Callable[..., object],
     *,
     user: Sequence[UserStep],
-    crds: Manifests = (),
-    existing: Manifests = (),
+    crds: GivenManifests = (),
+    existing: GivenManifests = (),
     kind: str = "",
     owns: Sequence[str] = (),
     watches: Sequence[str] = (),
