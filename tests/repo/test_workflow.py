@@ -80,10 +80,8 @@ def test_commands_exist(checkout: Checkout) -> None:
 
 def test_the_options_for_the_action_exist(checkout: Checkout) -> None:
     """The command line accepts the options that docs/ci.md proposes for `args`."""
-    rows = re.findall(
-        r"^\| `(--[^`]+)` \|", (checkout.root / "docs" / "ci.md").read_text().partition("\n## ")[0], re.MULTILINE
-    )
-    options = parse(shlex.split(f"drill -f . {' '.join(rows)}"))
+    line = re.search(r"^Add `--.*", (checkout.root / "docs" / "ci.md").read_text(), re.MULTILINE)[0]
+    options = parse(shlex.split(f"drill -f . {' '.join(re.findall('`(--[^`]+)`', line))}"))
 
     assert (options.environment, options.values, options.fetch, options.strict) == (
         "staging",
