@@ -114,7 +114,7 @@ LAYERS = {
         array_files machine_code trees
         graphs
         loops
-        orbits
+        orbits pieces
         learning
         search
         full_states
