@@ -10,8 +10,7 @@ from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.events import EVENTS, Event, with_place, with_zone_count
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.cluster_drill import Sampling
-from clusterproof.checker.drill.outcomes.unsimulated import too_large, with_dead_ends
-from clusterproof.checker.drill.outcomes.wrong_selectors import never_answering
+from clusterproof.checker.drill.outcomes.unsimulated import never_answering, too_large, with_dead_ends
 from clusterproof.checker.drill.plan.annotations import check_annotations
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
 from clusterproof.checker.drill.plan.blocks import Doubt, blocks_in
@@ -58,8 +57,8 @@ def planned_drill(request: Request) -> DrillPlan:
     """The drill for an expanded request. Raises UsageError and ManifestError, each with one line."""
     _events(request, request.drill.events if request.drill else ())  # a wrong name is refused before the reading
     plan = plan_of(request, drilled_inputs(request))
-    if not plan.applications:
-        raise nothing_to_drill(plan.coverage)
+    if not plan.facts.applications:
+        raise nothing_to_drill(plan.facts.coverage)
     return plan
 
 
@@ -75,7 +74,6 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
     backends = traffic.backends if traffic else ()
     applications = with_addresses(_applications(request, inputs, choice), backends)
     addresses = [address for each in applications for address in each.addresses]
-    coverage = coverage_of(manifests, applications, inputs.folders)
     dependencies = drilled_dependencies(manifests, request, applications)
     blocks = blocks_in(manifests, backends, dependencies.edges)
     cluster, setting = _cluster_and_setting(request, inputs, applications)
@@ -85,7 +83,6 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
         traffic=traffic,
         dependencies=dependencies.edges,
         cuts=[each.cut for each in blocks if each.doubt is Doubt.NONE],
-        startup_given=setting.startup_given,
         pools=pools_of(request, inputs.topology.nodes, written, is_asked="node-replacement" in choice.events),
     )
     events = tuple(event for event in events if choice.events or event.may_add_harm(cluster.site))
@@ -93,16 +90,7 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
     wrong = with_dead_ends(never_answering(manifests, names), backends, addresses)
     large = (row for each in applications if each not in cluster.applications for row in too_large(each, names))
     cluster = attrs.evolve(cluster, unsimulated=(*wrong, *large))
-    accepted = accepted_by(request, written)
     plan = DrillPlan(
-        are_named=bool(choice.events),
-        applications=applications,
-        cluster=cluster,
-        dependencies=dependencies.edges,
-        sampling=Sampling(seed=choice.seed or 0, placements=choice.placements),
-        coverage=coverage,
-        events=with_place(with_zone_count(inputs.topology.nodes, events), choice.node, choice.zone),
-        accepted=accepted,
         facts=Facts(
             request=request,
             manifests=manifests,
@@ -110,12 +98,13 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
             cluster=cluster,
             setting=setting,
             dependencies=dependencies,
-            coverage=coverage,
-            accepted=accepted,
+            coverage=coverage_of(manifests, applications, inputs.folders),
+            accepted=accepted_by(request, written),
             blocks=blocks,
         ),
-        written=written,
-        request=request,
+        events=with_place(with_zone_count(inputs.topology.nodes, events), choice.node, choice.zone),
+        sampling=Sampling(seed=choice.seed or 0, placements=choice.placements),
+        are_named=bool(choice.events),
     )
     return plan.with_cuts(_expired(plan, [each.name for each in addresses]))
 
@@ -140,22 +129,15 @@ def _cluster_and_setting(
     labels_known = bool(request.nodes or request.cluster)
     sizes = None if request.nodes else [resource for key, resource in SIZES.items() if key in request.settings]
     present = present_of(request, manifests, applications, topology, startup if is_given else 0)
-    cluster = drilled_cluster(
-        manifests,
-        applications,
-        topology,
-        startup_seconds=startup,
-        labels_known=labels_known,
-        sizes=sizes,
-        present=present,
-    )
-    return cluster, Setting(
+    bare = DrilledCluster(
+        applications=tuple(applications),
         topology=topology,
-        labels_known=labels_known,
-        sizes_known=sizes != [],
         startup_seconds=startup,
         startup_given=is_given,
+        present=present,
     )
+    setting = Setting(topology=topology, labels_known=labels_known, sizes_known=sizes != [], startup_seconds=startup)
+    return drilled_cluster(bare, manifests, labels_known=labels_known, sizes=sizes), setting
 
 
 def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
@@ -217,7 +199,7 @@ def _applications(request: Request, inputs: Inputs, choice: DrillChoice) -> Sequ
         only_once=once,
         nodes=inputs.topology.nodes if described else (),
         twice=twice,
-        kinds=table_of(choice.kinds),
+        kinds=inputs.operator_kinds,
     )
 
 

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 import attrs
-from attrs import Factory
 
 from clusterproof.checker.drill.fixes.application_drill import (
     ApplicationResult,
@@ -18,15 +17,11 @@ from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
-from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Drill, Sampling, with_scenes
 from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
 from clusterproof.checker.drill.outcomes.feared import with_feared
 from clusterproof.checker.drill.outcomes.merging import INTERRUPTED
 from clusterproof.checker.drill.outcomes.player import Player
-from clusterproof.checker.drill.plan.coverage import Coverage
-from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.result import DrillResult
@@ -36,57 +31,54 @@ from clusterproof.checker.drill.rules.table import notes_of
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import all_subjects, subjects_of
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
-from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.acceptance import with_accepted
-from clusterproof.checker.reports.accepted import Accepted
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
-from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 
 
 @frozen(kw_only=True)
 class DrillPlan:
-    """The inputs of a drill. Fields with the same name as in `DrillResult` are passed on to it."""
+    """A drill that is ready to run."""
 
-    applications: Sequence[Application]
-    cluster: DrilledCluster
-    """The simulated cluster. It has only the applications that are small enough."""
+    facts: Facts
+    """The inputs, which the rules look at, too."""
     events: Sequence[Event]
     sampling: Sampling
-    accepted: Sequence[Accepted]
-    facts: Facts
-    """The inputs of the rules."""
-    written: Sequence[WrittenObject] = ()
-    request: Request | None = None
-    coverage: Coverage = Factory(Coverage)
-    dependencies: Sequence[Dependency] = ()
     are_named: bool = False
     """Whether the user has named the events, so that each is shown."""
 
     @property
+    def cluster(self) -> DrilledCluster:
+        """The simulated cluster. It has only the applications that are small enough."""
+        return self.facts.cluster
+
+    def with_facts(self, **changes: Any) -> DrillPlan:
+        """The plan for other facts."""
+        return attrs.evolve(self, facts=attrs.evolve(self.facts, **changes))
+
+    @property
     def services(self) -> list[str]:
         """The addresses, the Services, and the workloads without a Service, that get answers."""
-        drilled = (subject.name for subject in all_subjects(self.applications))
+        drilled = (subject.name for subject in all_subjects(self.facts.applications))
         return [*dict.fromkeys((*(row.name for row in self.cluster.unsimulated), *drilled))]
 
     def failures(self, rule: Rule, **facts: Any) -> list[Note]:
         """The notes of a rule that fail the run. A note that the user accepts changes no cell."""
         notes = rule.notes(attrs.evolve(self.facts, **facts))
-        answers = with_accepted(map(note_answer, notes), self.accepted)
+        answers = with_accepted(map(note_answer, notes), self.facts.accepted)
         return [note for note, answer in zip(notes, answers, strict=True) if answer.state == "finding"]
 
     def with_cuts(self, cuts: Iterable[Cut | None]) -> DrillPlan:
         """The plan whose events know of further things that never work."""
-        return attrs.evolve(self, cluster=attrs.evolve(self.cluster, cuts=[*self.cluster.cuts, *filter(None, cuts)]))
+        return self.with_facts(cluster=attrs.evolve(self.cluster, cuts=[*self.cluster.cuts, *filter(None, cuts)]))
 
     def rows_called(self, name: str, place: str) -> list[str]:
         """The rows that a user means by the name of a Service, a workload or an address. Raises UsageError."""
-        rows = {s.name: s.workloads for application in self.applications for s in subjects_of(application)}
+        rows = {s.name: s.workloads for application in self.facts.applications for s in subjects_of(application)}
         known = [*self.services, *(workload for workloads in rows.values() for workload in workloads)]
         meant = (
             {name} if name in known else set(objects_called(name, [n for n in known if Ref.named(n).kind != ADDRESS]))
@@ -115,32 +107,28 @@ class DrillPlan:
         by_name = with_scenes(player, found.rows, runner) if has_scenes else found.rows
         by_name = with_feared(self.cluster, by_name, drill)
         complete = {row.name: row for row in self.cluster.unsimulated} | dict(by_name)
-        plan, with_all_cells = self._with_shown_events(complete)
-        rows = [with_only((by_name[s.name] for s in subjects_of(each)), plan.events) for each in simulated]
+        hides = not self.are_named and any(event.compared_with for event in self.events)
+        shown = shown_events(self.events, complete.values()) if hides else self.events
+        rows = [with_only((by_name[s.name] for s in subjects_of(each)), shown) for each in simulated]
 
         def result(results: Sequence[ApplicationResult]) -> DrillResult:
-            whole = attrs.evolve(plan.result(results, found, runner), played=self.events, with_all_cells=with_all_cells)
-            return self._with_notes(whole, found.evictions)
+            whole = self._result(results, shown, found, runner)
+            all_rows = complete if hides else {row.name: row for row in whole.all_rows}
+            notes = notes_of(attrs.evolve(self.facts, events=self.events, rows=all_rows, evictions=found.evictions))
+            return self.with_notes(attrs.evolve(whole, with_all_cells=complete if hides else {}), notes)
 
         unfixed = [*map(application_result, simulated, rows)]
         if not has_fixes:
             return result(unfixed)
         if before_fixes is not None:
             before_fixes(result(unfixed))
-        drill = attrs.evolve(drill, events=plan.events)
+        drill = attrs.evolve(drill, events=shown)
         tried = with_memory_requests(self.cluster, with_fixes(player, rows, drill), found.evictions, drill)
         return result(confirmed(self.cluster, tried, drill))
 
-    def _with_notes(self, result: DrillResult, evictions: Sequence[Eviction]) -> DrillResult:
-        """Apply the rules to a result."""
-        rows = result.with_all_cells or {row.name: row for row in (*result.entry_points, *result.rows)}
-        return self.with_notes(
-            result, notes_of(attrs.evolve(self.facts, events=self.events, rows=rows, evictions=evictions))
-        )
-
     def with_notes(self, result: DrillResult, notes: Sequence[Note]) -> DrillResult:
         """Add notes to a result, and mark those that the user accepts. Who accepts `down-now` accepts its row."""
-        found = [*zip(notes, with_accepted(map(note_answer, notes), self.accepted), strict=True)]
+        found = [*zip(notes, with_accepted(map(note_answer, notes), self.facts.accepted), strict=True)]
         marked = [attrs.evolve(note, accepted=each.note) if each.state == "accepted" else note for note, each in found]
         down = {str(each.objects[0]): each.accepted for each in marked if each.rule == down_now.name and each.accepted}
         cells = (
@@ -150,45 +138,39 @@ class DrillPlan:
         errors = (each for note, each in found if note.severity is Severity.ERROR)
         return attrs.evolve(result, notes=[*marked, *result.notes], answers=[*cells, *errors])
 
-    def _with_shown_events(
-        self, complete: Mapping[str, ServiceResult]
-    ) -> tuple[DrillPlan, Mapping[str, ServiceResult]]:
-        """Return the plan without the further events that add no harm, and the complete rows with all events."""
-        if self.are_named or not any(event.compared_with for event in self.events):
-            return self, {}
-        events = shown_events(self.events, complete.values())
-        return attrs.evolve(self, events=events), complete
-
-    def _unsimulated(self) -> Iterator[ApplicationResult]:
+    def _unsimulated(self, events: Sequence[Event]) -> Iterator[ApplicationResult]:
         """The results that need no simulation: one for each Service, with its addresses."""
         sources = {full_name(each): each.source for each in workloads_of(self.facts.manifests)}
-        rows = with_only(self.cluster.unsimulated, self.events)
+        rows = with_only(self.cluster.unsimulated, events)
         for name in (row.name for row in rows if not row.is_address):
             own = tuple(row for row in rows if name in (row.name, *row.services[:1]))
             yield ApplicationResult(
                 all_rows=own, all_fixed_rows=own, sources={each: sources[each] for each in own[0].workloads}
             )
 
-    def result(self, results: Sequence[ApplicationResult], found: ClusterResult, runner: Runner) -> DrillResult:
-        """The answers, from the results of the applications that were simulated."""
-        known, drilled = dict(zip(self.cluster.applications, results, strict=True)), [*self._unsimulated(), *results]
-        answers = list(drill_answers(drilled, self.events, self.written))
+    def _result(
+        self, results: Sequence[ApplicationResult], shown: Sequence[Event], found: ClusterResult, runner: Runner
+    ) -> DrillResult:
+        """The answers for the events that are shown, from the results of the applications that were simulated."""
+        drilled = [*self._unsimulated(shown), *results]
         missing = {
-            each: [o == INTERRUPTED for r in one.rows for o in r.outcomes.values()] for each, one in known.items()
+            each: [cell == INTERRUPTED for row in one.rows for cell in row.outcomes.values()]
+            for each, one in zip(self.cluster.applications, results, strict=True)
         }
         left = [each for each, cells in missing.items() if any(cells)]
         untouched = [each for each in left if all(missing[each])]
         return DrillResult(
             drilled=drilled,
-            events=self.events,
-            answers=[*with_accepted(answers, self.accepted)],
+            events=shown,
+            played=self.events,
+            answers=[*with_accepted(drill_answers(drilled, shown, self.facts.manifests.written), self.facts.accepted)],
             not_drilled=len(left),
             is_interrupted=runner.interrupted,
             drawn=found.drawn,
             only_nodes=self.cluster.present.only_nodes,
-            request=self.request,
-            written=self.written,
+            request=self.facts.request,
+            written=self.facts.manifests.written,
             pauses=missing_pauses(self.cluster, drilled),
-            dependencies=self.dependencies,
-            coverage=self.coverage.interrupted(untouched, [each for each in left if each not in untouched]),
+            dependencies=self.cluster.dependencies,
+            coverage=self.facts.coverage.interrupted(untouched, [each for each in left if each not in untouched]),
         )

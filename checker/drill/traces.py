@@ -54,8 +54,7 @@ def write_traces(plan: DrillPlan, result: DrillResult, directory: Path) -> Itera
             outcome = row.outcomes[event.name]
             if outcome.is_outage and outcome.origin is not None and row.broken is None:
                 runs.setdefault(outcome.origin, []).append(names[row.name])
-    assert plan.request is not None
-    player, request, events = Player(plan.cluster), with_relative_paths(plan.request).to_json(), list[str]()
+    player, request, events = Player(plan.cluster), with_relative_paths(plan.facts.request).to_json(), list[str]()
     directory.mkdir(parents=True, exist_ok=True)
     for origin, who in runs.items():
         events.append(origin.path[-1][0])

@@ -196,7 +196,7 @@ def _fixed(result: DrillResult, groups: Sequence[_Group]) -> Request:
     loose = next((each for each in groups if each.owner is None), None)
     if loose is None:
         return request
-    written = planned_drill(request).written if included or values else result.written
+    written = planned_drill(request).facts.manifests.written if included or values else result.written
     own = (each for each in written if not each.made_by)
     with tempfile.TemporaryDirectory() as scratch:
         objects = "".join(f"---\n{json.dumps(value_of(each.node), ensure_ascii=False)}\n" for each in own)

@@ -45,7 +45,9 @@ class _Drill:
 def drill_items(parent: pytest.File, request: Request) -> Iterator[pytest.Item]:
     """An item for each Service and each event, and for what is not drilled. Raises UsageError and ManifestError."""
     drill = _Drill(planned_drill(request))
-    yield from gap_items(parent, omission_gaps(drill.plan.coverage.omitted, failing=drill.plan.coverage.missing))
+    yield from gap_items(
+        parent, omission_gaps(drill.plan.facts.coverage.omitted, failing=drill.plan.facts.coverage.missing)
+    )
     events = [each for each in drill.plan.events if drill.plan.are_named or each.suspect is None]  # the rest only warn
     for service in drill.plan.services:
         for event in events:

@@ -29,7 +29,7 @@ def reached(change: Change, old: DrillPlan, new: DrillPlan, *, is_whole: bool = 
     found |= {*map(str, _touched(change))} & {*before, *after}
     if is_whole or (found and (old.cluster.competes_for_capacity or new.cluster.competes_for_capacity)):
         return {*before, *after}
-    groups = [_names(each) for plan in (old, new) for each in plan.applications]
+    groups = [_names(each) for plan in (old, new) for each in plan.facts.applications]
     together = [(each, other) for group in groups for each in group for other in group[:1]]
     together += [(other, each) for each, other in together]
     needs = [edge for plan in (old, new) for edge in _needs(plan)]
@@ -39,13 +39,12 @@ def reached(change: Change, old: DrillPlan, new: DrillPlan, *, is_whole: bool = 
 
 def within(plan: DrillPlan, names: Collection[str]) -> DrillPlan:
     """The plan for the applications that have one of these names."""
-    applications = [each for each in plan.applications if any(name in names for name in _names(each))]
+    applications = [each for each in plan.facts.applications if any(name in names for name in _names(each))]
     cluster = attrs.evolve(
         plan.cluster.with_applications(each for each in applications if each in plan.cluster.applications),
         unsimulated=[row for row in plan.cluster.unsimulated if any(n in names for n in (row.name, *row.services))],
     )
-    facts = attrs.evolve(plan.facts, applications=applications, cluster=cluster)
-    return attrs.evolve(plan, applications=applications, cluster=cluster, facts=facts)
+    return plan.with_facts(applications=applications, cluster=cluster)
 
 
 def _names(application: Application) -> list[str]:
@@ -55,7 +54,7 @@ def _names(application: Application) -> list[str]:
 def _plans(plan: DrillPlan) -> Iterator[tuple[str, str]]:
     """For each name, everything about its application that a simulation or a fix reads, without files and lines."""
     cluster = plan.cluster
-    for each in plan.applications:
+    for each in plan.facts.applications:
         names = _names(each)
         own = [
             (each.manifests, each.addresses),
@@ -92,7 +91,7 @@ def _touched(change: Change) -> Iterator[Ref]:
 def _needs(plan: DrillPlan) -> Iterator[tuple[str, str]]:
     """The pairs in which the first certainly needs the second. Webhooks are among the dependencies."""
     yield from ((each.workload, each.service) for each in plan.cluster.dependencies if each.is_certain)
-    for address in (each for application in plan.applications for each in application.addresses):
+    for address in (each for application in plan.facts.applications for each in application.addresses):
         yield from ((address.name, name) for name in (*address.services, *address.controllers))
 
 

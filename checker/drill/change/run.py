@@ -118,7 +118,7 @@ class ChangePlan:
         old = {row.name: row for row in earlier.all_rows}
         result = with_column(ordinary, played, old, self.change.before)
         rows = {row.name: row for row in result.all_rows}
-        cells = with_accepted(drill_answers(result.drilled, [CHANGE], result.written), plan.accepted)
+        cells = with_accepted(drill_answers(result.drilled, [CHANGE], result.written), plan.facts.accepted)
         applied = [_with_cause(each, ordinary) for each in of_the_change(cells, rows, old)]
         stopped = {each.about for each in applied if each.seconds == FOREVER and each.state != "known"}
         lacking = {cut.client for cut in plan.cluster.cuts if cut.why.kind is Why.DELETED}
@@ -145,7 +145,7 @@ class ChangePlan:
             ordinary=ordinary,
             earlier=earlier,
             notes=new,
-            untouched=len(self.new.applications) - len(plan.applications),
+            untouched=len(self.new.facts.applications) - len(plan.facts.applications),
         )
 
 
@@ -164,7 +164,7 @@ def planned_change(old: Side, new: Side, change: Change, since: str) -> ChangePl
         )
     plan, lost = plan_of(request, attrs.evolve(inputs, applied=(change.after,))), lost_names(change, request)
     if not change.new.objects and (change.after.omitted or not change.old.objects):
-        raise nothing_to_drill(plan.coverage)
+        raise nothing_to_drill(plan.facts.coverage)
     failing = {each.objects[:2] for each in plan.failures(changes.lost_names, change=change, lost=lost)}
     missing = [each for each in lost if (each.user, each.lost) in failing]
     status = change.before.status

@@ -1,8 +1,10 @@
-"""The preStop pause that keeps a deleted pod listening until every proxy and load balancer has dropped it."""
+"""Finds the workloads that need a preStop pause. It only ends errors of a few seconds, so it gets no trial."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+
+import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import BY_NAME, Kind
@@ -14,16 +16,10 @@ from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Sender, Traffic
-from clusterproof.models.kubernetes.api.versions import has
-from clusterproof.models.kubernetes.decisions.stop_race import containers_on_the_path, listening_seconds, pause_seconds
-from clusterproof.models.kubernetes.explain.catalogue.fix import pod_fix
+from clusterproof.models.kubernetes.decisions.stop_race import listening_seconds
+from clusterproof.models.kubernetes.explain.catalogue.pauses import add_pause, long_enough
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
-
-MAX_MARGIN = 15
-"""The most seconds by which a pause exceeds the delay. Users have measured up to 35 s for a delay of 20 s."""
-ENOUGH_FOR_SIGTERM = 20
-"""A grace period stays unchanged if it leaves this many seconds after the pause."""
 
 
 def missing_pauses(cluster: DrilledCluster, drilled: Sequence[ApplicationResult]) -> list[MissingPause]:
@@ -81,40 +77,13 @@ def _late_senders(
 def _pause(workload: Workload, late: Sequence[_LateSender], version: str) -> MissingPause | None:
     if not late:
         return None
-    spec, latest = template_of(workload).spec, max(late, key=lambda each: each.sender.delay)
-    seconds = long_enough(latest.sender.delay)
-    on_path = {c.name: c for each in late for c in containers_on_the_path(each.service, spec)}.values()
-    short = [each for each in on_path if not each.has_unknown_pre_stop and pause_seconds(each, spec) < seconds]
-    # A command may do more than sleep, so it is never replaced.
-    commands = [each for each in short if each.pre_stop_sleep_seconds is not None and not each.pre_stop_sleeps]
-    has_sleep = has(version, "PodLifecycleSleepAction")
-    hook = {"sleep": {"seconds": seconds}} if has_sleep else {"exec": {"command": ["sleep", str(seconds)]}}
-    hooks = [{"name": each.name, "lifecycle": {"preStop": hook}} for each in short if each not in commands]
-    written: dict[str, object] = {"containers": hooks} if hooks else {}
-    words = [f"pause for {seconds}s before SIGTERM" + ("" if has_sleep else ", if the image has sleep")] * bool(hooks)
-    words += [f"let the preStop command of {each.name} sleep for {seconds}s" for each in commands]
-    grace = spec.termination_grace_period_seconds
-    if grace < seconds + ENOUGH_FOR_SIGTERM:
-        after_pause = max(grace - max((each.pre_stop_sleep_seconds or 0 for each in on_path), default=0), 0)
-        written = {"terminationGracePeriodSeconds": max(seconds + after_pause, grace), **written}
-        words.append("lengthen the grace period")
-    fix = pod_fix(workload, written)
+    sender = max((each.sender for each in late), key=lambda each: each.delay)
+    fix = add_pause(workload, [each.service for each in late], sender.delay, version)
     return MissingPause(
+        **attrs.asdict(fix, recurse=False),
         workload=full_name(workload),
         source=workload.source,
-        sender=latest.sender,
+        sender=sender,
         failing_seconds=max(each.seconds for each in late),
-        pause_seconds=seconds,
-        what_to_do=", and ".join(words),
-        shown=written,
-        patches=fix.patches if written and not commands else (),
+        pause_seconds=long_enough(sender.delay),
     )
-
-
-def long_enough(delay: int) -> int:
-    """A pause for a delay, with a margin, in steps of five seconds.
-
-    >>> [long_enough(delay) for delay in (2, 5, 20, 60, 120)]
-    [5, 10, 35, 75, 135]
-    """
-    return -(-min(2 * delay, delay + MAX_MARGIN) // 5) * 5

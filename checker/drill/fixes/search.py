@@ -51,8 +51,6 @@ class _Search:
     rows: tuple[ServiceResult, ...]
     drill: Try
     found: list[ProposedFix] = Factory(list)
-    _trials: dict[tuple[FixRule, str], _Trial | None] = Factory(dict)
-    """The trials since the last fix was applied. One that ends no outage may still shorten it."""
     _rejected: set[object] = Factory(set)
     """The fixes that were of no use, each with the situation of its workload then."""
 
@@ -62,9 +60,7 @@ class _Search:
         key = rule, workload, is_repeated, self._situation(workload)
         if key in self._rejected or any((each.rule, each.workload) == (rule.name, workload) for each in self.found):
             return
-        if (rule, workload) not in self._trials:
-            self._trials[rule, workload] = _try_fix(self.application, self.rows, workload, rule, self.drill)
-        if (trial := self._trials[rule, workload]) is None:
+        if (trial := _try_fix(self.application, self.rows, workload, rule, self.drill)) is None:
             return
         helping = [each for each in effects_between(self.rows, trial.rows) if helps(each)]
         if only_ends and helping and not any(helps(each, only_ends=True) for each in helping):
@@ -75,7 +71,7 @@ class _Search:
             return
         self.found.append(ProposedFix.of(trial.fix, rule.name, workload, result[0]))
         if not trial.fix.question:
-            self.application, self.rows, self._trials = trial.application, result[1], {}
+            self.application, self.rows = trial.application, result[1]
 
     def _situation(self, workload: str) -> object:
         """The fixes of a workload and the harm to its Services. Fixes of other workloads count if they change that."""

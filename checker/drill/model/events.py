@@ -10,8 +10,8 @@ import attrs
 
 from clusterproof.checker.drill.model.script import EventStep, Script, Site
 from clusterproof.checker.drill.model.scripts import workloads
-from clusterproof.checker.drill.model.scripts.change import apply_change
 from clusterproof.checker.drill.model.scripts.nodes import REBOOT, START, replacement, upgrade
+from clusterproof.checker.drill.model.scripts.workloads import apply_change
 from clusterproof.checker.drill.model.story import Happening
 from clusterproof.checker.inputs.clusters.workers import zones_of
 from clusterproof.data_classes import frozen

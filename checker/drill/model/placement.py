@@ -23,6 +23,11 @@ class Placement:
     number: int = 0
     """The seed of a random placement. For the worst placement, 0 prefers the last nodes, and others the first."""
 
+    @property
+    def is_first(self) -> bool:
+        """Whether it gets every event, and is also struck where no Service loses too many pods."""
+        return self.source is not Source.RANDOM and not self.number
+
 
 WITH_SIZES = Placement(Source.WORST, 2)
 """A worst placement that keeps the sizes of the nodes, even where the others ignore them."""

@@ -8,7 +8,7 @@ from clusterproof.checker.drill.model.outcome import Outcome
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import Sender
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 
 
 @frozen(kw_only=True)
@@ -43,8 +43,8 @@ class ProposedFix(Fix):
 
 
 @frozen(kw_only=True)
-class MissingPause:
-    """A workload whose pods stop listening while requests still come."""
+class MissingPause(Fix):
+    """The fix for a workload whose pods stop listening while requests still come."""
 
     workload: str
     source: api.Source
@@ -53,7 +53,3 @@ class MissingPause:
     failing_seconds: int
     pause_seconds: int
     """The proposed pause."""
-    what_to_do: str
-    shown: Yaml
-    """The YAML to paste. A hook that does more than sleep is not in it."""
-    patches: tuple[Yaml, ...]

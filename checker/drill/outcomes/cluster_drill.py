@@ -138,7 +138,7 @@ class _Placements:
 
     def _assignments(self, placement: Placement) -> list[Assignment]:
         """Divide a placement into tasks: one for each first event if every strike is played, otherwise a single one."""
-        is_first = placement in (Placement(Source.REAL), Placement(Source.WORST))
+        is_first = placement.is_first
         is_coupled = self.player.cluster.is_coupled
         is_all = is_first or is_coupled or not self.sampling.skips_strikes
         wanted = [name for name in self.names if is_all or not BY_NAME[name].kinds <= _PLACEMENT_INDEPENDENT]
@@ -156,7 +156,6 @@ class _Placements:
                 placement=placement,
                 first=tuple(part),
                 wanted=frozenset().union(*(served[name] for name in part)),
-                every_strike=is_first,
                 skips_strikes=self.sampling.skips_strikes,
             )
             for part in parts

@@ -7,14 +7,23 @@ from enum import Enum, auto
 
 import attrs
 
+from clusterproof.checker.drill.model.cuts import Defect
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, Stuck, permanent_outage
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.calls import Share
-from clusterproof.checker.drill.simulate.obstacles import remedy_for, why_not_ready, why_pending, workloads_lacking_pods
+from clusterproof.checker.drill.simulate.obstacles import (
+    remedy_for,
+    why_lacking,
+    why_never_answered,
+    why_not_ready,
+    why_pending,
+    workloads_lacking_pods,
+)
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN, FAILING, Span, Timeline
 from clusterproof.checker.drill.simulate.world import Run, World, why_unanswered
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.components.endpoints import Availability
 
 UNNOTICED_SECONDS = 60
 """Nobody sends requests to a workload without a Service, so a gap up to this length is no outage."""
@@ -158,3 +167,19 @@ class RunOutcomes:
         least = Share.ALL if outcome.seconds else Share.PART
         called: Mapping[str, object] = self.world.cluster.calls.certain(name, least) if fact is Fact.CALLS else {}
         return [each for each in (name, *called) if each in self._timelines]
+
+
+def defects_of(world: World) -> dict[str, Defect]:
+    """The defects in a deployed cluster, by subject."""
+    if world.cluster.transition:  # only the pods count, because a new Service that misses them is part of the change
+        lacking = workloads_lacking_pods(world.state, world.workload_of)
+        subjects = (each for each in world.subjects.values() if not lacking.isdisjoint(each.workloads))
+        return {each.name: Defect(False, why_lacking(world.part(each.workloads))) for each in subjects}
+    found = dict(world.cluster.defects)
+    for name, subject in world.subjects.items():
+        if subject.availability(world.state) is Availability.NONE_ANSWERED:
+            why = found[name].why if name in found else why_never_answered(world.part(subject.workloads), subject)
+            found[name] = Defect(True, why)
+        elif name not in found and subject.running(world.state) < (subject.pods or 0):
+            found[name] = Defect(False, why_lacking(world.part(subject.workloads)))
+    return found

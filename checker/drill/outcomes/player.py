@@ -13,7 +13,7 @@ from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Origin, Out
 from clusterproof.checker.drill.model.placement import WITH_SIZES, Placement, Source
 from clusterproof.checker.drill.model.script import Script
 from clusterproof.checker.drill.model.story import EVENT, Reason, Scene, Why
-from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
+from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes, defects_of
 from clusterproof.checker.drill.outcomes.merging import Key, PlacementResult
 from clusterproof.checker.drill.outcomes.renaming import Renaming, quotes_the_model
 from clusterproof.checker.drill.outcomes.scenes import scenes_of
@@ -21,7 +21,6 @@ from clusterproof.checker.drill.outcomes.story import story_of
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.drill.simulate.defects import defects_of
 from clusterproof.checker.drill.simulate.present import evictions_in
 from clusterproof.checker.drill.simulate.strikes import Strike, strikes_of
 from clusterproof.checker.drill.simulate.subjects import all_subjects
@@ -45,8 +44,6 @@ class Assignment:
     """The events that strike the deployed cluster."""
     wanted: frozenset[str]
     """The events whose outcomes count. An event that follows one of `first` is played after it."""
-    every_strike: bool
-    """Whether the deployed cluster is also struck where no Service loses too many pods."""
     skips_strikes: bool = True
     """If False, every worker and zone is struck in every state, and each pod crashes alone. Tests compare the two."""
 
@@ -218,7 +215,7 @@ class _AssignmentRun:
             return event.name in self.assignment.wanted
         if not self.assignment.skips_strikes or event.strikes in ("all", "pod"):
             return True
-        is_wanted = self.world.cluster.is_coupled or (self.assignment.every_strike and not is_again)
+        is_wanted = self.world.cluster.is_coupled or (self.assignment.placement.is_first and not is_again)
         return not strike.is_repetition and (is_wanted or bool(strike.exposed))
 
     def _record(self, outcomes: RunOutcomes, strike: Strike, origin: Origin, earlier: str) -> None:

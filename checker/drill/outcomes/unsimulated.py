@@ -1,18 +1,34 @@
-"""The rows that are known without a simulation."""
+"""The rows that are known without a simulation: they have too many pods, or select none because of a wrong label."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult, permanent_outage
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.excuses import with_excuses
 from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
 from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.selecting import services_by_workload, services_without_workload
 from clusterproof.checker.drill.simulate.subjects import subjects_of
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, selects_a_leader
 from clusterproof.models.kubernetes.api.traffic import Backend
+from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    full_name,
+    kind_of,
+    replicas_of,
+    selector_of,
+    template_of,
+    workloads_of,
+)
+from clusterproof.system import Diagnosis
 
 
 def too_large(application: Application, events: Iterable[str]) -> list[ServiceResult]:
@@ -29,3 +45,46 @@ def with_dead_ends(
     found = addresses_by_service((e for e in backends if e.address not in taken), {r.name: r.workloads for r in dead})
     addresses = (attrs.evolve(r, name=a.name, services=a.services) for r in dead for a in found.get(r.name, ()))
     return [*map(with_excuses, (*dead, *addresses))]
+
+
+def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Workload]]:
+    """The Services that select no workload by mistake, each with the workload of the same name.
+
+    It counts as a mistake if that workload has no Service, or has another value for a label of the selector. Other
+    Services without a workload may lead to pods that something else makes, and an operator may set more
+    labels than are known. The hash of a template is unknown, too.
+    """
+    idle, services = set(services_without_workload(manifests)), services_by_workload(manifests)
+    workloads = {
+        name_of(workload): workload
+        for workload in workloads_of(manifests)
+        if (kind_of(workload), workload.metadata.namespace, workload.metadata.name) not in manifests.made
+    }
+    for service in manifests.services:
+        workload = workloads.get(name_of(service))
+        if workload is None or f"Service/{name_of(service)}" not in idle or selects_a_leader(service.selector or ()):
+            continue
+        labels, wanted = template_of(workload).labels, service.selector or {}
+        if REVISION_LABELS.get(kind_of(workload)) in wanted:
+            continue
+        if not services[full_name(workload)] or any(labels.get(key, value) != value for key, value in wanted.items()):
+            yield service, workload
+
+
+def never_answering(manifests: api.Manifests, events: Iterable[str]) -> list[ServiceResult]:
+    """The rows of Services with a wrong selector, which are down in every event."""
+    outcome = permanent_outage(Reason(Why.CORRECT_SELECTOR))
+    outcomes = dict.fromkeys(events, outcome)
+    found = []
+    for service, workload in wrong_selectors(manifests):
+        name = f"Service/{name_of(service)}"
+        labels = ", ".join(f"{key}={value}" for key, value in (service.selector or {}).items())
+        broken = Diagnosis(
+            happened=(f"it selects no pod, because {full_name(workload)} does not have the labels {labels}",),
+            change=(change(service.source, name, selector_advice(selector_of(workload).match_labels)),),
+        )
+        why, behind = Reason(Why.DIAGNOSED, quoted=broken), (full_name(workload),)
+        found.append(
+            ServiceResult(name=name, workloads=behind, pods=replicas_of(workload), outcomes=outcomes, broken=why)
+        )
+    return found

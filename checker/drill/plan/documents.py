@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import ChainMap
 from collections.abc import Iterable, Mapping
-from typing import Any
 
 import attrs
 from attrs import Factory
@@ -15,18 +14,11 @@ from clusterproof.models.kubernetes.api import Manifests, Source
 from clusterproof.models.kubernetes.explain.catalogue.fix import Yaml
 from clusterproof.models.kubernetes.manifests.load import load_resources
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
+from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.kubernetes.manifests.resources import Resource, value_of
 
 Key = tuple[str, str, str, str]
 """The group, kind, namespace and name of an object. An object in no namespace counts as one in `default`."""
-
-MERGE_KEYS = {
-    "containers": ("name",),
-    "initContainers": ("name",),
-    "webhooks": ("name",),
-    "topologySpreadConstraints": ("topologyKey", "whenUnsatisfiable"),
-}
-"""The lists that fixes change and that kustomize merges, with the fields that identify an item. It replaces others."""
 
 
 @frozen(eq=False)
@@ -72,22 +64,3 @@ def key_of(patch: Yaml) -> Key:
 
 def _key(group: str, kind: str, namespace: str, name: str) -> Key:
     return group, kind, namespace or "default", name
-
-
-def merged(old: Any, patch: Any, field: str = "") -> Any:
-    """A value after a strategic merge patch. field: the name of the field that holds it.
-
-    >>> merged({"a": 1, "containers": [{"name": "x"}]}, {"a": None, "containers": [{"name": "x", "b": 2}]})
-    {'containers': [{'name': 'x', 'b': 2}]}
-    """
-    if isinstance(patch, Mapping):
-        new = dict(old) if isinstance(old, Mapping) else {}
-        new |= {name: merged(new.get(name), value, name) for name, value in patch.items()}
-        return {name: value for name, value in new.items() if name not in patch or value is not None}
-    if field not in MERGE_KEYS or not isinstance(old, list) or patch is None:
-        return patch
-    items = {tuple(map(each.get, MERGE_KEYS[field])): each for each in old}
-    for each in patch:
-        key = tuple(map(each.get, MERGE_KEYS[field]))
-        items[key] = merged(items.get(key), each)
-    return [*items.values()]

@@ -12,7 +12,7 @@ from attrs import Factory
 from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
 from clusterproof.checker.drill.plan.documents import Documents
 from clusterproof.checker.drill.plan.leaders import failover_seconds
-from clusterproof.checker.drill.plan.load_generators import is_load_generator
+from clusterproof.checker.drill.plan.programs import is_load_generator
 from clusterproof.checker.drill.plan.quorums import Quorum, group_of, quorum_of, shared_quorum
 from clusterproof.checker.drill.plan.real_workloads import container_uses
 from clusterproof.checker.drill.plan.related_objects import RelatedObjects, claims_of
@@ -213,15 +213,13 @@ def parts_of(application: Application, ignored: Collection[str]) -> list[Applica
     component_of = _groups(index, filter(None, chosen))
 
     def part(group: str) -> Application:
-        own: dict[str, Any] = {
-            field: tuple(each for each in getattr(manifests, field) if component_of[full_name(each)] == group)
-            for field in FIELDS
+        own = with_each_workload(manifests, lambda each: each if component_of[full_name(each)] == group else None)
+        selecting: dict[str, Any] = {
+            field: tuple(by for by in getattr(own, field) if any(selects(by, each) for each in workloads_of(own)))
+            for field in ("services", "pod_disruption_budgets")
         }
-        workloads = [each for found in own.values() for each in found]
-        for field in ("services", "pod_disruption_budgets"):
-            own[field] = tuple(by for by in getattr(manifests, field) if any(selects(by, w) for w in workloads))
         addresses = tuple(a for a in joining if group in map(component_of.get, a.workloads))
-        return attrs.evolve(application, manifests=attrs.evolve(manifests, **own), addresses=addresses)
+        return attrs.evolve(application, manifests=attrs.evolve(own, **selecting), addresses=addresses)
 
     return [part(group) for group in dict.fromkeys(component_of.values())]
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from typing import Any
 
 import attrs
 
@@ -23,12 +22,12 @@ from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.manifests.status_fields import parse_time
 from clusterproof.models.kubernetes.setup.workloads import (
-    FIELDS,
     Workload,
     full_name,
     replicas_of,
     template_of,
-    with_template,
+    with_each_workload,
+    with_pod_spec,
 )
 
 DAY = 86_400
@@ -180,26 +179,19 @@ def with_present_pods(manifests: api.Manifests, present: Present) -> api.Manifes
         return manifests
 
     def changed(workload: Workload) -> Workload:
-        real, template = present.workloads.get(full_name(workload)), template_of(workload)
+        real, spec = present.workloads.get(full_name(workload)), template_of(workload).spec
         if real is None:
             return workload
-        return with_template(
-            workload, attrs.evolve(template, spec=_as_seen(template.spec, real, present.min_startup_seconds))
+        seen = real.startup_seconds and max(real.startup_seconds, present.min_startup_seconds)
+        return with_pod_spec(
+            workload,
+            startup_seconds=seen if spec.startup_seconds is None else spec.startup_seconds,
+            memory_use=real.memory_use,
+            overhead=dict(Counter(spec.overhead) + Counter(real.injected)),
         )
 
-    workloads: dict[str, Any] = {field: tuple(map(changed, getattr(manifests, field))) for field in FIELDS}
     budgets = tuple(
         attrs.evolve(each, min_available="100%", max_unavailable=None) if each in present.blocked_budgets else each
         for each in manifests.pod_disruption_budgets
     )
-    return attrs.evolve(manifests, **workloads, pod_disruption_budgets=budgets)
-
-
-def _as_seen(spec: api.PodSpec, real: RealWorkload, min_startup_seconds: int) -> api.PodSpec:
-    seen = real.startup_seconds and max(real.startup_seconds, min_startup_seconds)
-    return attrs.evolve(
-        spec,
-        startup_seconds=seen if spec.startup_seconds is None else spec.startup_seconds,
-        memory_use=real.memory_use,
-        overhead=dict(Counter(spec.overhead) + Counter(real.injected)),
-    )
+    return attrs.evolve(with_each_workload(manifests, changed), pod_disruption_budgets=budgets)

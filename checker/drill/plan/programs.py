@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
 
 
 def program_of(container: api.Container) -> str:
@@ -26,3 +27,14 @@ def settings_of(spec: api.PodSpec) -> str:
 def named(words: str) -> re.Pattern[str]:
     """A pattern that finds one of these words, separated by spaces, as a whole part of a program's name."""
     return re.compile(rf"(?:^|[-_.])({'|'.join(words.split())})(?=[-_.]|$)")
+
+
+_LOAD_GENERATORS = re.compile(
+    r"(?<!up)(?<!down)(?<!pay)load-?(gen|test)|(vote|traffic)-?(bot|gen)|(^|[/_-])(locust|jmeter|vegeta|fortio|k6)([:@/_-]|$)"
+)
+
+
+def is_load_generator(workload: Workload) -> bool:
+    """Whether its name or an image says that it sends requests for a test."""
+    images = (container.image for container in template_of(workload).spec.containers)
+    return any(_LOAD_GENERATORS.search(text) for text in (workload.metadata.name, *images))

@@ -7,7 +7,11 @@ import attrs
 from clusterproof.checker.drill.plan.programs import named, program_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.ports import probe_port
-from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, with_template
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    template_of,
+    with_pod_spec,
+)
 
 _WEB_SERVERS = named("nginx httpd apache caddy envoy haproxy varnish")
 """A request to these usually reaches the application behind them; a mere connection does not."""
@@ -45,9 +49,7 @@ def _passes_on(sidecar: api.Container, own: tuple[api.Container, ...]) -> bool:
 
 def without_probes_of_sidecars(workload: Workload) -> Workload:
     """The workload as the model has to see it, where all containers of a pod start and fail together."""
-    template = template_of(workload)
-    probed = probed_sidecars(template.spec)
-    if not probed:
-        return workload
-    containers = tuple(attrs.evolve(c, readiness_probe=None) if c in probed else c for c in template.spec.containers)
-    return with_template(workload, attrs.evolve(template, spec=attrs.evolve(template.spec, containers=containers)))
+    spec = template_of(workload).spec
+    probed = probed_sidecars(spec)
+    containers = tuple(attrs.evolve(c, readiness_probe=None) if c in probed else c for c in spec.containers)
+    return with_pod_spec(workload, containers=containers) if probed else workload

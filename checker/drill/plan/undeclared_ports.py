@@ -18,7 +18,11 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE
 from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
-from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, with_template
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    template_of,
+    with_pod_spec,
+)
 
 
 class PortGuess(Enum):
@@ -98,10 +102,8 @@ def with_undeclared_ports(services: Sequence[api.Service], workload: Workload, o
         for port, target in zip(service.ports, _targets(service), strict=True)
         if isinstance(target, int) and target in missing
     )
-    template = template_of(workload)
-    first, *rest = template.spec.containers
-    containers = (attrs.evolve(first, ports=(*first.ports, *ports)), *rest)
-    return with_template(workload, attrs.evolve(template, spec=attrs.evolve(template.spec, containers=containers)))
+    first, *rest = template_of(workload).spec.containers
+    return with_pod_spec(workload, containers=(attrs.evolve(first, ports=(*first.ports, *ports)), *rest))
 
 
 def idle_side_ports(service: api.Service, workloads: Sequence[Workload]) -> list[api.ServicePort]:

@@ -37,8 +37,6 @@ class Setting:
     sizes_known: bool = True
     """Whether the nodes have a size. Otherwise they have capacity for everything."""
     startup_seconds: int = 10
-    startup_given: bool = False
-    """Whether the user gave `startup_seconds`. Otherwise containers are assumed to start before a probe kills them."""
 
 
 @frozen(kw_only=True)

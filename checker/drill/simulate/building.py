@@ -11,14 +11,14 @@ from clusterproof.checker.drill.model.present import Present
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.invented import invented_facts
-from clusterproof.checker.drill.plan.load_generators import is_load_generator
 from clusterproof.checker.drill.plan.present import with_present_nodes
+from clusterproof.checker.drill.plan.programs import is_load_generator
 from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.checker.drill.simulate.capacity import ROLLING, with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.assumed_labels import contested_labels, with_wanted_labels
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.setup.workloads import FIELDS, full_name, replicas_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, only_workloads, replicas_of
 
 MAX_PODS = 500
 """An application gets no answer if it still has more pods after `with_fewer_pods`."""
@@ -27,27 +27,18 @@ MAX_NODES = 300
 
 
 def drilled_cluster(
-    manifests: api.Manifests,
-    applications: Sequence[Application],
-    topology: api.Topology,
-    *,
-    startup_seconds: int = 10,
-    labels_known: bool = True,
-    sizes: Collection[str] | None = None,
-    present: Present | None = None,
+    bare: DrilledCluster, manifests: api.Manifests, *, labels_known: bool = True, sizes: Collection[str] | None = None
 ) -> DrilledCluster:
-    """The cluster with the applications that are small enough.
+    """Complete a cluster with what else takes capacity, and keep the applications that are small enough.
 
     sizes: the resources whose amounts on the nodes are known, None for all. Nodes have enough of the others.
     """
-    present = present or Present()
-    topology = with_present_nodes(topology, present)
-    cluster = DrilledCluster(
-        applications=tuple(applications),
+    applications, present = bare.applications, bare.present
+    topology = with_present_nodes(bare.topology, present)
+    cluster = attrs.evolve(
+        bare,
         topology=topology if sizes is None else with_unlimited_capacity(topology, manifests, keep=sizes),
-        startup_seconds=startup_seconds,
         rest=_rest(_without_placed(manifests, present), applications),
-        present=present,
     )
     if not labels_known:
         cluster = attrs.evolve(cluster, unknown_labels=contested_labels(cluster.manifests))
@@ -89,17 +80,14 @@ def _rest(manifests: api.Manifests, applications: Sequence[Application]) -> api.
     own = {full_name(each) for application in applications for each in application.workloads}
     simplifier = Simplifier(manifests)
 
-    def takes_capacity(workload: Any) -> bool:
+    def taking_capacity(workload: Workload) -> Workload | None:
         is_left_out = full_name(workload) not in own and is_load_generator(workload)
-        return is_left_out and 0 < (replicas_of(workload) or 0) <= MAX_PODS
+        return simplifier.simplified(workload) if is_left_out and 0 < (replicas_of(workload) or 0) <= MAX_PODS else None
 
-    workloads: dict[str, Any] = {
-        field: tuple(map(simplifier.simplified, filter(takes_capacity, getattr(manifests, field)))) for field in FIELDS
-    }
     running = {each.source for each in manifests.written if each.kind == "Job" and each.is_stored}
     jobs = (each for each in manifests.jobs if each.source in running and (each.completions or 0) <= MAX_PODS)
-    return api.Manifests(
-        **workloads,
+    return attrs.evolve(
+        only_workloads(manifests, taking_capacity),
         jobs=tuple(each for each in jobs if each.parallelism <= MAX_PODS),
         resource_quotas=manifests.resource_quotas,
         limit_ranges=manifests.limit_ranges,

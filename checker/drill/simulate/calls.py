@@ -9,7 +9,6 @@ from collections.abc import Iterable, Iterator, Mapping
 from enum import IntEnum
 
 from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import Timeline
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.data_classes import frozen
@@ -39,7 +38,7 @@ class Call:
 class Calls:
     """For each subject, everything that it needs directly or through others, the nearest first."""
 
-    def __init__(self, subjects: Iterable[Subject | ServiceResult], dependencies: Iterable[Dependency]) -> None:
+    def __init__(self, subjects: Iterable[ServiceResult], dependencies: Iterable[Dependency]) -> None:
         known = {each.name: each for each in subjects}
         needs: dict[str, list[Dependency]] = {}
         for each in dependencies:
@@ -61,7 +60,7 @@ class Calls:
 
 
 def _direct(
-    subject: Subject | ServiceResult, needs: Mapping[str, list[Dependency]], known: Mapping[str, object]
+    subject: ServiceResult, needs: Mapping[str, list[Dependency]], known: Mapping[str, object]
 ) -> Iterator[tuple[str, Call]]:
     by_service: dict[str, list[Dependency]] = {}
     for each in (each for name in subject.workloads for each in needs.get(name, ())):

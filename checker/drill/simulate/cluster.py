@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
 from graphlib import CycleError, TopologicalSorter
 from typing import Any
@@ -46,18 +46,16 @@ from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.needs import Need
 from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
-from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE, REPLACED_TWICE
 from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.setup.workloads import (
-    FIELDS,
-    Workload,
     full_name,
+    only_workloads,
     replicas_of,
-    template_of,
+    with_pod_spec,
     with_template,
 )
 from clusterproof.models.kubernetes.state.names import ServiceId, WorkloadId
@@ -230,20 +228,6 @@ class DrilledCluster:
         return {full_name(index.workloads[number]) for number, near in enumerate(index.neighbours()) if near - {number}}
 
     @cached_property
-    def spread_as_written(self) -> Mapping[str, Collection[str]]:
-        """The topology keys of each workload's hard constraints that no fix has changed. Real pods may violate them."""
-
-        def spreads(workload: Workload) -> set[tuple[str, tuple[str, ...]]]:
-            return {(each.topology_key, each.match_label_keys) for each in hard_constraints(template_of(workload).spec)}
-
-        return {
-            full_name(each): {key for key, _ in spreads(each) & spreads(one.written(each))}
-            for one in self.applications
-            for each in one.workloads
-            if spreads(each)
-        }
-
-    @cached_property
     def pods(self) -> int:
         """The approximate number of simulated pods."""
         sizes = (replicas_of(each) for application in self.simulated for each in application.workloads)
@@ -326,19 +310,15 @@ def _released(manifests: api.Manifests, site: Site, release: Release) -> api.Man
     """A new release of the workloads of a site, except for those that Argo Rollouts releases."""
     names = set(map(full_name, site.workloads))
 
-    def released(workload: Any) -> Any:
+    def released(workload: Any) -> Workload | None:
+        if full_name(workload) not in names or isinstance(workload, api.Rollout | api.Pod):
+            return None
         if (replicas := released_replicas(site, workload)) is not None:
             workload = attrs.evolve(workload, replicas=replicas)
-        template = template_of(workload)
-        annotations = {**template.annotations, RELEASED: release}
-        spec = attrs.evolve(template.spec, listens=release == "good")
-        return with_template(workload, attrs.evolve(template, annotations=annotations, spec=spec))
+        template = attrs.evolve(workload.template, annotations={**workload.template.annotations, RELEASED: release})
+        return with_pod_spec(with_template(workload, template), listens=release == "good")
 
-    def is_released(workload: Any) -> bool:
-        return full_name(workload) in names and not isinstance(workload, api.Rollout | api.Pod)
-
-    changed: dict[str, Any] = {f: tuple(map(released, filter(is_released, getattr(manifests, f)))) for f in FIELDS}
-    return api.Manifests(**changed)
+    return only_workloads(manifests, released)
 
 
 def scope_of(cluster: DrilledCluster, new_nodes: Sequence[api.NodeSpec] = ()) -> Scope:

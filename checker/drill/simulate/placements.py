@@ -71,13 +71,3 @@ class Colocation:
     def _nearest(self, nodes: Sequence[NodeId], taken: Sequence[NodeId]) -> NodeId:
         on, within = Counter(taken), Counter(self._zone_of[n] for n in taken)
         return max(nodes, key=lambda n: (on[n], within[self._zone_of[n]], self._position[n]))
-
-
-def real_nodes(running_on: Sequence[str], known: Mapping[NodeId, object]) -> list[NodeId]:
-    """The real nodes of a workload's pods in round-robin order, so that fewer simulated pods are no closer."""
-    seen = Counter[str]()
-    turns = []
-    for name in running_on:
-        turns.append((seen[name], name))
-        seen[name] += 1
-    return [NodeId(name) for _, name in sorted(turns, key=lambda each: each[0]) if name in known]

@@ -61,7 +61,7 @@ class RealState:
         if name.startswith("DaemonSet/"):
             pools = c.scope.daemon_sets[DaemonSetId(name.partition("/")[2])].pods
             return next((n for n in nodes if p in pools.get(n, ())), None)
-        if name.startswith("StatefulSet/"):
+        if name.startswith("StatefulSet/") and self._present.is_exact:
             named = {qualified(pod.namespace, pod.name): NodeId(pod.node) for pod in real.pods}
             if not named.keys().isdisjoint(map(pod_name, self._pods_of[name])):
                 return named[pod_name(p)] if named.get(pod_name(p)) in nodes else None

@@ -28,33 +28,17 @@ from clusterproof.models.kubernetes.state.names import AddressId, PodId, Service
 
 
 @frozen(kw_only=True)
-class Subject:
-    """An address, a Service, or a workload without one."""
+class Subject(ServiceResult):
+    """An address, a Service, or a workload without one: its empty row, with the functions that watch it."""
 
-    name: str
-    workloads: tuple[str, ...]
-    """The full names of the workloads whose pods it needs."""
-    pods: int | None
-    """The desired number of pods; None for one on each node."""
     availability: Callable[[Cluster], Availability]
     """Tells from a state how many requests are answered or, without a Service, whether enough pods run."""
     running: Callable[[Cluster], int]
     """Counts the pods that run in a state."""
-    needed: int = 1
-    """The number of pods that have to run for any of them to answer."""
     has_own_releases: bool = False
     """Whether a release replaces no pod here: Argo Rollouts, an operator or a person decides when."""
-    services: tuple[str, ...] = ()
-    """For an address, the Services behind it."""
-    controllers: tuple[str, ...] = ()
-    """For an address, the Services of the proxies on the way."""
     leader: Leader | None = None
     """None if requests go to all of its pods."""
-
-    @property
-    def takes_requests(self) -> bool:
-        """Whether it is a Service or an address."""
-        return bool(self.services) or self.name.startswith("Service/")
 
     @property
     def ref(self) -> Ref:

@@ -2,14 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
-from typing import Any
+from collections.abc import Collection
 
 import attrs
 
 from clusterproof.checker.drill.model.transition import Transition
 from clusterproof.models.kubernetes.api import Manifests
-from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, full_name, template_of, with_template
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    full_name,
+    only_workloads,
+    template_of,
+    with_each_workload,
+    with_pod_spec,
+    with_template,
+)
 from clusterproof.models.kubernetes.state import Cluster
 
 MISSING = "clusterproof-missing"
@@ -23,9 +30,10 @@ def with_missing(manifests: Manifests, names: Collection[str]) -> Manifests:
 
     def changed(workload: Workload) -> Workload:
         volumes = (*template_of(workload).spec.config_map_volumes, MISSING)
-        return _with_spec(workload, config_map_volumes=volumes, required_keys=())
+        is_named = full_name(workload) in names
+        return with_pod_spec(workload, config_map_volumes=volumes, required_keys=()) if is_named else workload
 
-    return _mapped(manifests, lambda each: changed(each) if full_name(each) in names else each) if names else manifests
+    return with_each_workload(manifests, changed) if names else manifests
 
 
 def delete_missing(c: Cluster) -> None:
@@ -53,25 +61,14 @@ def versions_of(manifests: Manifests, transition: Transition) -> tuple[Manifests
         return _started(running if name in transition.restarted else with_template(running, template_of(workload)))
 
     def wave(names: Collection[str]) -> Manifests:
-        own = _mapped(manifests, lambda each: new(each) if full_name(each) in names else None)
-        return Manifests(config_maps=manifests.config_maps, **{field: getattr(own, field) for field in FIELDS})
+        own = only_workloads(manifests, lambda each: new(each) if full_name(each) in names else None)
+        return attrs.evolve(own, config_maps=manifests.config_maps)
 
-    before = attrs.evolve(_mapped(manifests, old), config_maps=transition.config_maps)
+    before = attrs.evolve(with_each_workload(manifests, old), config_maps=transition.config_maps)
     return before, [wave(each.applied) for each in transition.waves if each.applied]
 
 
 def _started(workload: Workload) -> Workload:
     """A workload whose pods run already, whatever their start needed. The new Services may not answer yet."""
     needs = tuple(each for each in template_of(workload).spec.needs if each.effect in ("liveness", "readiness"))
-    return _with_spec(workload, needs=needs, required_keys=())
-
-
-def _with_spec(workload: Workload, **fields: Any) -> Workload:
-    template = template_of(workload)
-    return with_template(workload, attrs.evolve(template, spec=attrs.evolve(template.spec, **fields)))
-
-
-def _mapped(manifests: Manifests, change: Callable[[Workload], Workload | None]) -> Manifests:
-    """The manifests with every workload changed, or removed for None."""
-    fields: dict[str, Any] = {field: tuple(filter(None, map(change, getattr(manifests, field)))) for field in FIELDS}
-    return attrs.evolve(manifests, **fields)
+    return with_pod_spec(workload, needs=needs, required_keys=())

@@ -24,7 +24,7 @@ from clusterproof.checker.drill.simulate.failover import with_failovers
 from clusterproof.checker.drill.simulate.needs import NeededServices
 from clusterproof.checker.drill.simulate.obstacles import why_drain_waits
 from clusterproof.checker.drill.simulate.part import part_of
-from clusterproof.checker.drill.simulate.placements import Colocation, real_nodes
+from clusterproof.checker.drill.simulate.placements import Colocation
 from clusterproof.checker.drill.simulate.present import RealState
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
 from clusterproof.checker.drill.simulate.timeline import Timeline
@@ -139,7 +139,7 @@ class World:
         self._together: Colocation | None = None
         self._choice: object = None
         self._restarts_history = False
-        self._follow(deque(step for node in new for step in without_machine(NodeId(node.name))), lambda _: False)
+        self._follow(deque(step for node in new for step in without_machine(NodeId(node.name))))
         self.sim.recording, self.sim.prefer = True, self._option
         self._empty = self.sim.mark()
         self._deployed: tuple[Placement, Mark] | None = None
@@ -171,42 +171,22 @@ class World:
         sim.seed = placement.number
         sim.arrival = together.arrival if together else None
         sim.taint_order = together.tainted if together else None
-        sim.place = self._as_in_reality() if is_real else None
-        sim.pin(self._real.pinned if is_real and present.is_exact else None)
+        sim.pin(self._real.pinned if is_real else None)
         for batch in range(self._batches):
-            self._follow(deque([EventStep(action=kubectl.apply)]), lambda _: False)
+            self._follow(deque([EventStep(action=kubectl.apply)]))
             if batch == 0 and self.cluster.finished_jobs:  # the first batch has no other pods
                 complete = EventStep(action=application.complete, is_optional=True)
-                self._follow(deque(map(complete.on, self.state.pods)), lambda _: False)
-        if is_real and present.is_exact:
+                self._follow(deque(map(complete.on, self.state.pods)))
+        if is_real:
             self._real.release_other_pods()
-            self._follow(deque(), lambda _: False)
-        sim.place = None
+            self._follow(deque())
         sim.pin(None)
         if together is not None:
             together.separates_volumes = True
-        self._real.damage(lambda: self._follow(deque(), lambda _: False), is_real=is_real)
+        self._real.damage(lambda: self._follow(deque()), is_real=is_real)
         if self.cluster.unstartable:
             sim.edit(delete_missing)
         self._deployed = placement, sim.mark()
-
-    def _as_in_reality(self) -> Callable[[PodId, Sequence[NodeId]], NodeId | None]:
-        nodes = self.sim.scope.nodes
-        wanted = {name: real_nodes(each.nodes, nodes) for name, each in self.cluster.present.workloads.items()}
-        self.sim.allow_skew(
-            {p: keys for name, keys in self.cluster.spread_as_written.items() for p in self.pods_of[name]}
-        )
-
-        def place(p: PodId, feasible: Sequence[NodeId]) -> NodeId | None:
-            name = self.workload_of.get(p, "")
-            left = list(wanted.get(name, ()))
-            for q in self.pods_of[name] if left else ():
-                other = self.state.pods.get(q)
-                if other is not None and other.node in left:
-                    left.remove(other.node)
-            return next((n for n in left if n in feasible), None)
-
-        return place
 
     def _option(self, action: Action[Any], arguments: tuple[Any, ...], options: Sequence[Any]) -> Any:
         if self._choice is not None and self._choice in options:
@@ -292,7 +272,7 @@ class World:
     def _follow(
         self,
         todo: deque[EventStep],
-        unblock: Callable[[EventStep], bool],
+        unblock: Callable[[EventStep], bool] = lambda _: False,
         observe: Callable[[int], None] | None = None,
     ) -> None:
         """Take each step as soon as it is due, and go on until nothing new happens. Raises LimitError."""

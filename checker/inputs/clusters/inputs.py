@@ -9,6 +9,7 @@ from types import MappingProxyType
 from typing import Any
 
 import attrs
+from attrs import Factory
 
 from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker.inputs.clusters.assumed_capacity import with_capacity
@@ -59,6 +60,8 @@ class Inputs:
     """The assumptions about nodes and dependencies, as lines for the report."""
     folders: tuple[Deployed, ...] = ()
     """The units from which the manifests were rendered."""
+    operator_kinds: Table = Factory(dict)
+    """The custom kinds whose workloads were added."""
 
 
 def read_inputs(
@@ -108,7 +111,7 @@ def read_inputs(
         ]
         skipped = (*map(sentence, applied[0].omitted), *applied[0].warnings, *others)
         raise refusal(_nothing_to_check(request, skipped), used)
-    return Inputs(applied=tuple(applied), topology=topology, folders=used)
+    return Inputs(applied=tuple(applied), topology=topology, folders=used, operator_kinds=operator_kinds)
 
 
 def _announce_reading(request: Request) -> None:

@@ -16,12 +16,14 @@ from typing import Any, cast
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.repository.argo import Argo, merged
+from clusterproof.checker.inputs.repository.argo import Argo
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
+from clusterproof.checker.inputs.repository.helm_values import merged_values
 from clusterproof.checker.inputs.repository.units import NotRenderedError
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.api.yaml_nodes import Node, ScalarNode
+from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_lines_of, with_scalars, with_text
 
 APPLICATION_SET = ("argoproj.io", "ApplicationSet")
@@ -77,7 +79,7 @@ def _patched(application: Resource, patch: str) -> Resource:
     """An Application with the result of a `templatePatch`."""
     value = application.value()
     for each in Resource.of_value(patch, application.source).embedded():
-        value = merged(value, each.value() or {})
+        value = merged(value, each.value() or {}, keys={})
     node = Resource.of_value(value, application.source).node
     return evolve(application, node=with_lines_of(node, application.node, node.line))
 
@@ -90,7 +92,7 @@ def _parameters(argo: Argo, generator: Resource) -> Iterator[Parameters]:
 
     def with_values(parameters: Parameters) -> Parameters:
         values = _mapping(_filled(generator.part(kind, "values"), parameters))
-        return {**parameters, "values": merged(parameters.get("values"), values)} if values else parameters
+        return {**parameters, "values": merged_values(parameters.get("values"), values)} if values else parameters
 
     if kind == "list" and not generator.text("list", "elementsYaml"):
         yield from map(_mapping, generator.items("list", "elements"))

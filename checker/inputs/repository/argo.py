@@ -10,7 +10,6 @@ import re
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Any, cast
 
 from attrs import evolve
 
@@ -29,6 +28,7 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.api.yaml_nodes import ScalarNode
 from clusterproof.models.kubernetes.manifests.files import SUFFIXES
+from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.kubernetes.manifests.resources import (
     Resource,
     in_default_namespace,
@@ -269,18 +269,9 @@ def _overridden(source: Resource, overrides: Resource) -> Resource:
     Source: https://argo-cd.readthedocs.io/en/stable/user-guide/parameters/#store-overrides-in-git
     """
     patch = {key: overrides.value(key) for key in overrides.keys() if key in _TOOLS}  # noqa: SIM118  (no dict)
-    node = Resource.of_value(merged(source.value(), patch), source.source).node
+    node = Resource.of_value(merged(source.value(), patch, keys={}), source.source).node
     places = {path: Source(overrides.file, line) for path, _, line in leaves(overrides.node)}
     return Resource(with_lines_of(node, source.node, source.node.line), source.file, {**source.setters, **places})
-
-
-def merged(below: Any, above: Any) -> Any:
-    """Mappings are merged, null removes a key that is there, and all else is replaced."""
-    if not (isinstance(below, dict) and isinstance(above, dict)):
-        return above
-    first, second = cast("dict[str, Any]", below), cast("dict[str, Any]", above)
-    both = {**first, **{key: merged(first.get(key), each) for key, each in second.items()}}
-    return {key: each for key, each in both.items() if each is not None or key not in first or key not in second}
 
 
 def _matches(name: str, pattern: str) -> bool:

@@ -7,7 +7,7 @@ only the related pods: those that a selector of the incoming pod may match, and 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
@@ -58,12 +58,8 @@ class SchedulerIndex:
     """The pods on each node, indexed by label and kept up to date during a simulation."""
 
     def __init__(self, scope: ClusterScope) -> None:
-        self.place: Callable[[PodId, Sequence[NodeId]], NodeId | None] | None = None
-        """Overrides the scores: it gets a pod and its feasible nodes, and returns the node for the pod or None."""
         self.pinned: Callable[[PodId], Sequence[NodeId] | None] | None = None
         """Overrides all filters but that of volumes: it returns a pod's node, no node to let it wait, or None."""
-        self.may_be_skewed: Mapping[PodId, Collection[str]] = {}
-        """For each pod, the topology keys of the spread constraints that `place` may violate."""
         self._scope = scope
         self._scores = score_plugins(scope.kubernetes_version)
         self._has_soft_taints = any(t.effect in PREFERRING_EFFECTS for n in scope.nodes.values() for t in n.taints)
@@ -201,12 +197,9 @@ class SchedulerIndex:
         return {n: self._node(n, near[n]) if n in near else node for n, node in self._empty.items() if node is not None}
 
     # ---------------------------------------------------------------- filters
-    def feasible_nodes(self, p: PodId, skewed_in: Collection[str] = ()) -> Sequence[NodeId]:
-        """The nodes that pass all filters. skewed_in: the topology keys of spread constraints to leave out."""
+    def feasible_nodes(self, p: PodId) -> Sequence[NodeId]:
+        """The nodes that pass all filters."""
         pod = self._pending_pod(p)
-        if skewed_in:
-            kept = tuple(each for each in pod.spec.topology_spread_constraints if each.topology_key not in skewed_in)
-            pod = attrs.evolve(pod, spec=attrs.evolve(pod.spec, topology_spread_constraints=kept))
         spec, reserved = pod.spec, self._reserved(p, pod)
         size = _requests_key(pod)
         found = [n for n in self._eligible_nodes(pod) if self._resource_score(n, pod, size) is not None]
@@ -265,10 +258,6 @@ class SchedulerIndex:
         feasible, c = self.feasible_nodes(p), self._simulator.state
         if (nominated := c.pods[p].nominated) is not None and nominated in feasible:
             return [nominated]
-        if feasible and self.place is not None:
-            allowed = self.feasible_nodes(p, self.may_be_skewed[p]) if p in self.may_be_skewed else feasible
-            if (given := self.place(p, allowed)) is not None and given in allowed:
-                return [given]
         if len(feasible) < 2 or self._scope.scheduler != "highest-score":
             return feasible
         pod = self._pending_pod(p)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Sequence
 from functools import lru_cache
 from typing import Any
 
@@ -45,8 +45,6 @@ FixedPod = PlacedPod
 NEVER_PREEMPTED = 2**31
 """A priority above all that Kubernetes accepts."""
 
-PickNode = Callable[[PodId, Sequence[NodeId]], NodeId | None]
-
 
 class SimulatedCluster(Simulator[Cluster]):
     """One execution of a cluster, which is empty at first. Each `do("apply")` applies the next manifests.
@@ -87,22 +85,9 @@ class SimulatedCluster(Simulator[Cluster]):
         self.settle()
 
     # ---------------------------------------------------------------- placing pods
-    @property
-    def place(self) -> PickNode | None:
-        """Overrides the scores: it gets a pod and its feasible nodes, and returns the node for the pod or None."""
-        return self._index.place
-
-    @place.setter
-    def place(self, place: PickNode | None) -> None:
-        self._index.place = place
-
     def pin(self, pinned: Callable[[PodId], Sequence[NodeId] | None] | None) -> None:
         """Bind pods to nodes that the filters may refuse: see `SchedulerIndex.pinned`."""
         self._index.pinned = pinned
-
-    def allow_skew(self, keys: Mapping[PodId, Collection[str]]) -> None:
-        """Let `place` ignore the spread constraints of pods that have these topology keys, as a scale-down does."""
-        self._index.may_be_skewed = keys
 
     def fixed_pods(self, keep: Callable[[PodId], bool] = lambda _: True) -> list[FixedPod]:
         """The pods that are on nodes now, as the background of another simulation."""
@@ -172,8 +157,6 @@ class SimulatedCluster(Simulator[Cluster]):
         began, first = self.began
         used = {taken.action for taken in self.history}
         unused = [a for component in COMPONENTS for a in component.actions if not a.urgent and a not in used]
-        if self.place is not None:
-            first = evolve(first, scope=attrs.evolve(first.scope, scheduler="any-feasible-node"))
         budgets = {**self.system.budgets, **dict.fromkeys(unused, 0)}
         compiled = Compiled(attrs.evolve(self.system, initial=first, budgets=budgets))
         rows = Rows(compiled, began=began, partly=(kube_proxy.program_rules,))

@@ -72,6 +72,11 @@ def with_each_workload(manifests: api.Manifests, change: Callable[[Workload], Wo
     return attrs.evolve(manifests, **fields)
 
 
+def only_workloads(manifests: api.Manifests, change: Callable[[Workload], Workload | None]) -> api.Manifests:
+    """The same without all other objects."""
+    return with_each_workload(api.Manifests(**{field: getattr(manifests, field) for field in FIELDS}), change)
+
+
 def with_pod_spec(workload: Workload, **fields: Any) -> Workload:
     """The same workload with other values in some fields of its pod spec."""
     template = template_of(workload)

@@ -13,6 +13,7 @@ from support.kubernetes.drills import drill_cells
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application, applications
 from clusterproof.checker.drill.simulate.building import drilled_cluster
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.capacity import shortage
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
@@ -75,7 +76,9 @@ def test_an_application_beyond_the_limits_is_left_out():
     """A StatefulSet of a thousand pods is not simulated, and does not end the drill of other applications."""
     huge, small = (application(workload(kind="StatefulSet", replicas=count)) for count in (1000, 3))
 
-    assert drilled_cluster(api.Manifests(), [huge, small], CLUSTER).applications == (small,)
+    cluster = drilled_cluster(DrilledCluster(applications=(huge, small), topology=CLUSTER), api.Manifests())
+
+    assert cluster.applications == (small,)
 
 
 def test_an_application_gets_only_its_own_settings_and_volumes():

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from clusterproof.checker.drill.simulate.placements import real_nodes
 from clusterproof.models.kubernetes.manifests.live_objects import reduced, written_objects
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
@@ -52,8 +51,3 @@ def test_live_pods_keep_only_their_status() -> None:
     ]
     assert (omitted, manifests.omitted, manifests.warnings) == ([], (), ())
     assert "TOKEN" not in text
-
-
-def test_fewer_pods_are_not_closer_than_the_real_ones() -> None:
-    """If an autoscaler has added pods, those that are simulated take different nodes first."""
-    assert real_nodes(["one", "one", "gone", "two"], {"one": 1, "two": 2}) == ["one", "two", "one"]

@@ -1,8 +1,9 @@
-"""The scripts for releases, autoscalers and faults of workloads."""
+"""The scripts for releases, changes, autoscalers and faults of workloads."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 from itertools import zip_longest
 
 import attrs
@@ -15,7 +16,8 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components import faults, kubectl, kubectl_sets
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
-from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, pods_of, template_of
+from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId
 
 AUTOSCALER_SECONDS = 15
@@ -135,3 +137,23 @@ def restart_of_all(site: Site) -> Iterator[EventStep]:
         pods = () if isinstance(each, api.Pod) else site.pods.get(full_name(each), ())
         yield from (attrs.evolve(lost, arguments=(p,), is_optional=True) for p in pods)
     yield from (EventStep(action=faults.start_node, arguments=(n,), is_optional=True) for n in workers)
+
+
+def apply_change(site: Site) -> list[Script]:
+    """Each wave deletes and applies its workloads at one instant. Without any, the Services alone have changed."""
+    if site.transition is None:
+        return []
+    workloads, script = {full_name(each): each for each in site.workloads}, list[EventStep]()
+    apply = EventStep(action=kubectl.apply, tells=Happening.CHANGE_APPLIED)
+    for wave in site.transition.waves:
+        steps = [attrs.evolve(deletion_of(workloads[name]), tells=Happening.PRUNED) for name in wave.deleted]
+        steps += [apply] if wave.applied else []
+        if wave.waits_for:
+            are_ready = partial(_are_ready, [workloads[name] for name in wave.waits_for])
+            steps[0] = attrs.evolve(steps[0], when_quiet=True, when=are_ready)
+        script += steps
+    return [tuple(script) or (attrs.evolve(apply, is_optional=True),)]
+
+
+def _are_ready(workloads: Sequence[Workload], c: Cluster) -> bool:
+    return all(c.pods[p].ready for each in workloads for p in pods_of(c.scope, each) if p in c.pods)

@@ -7,8 +7,9 @@ from collections.abc import Iterator
 from clusterproof.models.kubernetes.api.traffic import EXCLUDE_NODE, INJECT_GATE
 from clusterproof.models.kubernetes.components.endpoints import is_answered
 from clusterproof.models.kubernetes.components.load_balancers import is_excluded
+from clusterproof.models.kubernetes.explain.catalogue.pauses import add_pause
 from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, workload_of
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import AddressId, ServiceId, TargetGroupId
 from clusterproof.models.kubernetes.state.traffic import TargetState
@@ -39,8 +40,15 @@ def pod_stops_early(c: Cluster, g: TargetGroupId) -> Iterator[Diagnosis]:
     group = c.scope.traffic.groups[g]
     yield Diagnosis(
         happened=(f"a pod of Service/{group.service} has stopped, and {group.sender.name} has not dropped it yet",),
-        change=(f"give its containers a preStop pause of more than {group.sender.delay} seconds",),
+        change=tuple(dict.fromkeys(_pauses(c, group.service, group.sender.delay))),
     )
+
+
+def _pauses(c: Cluster, s: ServiceId, delay: int) -> Iterator[str]:
+    for workload in (workload_of(c.scope, p, c.pods[p].owner) for p in c.scope.pods_of_service[s] if p in c.pods):
+        if workload is not None and workload.manifest is not None:
+            fix = add_pause(workload.manifest, [c.scope.services[s]], delay, c.scope.kubernetes_version)
+            yield from [workload.change(advice(fix))] if fix.what_to_do else ()
 
 
 def address_unreachable(c: Cluster, a: AddressId) -> Iterator[Diagnosis]:
