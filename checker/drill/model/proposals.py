@@ -38,8 +38,8 @@ class ProposedFix(Fix):
     def of(cls, fix: Fix, rule: str, workload: str, effects: tuple[Effect, ...]) -> ProposedFix:
         """A fix with the result of its trial."""
         is_endless = any(each.before.stuck or each.before.was_forced for each in effects)
-        fields = attrs.asdict(fix, recurse=False) | {"cause": (is_endless and fix.cause_if_endless) or fix.cause}
-        return cls(**fields, rule=rule, workload=workload, effects=effects)
+        proposed = cls(**attrs.asdict(fix, recurse=False), rule=rule, workload=workload, effects=effects)
+        return attrs.evolve(proposed, cause=fix.cause_if_endless) if is_endless and fix.cause_if_endless else proposed
 
 
 @frozen(kw_only=True)

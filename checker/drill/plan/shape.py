@@ -78,7 +78,7 @@ def _own_names(application: Application) -> Iterator[str]:
     manifests = application.manifests
     named = [each.metadata for each in (*manifests.services, *application.workloads)]
     named += [each.metadata for each in manifests.pod_disruption_budgets]
-    named += [each.metadata for each in (*manifests.config_maps, *manifests.jobs)]
+    named += [each.metadata for each in manifests.config_maps] + [each.metadata for each in manifests.jobs]
     for metadata in named:
         yield from (metadata.name, metadata.namespace)
     for workload in application.workloads:

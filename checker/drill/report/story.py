@@ -165,7 +165,7 @@ def diagnosis_of(reason: Reason) -> Diagnosis:
     """Everything that is known about a subject that does not work before any event."""
     first, *others = reason.quoted.happened or (reason_text(reason),)
     often = "in {} of {} placements, ".format(*reason.placements) if reason.placements else ""
-    advice = (_SHARE_VOLUME,) if reason.kind is Why.NOT_MOUNTED else ()
+    advice: tuple[str, ...] = (_SHARE_VOLUME,) if reason.kind is Why.NOT_MOUNTED else ()
     advice += (_filled(REASONS[Why.RENEW], reason),) if reason.kind is Why.EXPIRED else ()
     return Diagnosis(happened=(often + first, *others), change=(*reason.quoted.change, *advice))
 

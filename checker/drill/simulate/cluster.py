@@ -52,6 +52,7 @@ from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
     full_name,
     only_workloads,
     replicas_of,

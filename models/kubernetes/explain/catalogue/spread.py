@@ -6,6 +6,7 @@ Source: https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import Any
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
@@ -36,7 +37,7 @@ _REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 _DEFAULTS = {"nodeAffinityPolicy": "Honor", "nodeTaintsPolicy": "Ignore"}
 
 
-def even_spread(key: str, selector: api.LabelSelector, kind: str) -> Yaml:
+def even_spread(key: str, selector: api.LabelSelector, kind: str) -> dict[str, Any]:
     """The fields of a pod spec that spread the pods of some kind of workload evenly. key: the topologyKey."""
     constraint = {
         "maxSkew": 1,

@@ -76,7 +76,8 @@ def _blocked(c: Cluster, n: NodeId, pods: Sequence[PodId], b: BudgetId) -> Diagn
         text = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
     else:
         owner = workload_of(c.scope, pods[0], c.pods[pods[0]].owner)
-        target = owner and owner.target(c, pods)
-        text = advice(target and one_at_a_time(target), kinds=["PodDisruptionBudget"]) or "let it allow an eviction"
+        target = owner.target(c, pods) if owner else None
+        fix = one_at_a_time(target) if target else None
+        text = advice(fix, kinds=["PodDisruptionBudget"]) or "let it allow an eviction"
     first = change(manifest.source, name, text)
     return Diagnosis(happened=(happened,), change=(first, *changes_for_drains(c, pods)))

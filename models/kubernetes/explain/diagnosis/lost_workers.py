@@ -87,7 +87,7 @@ def daemon_rollouts_blocked(c: Cluster) -> Iterator[Diagnosis]:
 def _name_taints(c: Cluster, workload: PodOwner) -> str:
     target = workload.target(c)
     otherwise = setting(f"{workload.pod_spec}.tolerations", "add tolerationSeconds for lost nodes in {field}")
-    return workload.change(advice(target and leave_at_all(target)) or otherwise)
+    return workload.change(advice(leave_at_all(target) if target else None) or otherwise)
 
 
 def delete_node_advice(n: NodeId) -> str:

@@ -17,7 +17,7 @@ from clusterproof.system import Diagnosis
 
 def stopping_first(c: Cluster, workload: PodOwner | None) -> Fix | None:
     """The fix for a rollout that waits for a surge pod, although it could stop one of several old pods first."""
-    target = workload and workload.target(c)
+    target = workload.target(c) if workload else None
     if target is None or not isinstance(written := target.workload, Deployment) or written.replicas < 2:
         return None
     surge = max_surge(written.strategy, written.replicas, written.max_surge, written.max_unavailable)

@@ -42,8 +42,10 @@ class PodOwner:
 
     def target(self, c: Cluster, pods: Iterable[PodId] = (), service: Service | None = None) -> Target | None:
         """What the catalogue of fixes needs to know about it and some of its pods; None for a Job."""
+        if self.manifest is None:
+            return None
         budgets = dict.fromkeys(b for p in pods for b in c.scope.budgets_of_pod.get(p, ()))
-        return self.manifest and Target(
+        return Target(
             workload=self.manifest,
             written=self.manifest,
             containers=template_of(self.manifest).spec.containers,
