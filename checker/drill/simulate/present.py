@@ -120,7 +120,8 @@ def _least_healthy_first(c: Cluster, real: RealWorkload, pods: Sequence[PodId]) 
 def _placement_rules(spec: PodSpec) -> tuple[object, ...]:
     """The parts of a specification with which a fix can move pods."""
     containers = [each.requests for each in spec.containers]
-    return spec.required_pod_affinity, spec.required_pod_anti_affinity, [*hard_constraints(spec)], containers
+    spreads = [(each.topology_key, each.match_label_keys) for each in hard_constraints(spec)]
+    return spec.required_pod_affinity, spec.required_pod_anti_affinity, spreads, containers
 
 
 def _monitor_memory(c: Cluster, *, is_on: bool) -> None:
