@@ -21,7 +21,7 @@ from clusterproof.checker.drill.plan.leaders import with_leaders
 from clusterproof.checker.drill.plan.present import present_of
 from clusterproof.checker.drill.plan.second_pods import ALL
 from clusterproof.checker.drill.rules import certificates
-from clusterproof.checker.drill.rules.rule import Facts, Setting
+from clusterproof.checker.drill.rules.rule import Facts
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -76,9 +76,10 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
     addresses = [address for each in applications for address in each.addresses]
     dependencies = drilled_dependencies(manifests, request, applications)
     blocks = blocks_in(manifests, backends, dependencies.edges)
-    cluster, setting = _cluster_and_setting(request, inputs, applications)
+    labels_known = bool(request.nodes or request.cluster)
+    sizes = None if request.nodes else [resource for key, resource in SIZES.items() if key in request.settings]
     cluster = attrs.evolve(
-        cluster,
+        _cluster(request, inputs, applications, labels_known, sizes),
         needs=simulated_needs(manifests, dependencies, applications),
         traffic=traffic,
         dependencies=dependencies.edges,
@@ -96,7 +97,9 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
             manifests=manifests,
             applications=applications,
             cluster=cluster,
-            setting=setting,
+            nodes=inputs.topology.nodes,
+            labels_known=labels_known,
+            sizes_known=sizes != [],
             dependencies=dependencies,
             coverage=coverage_of(manifests, applications, inputs.folders),
             accepted=accepted_by(request, written),
@@ -111,7 +114,7 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
 
 def _expired(plan: DrillPlan, addresses: Sequence[str]) -> Iterator[Cut]:
     """A cut for each address whose host has no other certificate than expired ones."""
-    expired = {each.objects for each in plan.failures(certificates.expired)}
+    expired = {each.objects for each in plan.failures(certificates.certificate_expired)}
     for address in addresses if expired else ():
         served = certificates.served_at(address, plan.facts)
         if served and expired.issuperset(served):
@@ -119,15 +122,13 @@ def _expired(plan: DrillPlan, addresses: Sequence[str]) -> Iterator[Cut]:
             yield Cut(address, Purpose.REQUESTS, why, remedy)
 
 
-def _cluster_and_setting(
-    request: Request, inputs: Inputs, applications: Sequence[Application]
-) -> tuple[DrilledCluster, Setting]:
-    """The applications on their nodes, in their present state, and what the user has said about both."""
+def _cluster(
+    request: Request, inputs: Inputs, applications: Sequence[Application], labels_known: bool, sizes: list[str] | None
+) -> DrilledCluster:
+    """The applications on their nodes, in their present state."""
     manifests, topology = inputs.applied[0], inputs.topology
     text, is_given = request.settings.get("startup", DEFAULT_STARTUP), "startup" in request.settings
     startup = startup_seconds(text, request.place("scope", "startup") or f"--startup {text}")
-    labels_known = bool(request.nodes or request.cluster)
-    sizes = None if request.nodes else [resource for key, resource in SIZES.items() if key in request.settings]
     present = present_of(request, manifests, applications, topology, startup if is_given else 0)
     bare = DrilledCluster(
         applications=tuple(applications),
@@ -136,8 +137,7 @@ def _cluster_and_setting(
         startup_given=is_given,
         present=present,
     )
-    setting = Setting(topology=topology, labels_known=labels_known, sizes_known=sizes != [], startup_seconds=startup)
-    return drilled_cluster(bare, manifests, labels_known=labels_known, sizes=sizes), setting
+    return drilled_cluster(bare, manifests, labels_known=labels_known, sizes=sizes)
 
 
 def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:

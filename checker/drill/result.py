@@ -3,21 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import cached_property
 
 from attrs import Factory
 
-from clusterproof.checker.drill.fixes.application_drill import (
-    ApplicationResult,
-)
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.model.proposals import MissingPause
+from clusterproof.checker.drill.model.proposals import Effect, MissingPause, ProposedFix
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.reports.answers import Answer, findings
+from clusterproof.checker.reports.answers import Answer, findings, name_of
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
@@ -97,6 +97,34 @@ class DrillResult:
     def all_rows(self) -> list[ServiceResult]:
         """The addresses, and then the Services."""
         return [*self.entry_points, *self.rows]
+
+    @property
+    def complete_rows(self) -> Mapping[str, ServiceResult]:
+        """All rows by name, with a cell for every played event."""
+        return self.with_all_cells or {row.name: row for row in self.all_rows}
+
+    @cached_property
+    def _objects(self) -> Mapping[str, WrittenObject]:
+        return {name_of(each): each for each in reversed(self.written)}
+
+    @cached_property
+    def effects(self) -> Mapping[tuple[str, str], Sequence[tuple[ProposedFix, Effect]]]:
+        """By row and event, the fixes and then the questions that change the cell."""
+        found: dict[tuple[str, str], list[tuple[ProposedFix, Effect]]] = {}
+        for fix in (each for one in self.drilled for each in (*one.fixes, *one.questions)):
+            for effect in fix.effects:
+                found.setdefault((effect.service, effect.event), []).append((fix, effect))
+        return found
+
+    def places(self, workload: str, fix: ProposedFix | None = None) -> tuple[Source, Source]:
+        """The place to edit and the place of the first field that a fix changes, or else that of the workload."""
+        for patch in fix.patches if fix else ():
+            name = Ref(patch["kind"], patch["metadata"]["name"], patch["metadata"].get("namespace", "default"))
+            if written := self._objects.get(str(name)):
+                return written.places_of_change(patch)
+        written = self._objects.get(workload)
+        found = written.source if written else next(o.sources[workload] for o in self.drilled if workload in o.sources)
+        return found, found
 
     @property
     def outages(self) -> list[tuple[str, str]]:

@@ -159,11 +159,11 @@ class DrillPlan:
         }
         left = [each for each, cells in missing.items() if any(cells)]
         untouched = [each for each in left if all(missing[each])]
-        return DrillResult(
+        result = DrillResult(
             drilled=drilled,
             events=shown,
             played=self.events,
-            answers=[*with_accepted(drill_answers(drilled, shown, self.facts.manifests.written), self.facts.accepted)],
+            answers=(),
             not_drilled=len(left),
             is_interrupted=runner.interrupted,
             drawn=found.drawn,
@@ -174,3 +174,4 @@ class DrillPlan:
             dependencies=self.cluster.dependencies,
             coverage=self.facts.coverage.interrupted(untouched, [each for each in left if each not in untouched]),
         )
+        return attrs.evolve(result, answers=[*with_accepted(drill_answers(result), self.facts.accepted)])

@@ -17,7 +17,6 @@ from clusterproof.checker.atomic_files import write_together
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.kustomize import KUSTOMIZATION, Kustomization, component_files
-from clusterproof.checker.drill.report.places import places_of_fix
 from clusterproof.checker.drill.report.values_to_set import values_to_set
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -32,7 +31,6 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.reports.answers import name_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import value_of
@@ -70,7 +68,8 @@ def deliver_fixes(result: DrillResult, directory: Path, workers: int) -> None:
     if asked := sum(len(one.questions) for one in result.drilled):
         lines.append(f"{counted(asked, 'question')} {'is' if asked == 1 else 'are'} open; nothing is written for that.")
     for each, why in (each for each in reasons if each[1]):
-        lines.append(f"Change {each.workload} by hand ({_places(each, result)[1]}), because {why}: {each.what_to_do}.")
+        _, field = result.places(each.workload, each)
+        lines.append(f"Change {each.workload} by hand ({field}), because {why}: {each.what_to_do}.")
     print("", *map(printable, lines), sep="\n", file=sys.stderr)
 
 
@@ -121,17 +120,12 @@ def _values(group: _Group, result: DrillResult) -> dict[str, Any]:
     return reduce(merged_values, (values_to_set(each, result.written) for each in group.fixes), dict[str, Any]())
 
 
-def _places(fix: ProposedFix, result: DrillResult) -> tuple[Source, Source]:
-    source = next(one.sources[fix.workload] for one in result.drilled if fix.workload in one.sources)
-    return places_of_fix(fix, result.written, source)
-
-
 def _written(result: DrillResult, groups: Sequence[_Group]) -> Iterator[str]:
     files: dict[Path, str] = {}
     lines: list[str] = []
     for each in groups:
         if isinstance(each.owner, Unit):
-            file, place = each.directory / FIXED_VALUES, _places(each.fixes[0], result)[0]
+            file, place = each.directory / FIXED_VALUES, result.places(each.fixes[0].workload, each.fixes[0])[0]
             files[file] = yaml_text(_values(each, result))
             also = ", or give it to helm as the last values file" * (each.owner.kind == CHART)
             lines.append(f"To use the changes, merge {file} into the values in {place.file}{also}.")
@@ -160,7 +154,7 @@ def _tried(result: DrillResult, groups: Sequence[_Group], workers: int) -> Itera
         return
     failed = [(each, group) for group in groups for each in group.fixes if not _works(each, result, after)]
     for each, group in failed:
-        place, field = _places(each, result)
+        place, field = result.places(each.workload, each)
         is_overridden = place != field and not isinstance(group.owner, Unit)
         why = f"{place} sets it after the component, so make the change there" if is_overridden else "make it by hand"
         yield f"This has no effect on {each.workload}: {each.what_to_do}; {why}."
@@ -172,7 +166,7 @@ def _tried(result: DrillResult, groups: Sequence[_Group], workers: int) -> Itera
 def _works(fix: ProposedFix, before: DrillResult, after: DrillResult) -> bool:
     """Whether every outcome that a fix improves is now as good as the report promised."""
     promised = {row.name: row.outcomes for one in before.drilled for row in (*one.fixed_rows, *one.fixed_entry_points)}
-    rows = after.with_all_cells or {row.name: row for row in (*after.entry_points, *after.rows)}
+    rows = after.complete_rows
     is_proposed_again = any((a.workload, a.rule) == (fix.workload, fix.rule) for o in after.drilled for a in o.fixes)
     return not is_proposed_again and all(
         rows[e.service].outcomes[e.event].badness <= max(e.after.badness, promised[e.service][e.event].badness)

@@ -74,7 +74,7 @@ class DrillItem(pytest.Item):
         if answer.state == "not checked":
             pytest.skip(printable(answer.text))
         if answer.state in ("finding", "no answer"):
-            row = next(row for row in (*result.entry_points, *result.rows) if row.name == self.service)
+            row = result.complete_rows[self.service]
             raise PropertyFailed("\n".join(self._lines(result, row.outcomes[self.event.name])))
 
     def _lines(self, result: DrillResult, outcome: Outcome) -> Iterator[str]:
@@ -85,7 +85,7 @@ class DrillItem(pytest.Item):
         for one in result.drilled:
             for fix in one.fixes:
                 if any((e.service, e.event) == (self.service, self.event.name) for e in fix.effects):
-                    yield f"  change  {printable(fix.workload)}: {fix.what_to_do}"
+                    yield f"  fix  {printable(fix.workload)}: {fix.what_to_do}"
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
         """The outage, without a traceback."""

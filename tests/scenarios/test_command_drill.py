@@ -297,7 +297,7 @@ def test_a_webhook_that_refuses_its_own_pods(capsys: pytest.CaptureFixture[str])
 
     assert main(["drill", "-f", "web.yaml", "-f", "hook.yaml", "--event", "worker-lost"]) == 1
     said = " ".join(capsys.readouterr().out.split())
-    assert "web stops answering until you delete its webhook configuration" in said
+    assert "web is down until you delete its webhook configuration" in said
 
 
 def test_a_budget_that_selects_nothing_is_a_mistake(capsys: pytest.CaptureFixture[str]) -> None:

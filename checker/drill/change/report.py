@@ -12,8 +12,8 @@ from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, ServiceResult
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.report.json_report import json_report
+from clusterproof.checker.drill.report.names import short_names, some_names
 from clusterproof.checker.drill.report.notes import fix, joined, says
-from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import duration
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
@@ -90,7 +90,7 @@ def _notes(notes: Iterable[Note]) -> Iterator[Item]:
 
 def _headline(found: ChangeResult) -> str:
     result = found.result
-    failing, names = findings(result.answers), names_of(result.all_rows)
+    failing, names = findings(result.answers), short_names(row.name for row in result.all_rows)
     applied = {each.about for each in failing if each.name == CHANGE.name}
     rows = [row for row in result.all_rows if not applied.isdisjoint((row.name, *row.services, *row.controllers))]
     longest = max((FOREVER if row.broken else row.outcomes[CHANGE.name].seconds for row in rows), default=0)

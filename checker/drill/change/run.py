@@ -90,7 +90,7 @@ class ChangePlan:
     ) -> dict[str, ServiceResult]:
         """The rows with the cell of the event `change`."""
         change = self.change
-        refused = self.new.failures(changes.refused_updates, change=change)
+        refused = self.new.failures(changes.refused_update, change=change)
         held = applying.held_back(change, [each.objects[0] for each in refused])
         manifests = applying.manifests_to_play(change, held)
         lost = [each for each in self.missing if held.isdisjoint((each.lost, each.user))]
@@ -118,7 +118,7 @@ class ChangePlan:
         old = {row.name: row for row in earlier.all_rows}
         result = with_column(ordinary, played, old, self.change.before)
         rows = {row.name: row for row in result.all_rows}
-        cells = with_accepted(drill_answers(result.drilled, [CHANGE], result.written), plan.facts.accepted)
+        cells = with_accepted(drill_answers(attrs.evolve(result, events=[CHANGE])), plan.facts.accepted)
         applied = [_with_cause(each, ordinary) for each in of_the_change(cells, rows, old)]
         stopped = {each.about for each in applied if each.seconds == FOREVER and each.state != "known"}
         lacking = {cut.client for cut in plan.cluster.cuts if cut.why.kind is Why.DELETED}
@@ -165,7 +165,7 @@ def planned_change(old: Side, new: Side, change: Change, since: str) -> ChangePl
     plan, lost = plan_of(request, attrs.evolve(inputs, applied=(change.after,))), lost_names(change, request)
     if not change.new.objects and (change.after.omitted or not change.old.objects):
         raise nothing_to_drill(plan.facts.coverage)
-    failing = {each.objects[:2] for each in plan.failures(changes.lost_names, change=change, lost=lost)}
+    failing = {each.objects[:2] for each in plan.failures(changes.lost_name, change=change, lost=lost)}
     missing = [each for each in lost if (each.user, each.lost) in failing]
     status = change.before.status
     if not (change.after.status.pods or change.after.status.workloads):  # only a dump has a state to compare with

@@ -1,7 +1,5 @@
 """What certainly never works: a policy blocks a connection, an object is gone, or a probe kills every start."""
 
-from __future__ import annotations
-
 from clusterproof.checker.drill.model.story import Reason
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
 from clusterproof.data_classes import frozen

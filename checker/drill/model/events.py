@@ -1,7 +1,5 @@
 """The events of a drill. Each is declared here and nowhere else; docs/extending.md shows how to add one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from enum import Enum, auto
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """Notes: what a drill found besides the cells of its table. A note holds facts; the report makes the sentence."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum
 from typing import Any

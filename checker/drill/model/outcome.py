@@ -196,6 +196,11 @@ class ServiceResult:
         """Whether it is the row of a Service or an address."""
         return self.is_address or self.name.startswith("Service/")
 
+    @property
+    def sort(self) -> str:
+        """`address`, `Service`, or `workload` for one without a Service."""
+        return "address" if self.is_address else "Service" if self.takes_requests else "workload"
+
     def survives_with_several_pods(self, event: str) -> bool:
         """Whether it has more than one pod, and an event was drilled in which some of them always answer."""
         outcome = self.outcomes.get(event)

@@ -1,7 +1,5 @@
 """A placement decides what Kubernetes leaves open: the order in which pods are scheduled, and ties between nodes."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from clusterproof.data_classes import frozen

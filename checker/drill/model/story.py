@@ -1,7 +1,5 @@
 """The records of which stories and explanations consist. Their words are in report/story.py."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from attrs import Factory

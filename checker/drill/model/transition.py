@@ -1,7 +1,5 @@
 """The way from one version of the workloads to the next, which the event `change` plays."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof.data_classes import frozen

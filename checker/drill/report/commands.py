@@ -1,7 +1,5 @@
 """The kubectl commands that repeat a rollout or a drain. They name a context, so they cannot hit production."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from shlex import quote
 

@@ -1,29 +1,29 @@
 """The words for a finding: its cause, what it takes down, and what to do."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.drill.model.notes import Note
-from clusterproof.checker.drill.model.outcome import FOREVER, Grade, ServiceResult
-from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
-from clusterproof.checker.drill.model.story import Why
-from clusterproof.checker.drill.report.findings import Finding, Harm, Problem
+from clusterproof.checker.drill.model.outcome import FOREVER, ServiceResult
+from clusterproof.checker.drill.model.proposals import Effect, MissingPause, ProposedFix
+from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.report.findings import Finding, Harm, Ranking
+from clusterproof.checker.drill.report.names import short_names, some_names
 from clusterproof.checker.drill.report.needs import NEEDED_FOR
 from clusterproof.checker.drill.report.notes import says
-from clusterproof.checker.drill.report.story import diagnosis_of, reason_text
-from clusterproof.checker.drill.report.table import names_of, short_names, some_names
+from clusterproof.checker.drill.report.story import diagnosis_of
 from clusterproof.checker.drill.report.values_to_set import values_to_set
-from clusterproof.checker.drill.report.words import circumstances, duration, length
-from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.drill.report.words import duration, length, outage_text
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
 from clusterproof.checker.reports.accepted import FOR_GOOD
-from clusterproof.models.kubernetes.explain.catalogue.target import Twice
+from clusterproof.models.kubernetes.explain.catalogue.target import Evidence, Twice
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 from clusterproof.models.kubernetes.setup.workloads import bare_name
-from clusterproof.wording import counted
+from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.wording import counted, series
 
 HOUR = 3600
+MAX_NAMED = 2
+"""More addresses or Services than this are counted."""
 
 _HAS = {
     "second-pod": "has one pod",
@@ -33,69 +33,59 @@ _HAS = {
 }
 """The causes that are no sentences, by the rule of their fix."""
 _NO_SECOND_POD = {
-    Twice.FORBIDDEN: "{reason}.",
-    Twice.STOPS_FIRST: "{reason}. If old and new pods may run side by side, remove that and drill again.",
-    Twice.OF_AN_OPERATOR: "{reason}: raise the number of pods in the operator's object.",
-    Twice.HAS_DATA: "{reason}, so more pods help only if it replicates its data.",
+    Twice.FORBIDDEN: ".",
+    Twice.STOPS_FIRST: ". If old and new pods may run side by side, remove that and drill again.",
+    Twice.OF_AN_OPERATOR: ": raise the number of pods in the operator's object.",
+    Twice.HAS_DATA: ", so more pods help only if it replicates its data.",
 }
+"""What follows the evidence against a second pod."""
+_BAD_RELEASE = "old pods have to stay until a readiness probe of the application itself finds that new ones work."
 
 
 class Wording:
     """Describes the findings of one result."""
 
-    def __init__(self, result: DrillResult) -> None:
-        self._result, self._names = result, names_of(result.all_rows)
-        self._workloads = short_names(name for row in result.all_rows for name in row.workloads)
+    def __init__(self, ranking: Ranking) -> None:
+        self._result, self._names = ranking.result, ranking.names
+        self._workloads = short_names(name for row in self._result.all_rows for name in row.workloads)
 
     def who(self, harm: Harm) -> str:
         """The workload, or the row if the problem is the row's."""
-        if harm.problem in (Problem.BROKEN, Problem.LACKS_PODS, Problem.UNFIXED):
-            return self._names[harm.row.name]
-        return self._workloads[harm.workload].partition("/")[2]
+        if isinstance(harm.cause, ProposedFix | Evidence):
+            return self._workloads[harm.workload].partition("/")[2]
+        return self._names[harm.row.name]
 
     def title(self, harm: Harm) -> str:
         """The cause in a sentence, without its full stop."""
-        who = self.who(harm)
-        if harm.fix is not None:
-            cause = harm.fix.cause
-            return f"{who} {_HAS[harm.fix.rule]}" if harm.fix.rule in _HAS else f"{who}: {cause[0].lower()}{cause[1:]}"
-        if harm.row.broken is not None and harm.row.broken.kind is Why.FAILING_NOW:
-            return f"{who} is down now"
-        words = {
-            Problem.BROKEN: "never answers" if harm.row.takes_requests else "never runs",
-            Problem.LACKS_PODS: "may never answer" if harm.row.is_address else "has too few pods",
-            Problem.SINGLE_POD: "has one pod",
-            Problem.UNFIXED: f"blocks the {' '.join(harm.event.heading)}"
-            if harm.outcome.stuck
-            else f"goes down ({' '.join(harm.event.heading)})",
-        }
-        return f"{who} {words[harm.problem]}"
+        who, row = self.who(harm), harm.row
+        match harm.cause:
+            case ProposedFix(rule=rule, cause=cause):
+                return f"{who} {_HAS[rule]}" if rule in _HAS else f"{who}: {cause[0].lower()}{cause[1:]}"
+            case Evidence():
+                return f"{who} has one pod"
+            case Reason(kind=Why.FAILING_NOW):
+                return f"{who} is down now"
+            case Reason() if row.broken:
+                return f"{who} never {'answers' if row.takes_requests else 'runs'}"
+            case Reason():
+                return f"{who} {'may never answer' if row.is_address else 'has too few pods'}"
+        event = " ".join(harm.event.heading)
+        return f"{who} blocks the {event}" if harm.outcome.stuck else f"{who} goes down ({event})"
 
     def summary(self, harm: Harm) -> str:
         """The cause, and what it takes down."""
-        title = self.title(harm) + (f" ({harm.expected})" if harm.expected else "")
-        if harm.defect is not None:
-            first = f"{title}: {'; '.join(diagnosis_of(harm.defect).happened).rstrip('.')}."
-        elif harm.problem is Problem.UNFIXED:
-            first = self._outage(harm, self.who(harm))
-        else:
-            shown = self._names[harm.row.name]
-            first = f"{title}. {self._outage(harm, 'it' if bare_name(shown) == bare_name(harm.workload) else shown)}"
+        title, shown = self.title(harm) + f" ({harm.expected})" * bool(harm.expected), self._names[harm.row.name]
+        if isinstance(harm.cause, Reason):
+            first = f"{title}: {'; '.join(diagnosis_of(harm.cause).happened).rstrip('.')}."
+            return " ".join([first, *self._reach(harm)]) if harm.row.broken else first
+        is_same = harm.cause is not None and bare_name(shown) == bare_name(harm.workload)
+        found = [
+            *[f"{title}."] * bool(harm.cause),
+            f"{outage_text('It' if is_same else shown, harm.event, harm.outcome)}.",
+        ]
         if harm.row.needed > 1 and harm.outcome.seconds:
-            first += f" It is assumed to need a quorum of {harm.row.needed} pods."
-        return " ".join([first, *self._reach(harm)]) if harm.problem is not Problem.LACKS_PODS else first
-
-    def _outage(self, harm: Harm, who: str) -> str:
-        outcome, when = harm.outcome, f"When {circumstances(harm.event, [harm.outcome])}"
-        if outcome.stuck and outcome.seconds != FOREVER:
-            stuck = "the rollout" if harm.event.release == "good" else "that"
-            return f"{when}, {who} blocks {stuck} permanently: {reason_text(outcome.stuck.why).rstrip('.')}."
-        if outcome.grade is Grade.DOWN:
-            return f"{when}, {who} is down for {duration(outcome.seconds)}."
-        if outcome.remedy is not None:
-            suffers = "is down" if outcome.seconds else "lacks a pod"
-            return f"{when}, {who} {suffers} until you {reason_text(outcome.remedy)}."
-        return f"{when}, some requests to {who} fail for {duration(outcome.partly_seconds)}."
+            found.append(f"It is assumed to need a quorum of {harm.row.needed} pods.")
+        return " ".join([*found, *self._reach(harm)])
 
     def _reach(self, harm: Harm) -> Iterator[str]:
         """The rows that go down with it, with the evidence of one that needs it directly."""
@@ -117,36 +107,36 @@ class Wording:
         parts = []
         for is_address, many in ((True, "addresses"), (False, "Services")):
             names = [self._names[row.name] for row in rows if row.is_address == is_address]
-            if len(names) > 2 or len(" and ".join(names[1:])) > 20:
-                names = [f"{len(names)} {many}"]
-            parts += names
-        return " and ".join([", ".join(parts[:-1]), parts[-1]]) if len(parts) > 1 else parts[0]
+            parts += [f"{len(names)} {many}"] if len(names) > MAX_NAMED or len("".join(names[1:])) > 20 else names
+        return series(parts)
 
     def advice(self, harm: Harm) -> list[tuple[str, str]]:
         """Headings with their texts: what to do."""
-        fix, single, twice = harm.fix, harm.single, f"--twice {self.who(harm)}"
-        if fix is not None and _asks_for_a_second_pod(fix):
-            return [("Question", f"may two pods run at once? If so, add a pod ({twice} tries it).")]
-        if fix is not None and fix.question:
-            return [("Question", f"{fix.question} If so, {fix.what_to_do}.")]
-        if fix is not None:
-            return [("Fix", fix.what_to_do + (f". That is safe, because {fix.evidence}." if fix.evidence else "."))]
-        if harm.defect is not None:
-            return [("Fix", each) for each in diagnosis_of(harm.defect).change]
+        twice = f"--twice {self.who(harm)}"
+        match harm.cause:
+            case ProposedFix() as fix if _asks_for_a_second_pod(fix):
+                return [("Question", f"may two pods run at once? If so, add a pod ({twice} tries it).")]
+            case ProposedFix() as fix if fix.question:
+                return [("Question", f"{fix.question} If so, {fix.what_to_do}.")]
+            case ProposedFix() as fix:
+                return [("Fix", fix.what_to_do + (f". That is safe, because {fix.evidence}." if fix.evidence else "."))]
+            case Reason() as defect:
+                return [_repair(SuggestedChange.of(each), harm.row) for each in diagnosis_of(defect).change]
+            case Evidence(answer=answer, reason=reason, detail=detail):
+                more = f" If it keeps no data, pass {twice}." * bool(detail)
+                return [("No simple fix", reason + f" ({detail})" * bool(detail) + _NO_SECOND_POD[answer] + more)]
         if harm.row.lacks is not None and harm.row.lacks.kind is Why.FAILING_NOW:
             return [("Fix", "repair its pods that are not ready. --healthy shows what remains then.")]
-        if single is not None:
-            reason = single.reason + f" ({single.detail})" * bool(single.detail)
-            text = _NO_SECOND_POD[single.answer].format(reason=reason)
-            return [("No simple fix", text + f" If it keeps no data, pass {twice}." * bool(single.detail))]
         if self._result.only_nodes:  # fixes are searched only on request, because the answer has to be quick
             return []
+        if harm.event.release == "bad":
+            return [("No simple fix", _BAD_RELEASE)]
         return [("No fix", "none was tried." if self._result.is_interrupted else "no known patch ends this.")]
 
     def place(self, harm: Harm, *, with_template: bool = True) -> str:
         """The place to edit; empty for input from a program, and for a defect, whose advice names its own places."""
-        source, field = harm.places
-        if source.file.startswith("-") or harm.defect is not None:
+        source, field = self._result.places(harm.workload, harm.fix)
+        if source.file.startswith("-") or isinstance(harm.cause, Reason):
             return ""
         template = f", for {field}" * (with_template and field.file != source.file)
         return f"{source.key} in {source}{template}" if source.key else str(source)
@@ -159,20 +149,20 @@ class Wording:
     def tried(self, finding: Finding) -> str:
         """The events for which the fixes help, and whether anything gets worse; empty without a fix."""
         effects = [effect for harm in finding if harm.fix for effect in harm.fix.effects]
-        by_result: dict[str, list[str]] = {}
-        changed, worse = list[str](), list[str]()
+        ended: dict[tuple[str, str], list[str]] = {}
+        changed, is_worse = list[str](), False
         for event in self._result.events:
             own, name = [effect for effect in effects if effect.event == event.name], " ".join(event.heading)
             if left := [effect for effect in own if effect.after.badness[0]]:
                 worst = max(left, key=lambda effect: effect.after.badness)
-                is_worse = worst.after.badness > worst.before.badness
-                (worse if is_worse else changed).append(f"{name}: {length(worst.before)} -> {length(worst.after)}")
+                is_worse |= worst.after.badness > worst.before.badness
+                verb = "worsens" if worst.after.badness > worst.before.badness else "shortens"
+                changed.append(f"it {verb} {length(worst.before)} to {length(worst.after)} ({name})")
             elif own:
-                by_result.setdefault(_ended(own), []).append(name)
-        ended = [f"{result}: {', '.join(names)}" for result, names in by_result.items()]
-        is_complete = finding[0].fix is not None and not finding[0].fix.question
-        last = [f"worse: {', '.join(worse)}"] if worse else ["nothing gets worse"] * is_complete
-        return "; ".join([*ended, *changed, *last])
+                ended.setdefault(_ended(own), []).append(name)
+        parts = [*(f"{gain} ({', '.join(names)}){but}" for (gain, but), names in ended.items()), *changed]
+        is_complete = finding[0].fix is not None and not finding[0].fix.question and not is_worse
+        return f"{'; '.join(parts)}.{' Nothing gets worse.' * is_complete}" if parts else ""
 
     def yaml(self, fix: ProposedFix) -> str:
         """The fix as YAML to paste: into the values of a chart if they can make it, else into the manifest."""
@@ -184,8 +174,13 @@ class Wording:
 
 
 def _asks_for_a_second_pod(fix: ProposedFix) -> bool:
-    """Whether nothing says that a second pod is safe. The YAML of that question is an annotation, and no fix."""
+    """Whether nothing says that a second pod is safe. Then the report shows no YAML that somebody might paste."""
     return fix.rule == "second-pod" and not fix.evidence and bool(fix.question)
+
+
+def _repair(fix: SuggestedChange, row: ServiceResult) -> tuple[str, str]:
+    whose = f"{fix.object_name}: " if fix.object_name not in ("", row.name) else ""
+    return f"Fix ({fix.place})" if fix.place else "Fix", f"{whose}{fix.text.rstrip('.')}."
 
 
 def _evidence(edge: Dependency) -> str:
@@ -196,14 +191,13 @@ def _evidence(edge: Dependency) -> str:
     return words.get(edge.origin, f"{who}: {edge.evidence}")
 
 
-def _ended(effects: Sequence[Effect]) -> str:
-    """The words for outages that a fix has ended, with the needed Services that are still down."""
-    needed = dict.fromkeys(bare_name(name) for each in effects if each.remains for name in each.remains.fails_with)
-    if needed:
-        return f"no outage of its own, but it still fails with {some_names([*needed])}"
-    if guessed := dict.fromkeys(bare_name(name) for each in effects for name in each.after.may_fail_with):
-        return f"no outage of its own, but it may fail with {some_names([*guessed])}"
-    return "no pod stays missing" if all(effect.before.lacks_pods for effect in effects) else "no outage any more"
+def _ended(effects: Sequence[Effect]) -> tuple[str, str]:
+    """The words for outages that a fix has ended, and for the needed Services that are still down."""
+    if needed := some_names(bare_name(name) for each in effects if each.remains for name in each.remains.fails_with):
+        return "it ends its own outages", f", but it still fails with {needed}"
+    if guessed := some_names(bare_name(name) for each in effects for name in each.after.may_fail_with):
+        return "it ends its own outages", f", but it may still fail with {guessed}"
+    return "no pod stays missing" if all(each.before.lacks_pods for each in effects) else "it ends the outages", ""
 
 
 def acceptance(harm: Harm) -> str:
@@ -212,17 +206,29 @@ def acceptance(harm: Harm) -> str:
     return f'--accept "{harm.row.name}: any<={duration(longest) if longest < HOUR else FOR_GOOD}"'
 
 
-def general_advice(result: DrillResult, findings: Sequence[Finding]) -> Iterator[str]:
+def general_advice(harms: Sequence[Harm], pauses: Sequence[MissingPause]) -> Iterator[str]:
     """One line for each fix that helps almost everywhere."""
-    if harms := [harm for each in findings for harm in each if harm.is_general and not harm.expected]:
-        fix, outage = harms[0].fix, (harms[0].row.name, harms[0].event.name)
-        effect = next(each for each in (fix.effects if fix else ()) if (each.service, each.event) == outage)
-        who, gain = _who([each.workload for each in harms]), f"{length(effect.before)} to {length(effect.after)}"
-        yield f"For {who}: replacing pods 30s after their node fails (tolerations) shortens {gain}."
-    if pauses := result.pauses:
-        who, seconds = _who([each.workload for each in pauses]), duration(pauses[0].failing_seconds)
-        yield f"For {who}: a preStop pause ends the errors (up to {seconds}) whenever a pod stops."
+    harms = [each for each in harms if each.is_general and not each.expected]
+    for harm in harms[:1]:
+        after = (e.after for e in (harm.fix.effects if harm.fix else ()) if e.before == harm.outcome)
+        gain = f"{length(harm.outcome)} to {length(next(after, harm.outcome))}"
+        yield f"For {_who(harms)}: replacing pods 30s after their node fails (tolerations) shortens {gain}."
+    if pauses:
+        seconds = duration(pauses[0].failing_seconds)
+        yield f"For {_who(pauses)}: a preStop pause ends the errors (up to {seconds}) whenever a pod stops."
 
 
-def _who(workloads: Sequence[str]) -> str:
-    return bare_name(workloads[0]) if len(workloads) == 1 else counted(len(workloads), "workload")
+def pause_facts(pauses: Sequence[MissingPause]) -> tuple[str, list[tuple[str, str]]]:
+    """The title for missing pauses, and headings with their texts: what happens, who else needs one, and the fix."""
+    worst, seconds = pauses[0], duration(pauses[0].failing_seconds)
+    short = "" if all(each.failing_seconds == each.sender.delay for each in pauses) else ", or a short one"
+    others = ", ".join(f"{bare_name(each.workload)} ({each.source}, {each.pause_seconds}s)" for each in pauses[1:])
+    return f"{_who(pauses)} {'have' if others else 'has'} no preStop pause{short}.", [
+        ("Why", f"a proxy or load balancer sends requests to a stopped pod for up to {seconds}. This fails no build."),
+        *[("Also", f"{others}.")] * bool(others),
+        ("Fix", f"{worst.what_to_do}, in {bare_name(worst.workload)} ({worst.source})."),
+    ]
+
+
+def _who(found: Sequence[Harm] | Sequence[MissingPause]) -> str:
+    return bare_name(found[0].workload) if len(found) == 1 else counted(len(found), "workload")

@@ -1,7 +1,5 @@
 """The gaps in the coverage of a drill, for the report files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import attrs

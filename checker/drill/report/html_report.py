@@ -1,44 +1,40 @@
 """The result of a drill as a page: the map, the fixes, the table, and pictures of every outage."""
 
-from __future__ import annotations
+from collections.abc import Iterator, Mapping
 
-from collections.abc import Iterator, Mapping, Sequence
-
-import attrs
-
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
-from clusterproof.checker.drill.report.accepted import Accepted, accepted_outages
-from clusterproof.checker.drill.report.answers import fix_for, outage_text
-from clusterproof.checker.drill.report.finding_text import Wording
-from clusterproof.checker.drill.report.findings import findings_of
-from clusterproof.checker.drill.report.headline import first_sentences
-from clusterproof.checker.drill.report.legend import harmless_events, legend, missing_pods
+from clusterproof.checker.drill.report.answers import fix_for
+from clusterproof.checker.drill.report.finding_text import Wording, pause_facts
+from clusterproof.checker.drill.report.findings import Ranking, findings_of
+from clusterproof.checker.drill.report.headline import headline
+from clusterproof.checker.drill.report.legend import harmless_events, missing_pods
+from clusterproof.checker.drill.report.names import MAX_NAMES, short_names, some_names
 from clusterproof.checker.drill.report.needs import dependency_lines
 from clusterproof.checker.drill.report.notes import joined, sentences
-from clusterproof.checker.drill.report.pauses import pause_facts, pause_title
 from clusterproof.checker.drill.report.service_map import service_map
 from clusterproof.checker.drill.report.story import line_text
-from clusterproof.checker.drill.report.table import harmful, names_of, short_names, some_names
-from clusterproof.checker.drill.report.words import cell, duration
+from clusterproof.checker.drill.report.table import harmful
+from clusterproof.checker.drill.report.words import outage_text
 from clusterproof.checker.drill.result import NO_ANSWER, DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.render.html.document import Card, Cell, Document, Frame, Story, Table
 from clusterproof.checker.render.html.document import Grade as Colour
+from clusterproof.checker.render.maps.service_map import Level, ServiceMap
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.picture_state import picture_state
 from clusterproof.checker.reports.words import command_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 
-GRADES: Mapping[Grade, Colour] = {
-    Grade.OK: "good",
-    Grade.SOME: "waiting",
-    Grade.DOWN: "bad",
-    Grade.NEVER: "bad",
-    Grade.UNFINISHED: "bad",
+_COLOURS: Mapping[Level, Colour] = {
+    "ok": "good",
+    "some": "waiting",
+    "maybe": "waiting",
+    "accepted": "accepted",
+    "stuck": "bad",
+    "down": "bad",
 }
 
 Stories = Mapping[tuple[str, str], Story]
@@ -47,116 +43,97 @@ Stories = Mapping[tuple[str, str], Story]
 
 def drill_document(result: DrillResult) -> Document:
     """The page of a drill that ran with scenes."""
-    asked = result.request or Request(target="")
-    names = names_of(result.all_rows)
-    stories = {
-        (row.name, event.name): _story(one, row, event, names[row.name], asked)
-        for one in result.drilled
-        for row in (*one.entry_points, *one.rows)
-        for event in result.events
-        if row.outcomes[event.name].scenes
-    }
-    accepted = accepted_outages(result)
+    asked, ranking, drawn = result.request or Request(target=""), Ranking(result), service_map(result)
+    cells = ((row, event) for row in result.all_rows for event in result.events if row.outcomes[event.name].scenes)
+    stories = {(row.name, event.name): _story(ranking, row, event, asked) for row, event in cells}
     is_bad = result.outages or any(row.broken is not None for row in result.all_rows)
+    notes = (f"{sentences(*group)} [{group[0].rule}]" for group in joined(result.notes))
     return Document(
         title="clusterproof drill",
         command=command_of(asked, "drill"),
-        headline=f"{result.coverage.headline} {first_sentences(result)}".lstrip(),
+        headline=f"{result.coverage.headline} {headline(ranking)}".lstrip(),
         grade="bad" if is_bad else "waiting" if result.exit_code == NO_ANSWER else "good",
-        table=_table(result, names, stories, accepted),
-        map=service_map(result),
+        table=_table(ranking, drawn, stories),
+        map=drawn,
         map_stories=stories,
         heading="Findings, the worst first",
-        cards=(*_notes_that_come_first(result), *_findings(result, stories), *_pauses(result)),
-        facts=tuple(_facts(result)),
+        cards=(*_notes_that_come_first(result), *_findings(ranking, stories), *_pauses(result)),
+        facts=(
+            ("Covered", tuple(result.coverage.first_lines(verbose=True))),
+            ("Accepted", tuple(accepted_lines(result.answers))),
+            ("Notes", (*result.coverage.notes(verbose=True), *notes)),
+        ),
     )
 
 
-def _story(one: ApplicationResult, row: ServiceResult, event: Event, name: str, asked: Request) -> Story:
-    outcome, fix = row.outcomes[event.name], fix_for(one, row, event)
+def _story(ranking: Ranking, row: ServiceResult, event: Event, asked: Request) -> Story:
+    outcome, fix = row.outcomes[event.name], fix_for(ranking.result, row.name, event)
     frames = tuple(
         Frame(text=line_text(scene), seconds=scene.seconds, struck=scene.struck, state=picture_state(scene.picture))
         for scene in outcome.scenes
     )
-    some = f"Some requests to {name} fail for {duration(outcome.partly_seconds)} when {event.says}"
     return Story(
-        title=some if outcome.grade is Grade.SOME else outage_text(row, event, outcome, name),
+        title=outage_text(ranking.names[row.name], event, outcome.facts[0]),
         frames=frames,
         facts=(("Reason", (fix.cause,)), ("Fix", (fix.what_to_do,))) if fix else (),
         replay=command_of(asked, "drill", "--event", event.name, "-v"),
-        shown=len(frames) - 1 if outcome.grade is Grade.UNFINISHED else _worst(frames),
+        shown=len(frames) - 1 if outcome.grade is Grade.UNFINISHED else frames.index(max(frames, key=_badness)),
     )
 
 
-def _worst(frames: Sequence[Frame]) -> int:
-    """The first frame in which a Service or workload is as bad as it gets."""
-    order = ("good", "waiting", "bad")
-
-    def badness(frame: Frame) -> int:
-        things = [thing for key, thing in frame.state.items() if not key.startswith("Nodes/")]
-        return max((order.index(thing["grade"]) for thing in things), default=0)
-
-    return max(range(len(frames)), key=lambda number: (badness(frames[number]), -number))
+def _badness(frame: Frame) -> int:
+    """How bad the worst Service or workload in a frame is."""
+    things = [thing for key, thing in frame.state.items() if not key.startswith("Nodes/")]
+    return max((("good", "waiting", "bad").index(thing["grade"]) for thing in things), default=0)
 
 
-def _table(result: DrillResult, names: Mapping[str, str], stories: Stories, accepted: Accepted) -> Table:
-    """A line for equal rows, the worst first, and a column for each event that does harm."""
+def _table(ranking: Ranking, drawn: ServiceMap, stories: Stories) -> Table:
+    """The boxes of the map, the worst first, with a column for each event that does harm. Equal ones share a line."""
+    result, names = ranking.result, ranking.names
     working = [row for row in result.all_rows if row.broken is None]
-    columns = harmful(working, result.events) or result.events
-    badness = {row.name: sorted((o.badness for o in row.outcomes.values()), reverse=True) for row in result.all_rows}
-    alike: dict[tuple[object, ...], tuple[list[str], list[Cell]]] = {}
-    for row in sorted(result.all_rows, key=lambda row: (row.is_address, badness[row.name]), reverse=True):
-        cells = [
-            Cell(text="one a node" if row.pods is None else str(row.pods)),
-            *(_cell(row, event, stories, accepted) for event in columns),
+    headings = {event.name: "\n".join(event.heading) for event in harmful(working, result.events) or result.events}
+    alike: dict[object, tuple[list[str], list[Cell]]] = {}
+    for box in sorted(drawn.boxes, key=lambda b: (b.role == "address", sorted(s.badness for s in b.statuses)[::-1]))[
+        ::-1
+    ]:
+        cells = [Cell(text=box.pods)] + [
+            Cell(text=each.text, grade=_COLOURS.get(each.level, ""), story=stories.get((box.name, each.event)))
+            for each in box.statuses
+            if each.event in headings
         ]
-        alike.setdefault((row.is_address, *(each.text for each in cells)), ([], cells))[0].append(names[row.name])
+        alike.setdefault(tuple(each.text for each in cells), ([], cells))[0].insert(0, box.label)
     return Table(
         headings=(
             "Address or Service" if result.entry_points else "Service",
             "pods",
-            *("\n".join(event.heading) for event in columns),
+            *(headings[each.name] for each in drawn.events if each.name in headings),
         ),
-        rows=tuple((_names_cell(found), *cells) for found, cells in alike.values()),
+        rows=tuple(
+            (Cell(text=some_names(found), names=tuple(found) if len(found) > MAX_NAMES else ()), *cells)
+            for found, cells in alike.values()
+        ),
         legend=(
-            legend(
-                working, [row.outcomes[each.name] for row in working for each in columns], result.drawn, verbose=True
-            ),
+            " ".join(drawn.notes),
             *harmless_events(working, result.events, names),
             *dependency_lines(result, names),
-            *missing_pods(result, names),
+            *missing_pods(working, names),
         ),
     )
-
-
-def _names_cell(names: Sequence[str]) -> Cell:
-    text = some_names(names)
-    return Cell(text=text, names=() if text == ", ".join(names) else tuple(names))
-
-
-def _cell(row: ServiceResult, event: Event, stories: Stories, accepted: Accepted) -> Cell:
-    outcome = row.outcomes[event.name]
-    if row.broken is not None:
-        found = Cell(text="never answers", grade="bad")
-    else:
-        found = Cell(text=cell(outcome), grade=GRADES.get(outcome.grade, ""), story=stories.get((row.name, event.name)))
-    word = accepted.get((row.name, event.name))
-    return attrs.evolve(found, text=f"{found.text}, {word}", grade="accepted") if word else found
 
 
 def _notes_that_come_first(result: DrillResult) -> Iterator[Card]:
     """What is wrong now, and the certain mistakes."""
     for rule in RULES.values():
         notes = [note for note in result.notes if note.rule == rule.name and not note.accepted]
-        if notes := [n for n in notes if rule.comes_first or n.severity in (Severity.ERROR, Severity.MISTAKE)]:
+        if notes := [note for note in notes if rule.comes_first or note.is_failure]:
             facts = (("Why", tuple(sentences(*group) for group in joined(notes))),)
             yield Card(title=rule.title, facts=facts, grade="bad" if notes[0].severity is Severity.ERROR else "waiting")
 
 
-def _findings(result: DrillResult, stories: Stories) -> Iterator[Card]:
+def _findings(ranking: Ranking, stories: Stories) -> Iterator[Card]:
     """Every finding with its fix and the story of a typical outage, in the order of the terminal."""
-    wording = Wording(result)
-    for number, finding in enumerate(findings_of(result, by_advice=True), 1):
+    wording = Wording(ranking)
+    for number, finding in enumerate(findings_of(ranking.harms, by_advice=True), 1):
         harm = finding[0]
         story = stories.get((harm.row.name, harm.event.name))
         texts = [("Why", wording.summary(harm)), *wording.advice(harm), ("Where", wording.place(harm))]
@@ -184,17 +161,11 @@ def _by_workload(codes: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
 def _pauses(result: DrillResult) -> Iterator[Card]:
     """The missing preStop pause, once for all workloads."""
     if pauses := result.pauses:
+        title, facts = pause_facts(pauses)
         yield Card(
-            title=pause_title(pauses),
-            facts=tuple((heading, (text,)) for heading, text in pause_facts(pauses)),
+            title=title,
+            facts=tuple((heading, (text,)) for heading, text in facts),
             grade="waiting",
             code=yaml_text(pauses[0].shown, "compact") if pauses[0].shown else "",
             code_by_workload=_by_workload({p.workload: yaml_text(p.shown, "compact") for p in pauses if p.shown}),
         )
-
-
-def _facts(result: DrillResult) -> Iterator[tuple[str, tuple[str, ...]]]:
-    yield "Covered", tuple(result.coverage.first_lines(verbose=True))
-    yield "Accepted", tuple(accepted_lines(result.answers))
-    notes = (f"{sentences(*group)} [{group[0].rule}]" for group in joined(result.notes))
-    yield "Notes", (*result.coverage.notes(verbose=True), *notes)

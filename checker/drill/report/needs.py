@@ -1,12 +1,9 @@
-"""The lines about dependencies: which Services fail with which, certainly or by a guess."""
+"""The dependencies between rows, and the lines that say which Services fail with which."""
 
-from __future__ import annotations
-
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import TypeVar
+from collections.abc import Collection, Iterator, Mapping
 
 from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.report.table import some_names
+from clusterproof.checker.drill.report.names import some_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.models.kubernetes.setup.workloads import bare_name
@@ -17,59 +14,37 @@ NEEDED_FOR = {
     Purpose.LIVENESS: "to stay alive",
     Purpose.START: "to start",
 }
-_Rows = TypeVar("_Rows", bound=Collection[str])
-_Callers = dict[str, dict[str, Dependency]]
-"""For each needed Service the rows that fail with it, each with its evidence."""
 
 
-def _callers(rows: Sequence[ServiceResult], dependencies: Sequence[Dependency], *, certain: bool) -> _Callers:
-    """The direct callers of each Service, the most needed Service first. A guess counts only if it would add harm."""
+def needs_of(result: DrillResult) -> Iterator[tuple[ServiceResult, list[Dependency]]]:
+    """Each row with all reasons why its workloads need one Service, the most severe reason first."""
     own: dict[str, list[Dependency]] = {}
-    for each in sorted(dependencies, key=lambda each: each.purpose is Purpose.START):
-        if each.is_certain == certain:
-            own.setdefault(each.workload, []).append(each)
-    known, found = {row.name: row for row in rows}, _Callers()
-    for row in (row for row in rows if row.broken is None and not row.is_address):
-        failing = {
-            name
-            for event, outcome in row.outcomes.items()
-            for name in (outcome.fails_with if certain else outcome.may_fail_with)
-            if certain or known[name].broken is not None or known[name].outcomes[event].badness > outcome.badness
-        }
-        for each in (each for name in row.workloads for each in own.get(name, ()) if each.service in failing):
-            found.setdefault(each.service, {}).setdefault(row.name, each)
-    return dict(sorted(found.items(), key=lambda each: -len(each[1])))
+    for each in sorted(result.dependencies, key=lambda each: (each.purpose is Purpose.START, not each.is_certain)):
+        own.setdefault(each.workload, []).append(each)
+    for row in result.rows:
+        by_service: dict[str, list[Dependency]] = {}
+        for each in (each for workload in row.workloads for each in own.get(workload, ())):
+            by_service.setdefault(each.service, []).append(each)
+        yield from ((row, same) for same in by_service.values())
 
 
 def dependency_lines(result: DrillResult, names: Mapping[str, str], about: Collection[str] = ()) -> Iterator[str]:
-    """The proxies and Services that take others down, then those that may. about: only the lines on these rows."""
-    edges, behind = result.dependencies, dict[str, list[str]]()
-    for row in (row for row in result.entry_points if row.broken is None):
-        for proxy in {name for each in row.outcomes.values() for name in each.fails_with}.intersection(row.controllers):
-            behind.setdefault(proxy, []).append(row.name)
-
-    def chosen(found: Mapping[str, _Rows]) -> dict[str, _Rows]:
-        return {name: rows for name, rows in found.items() if not about or not {name, *rows}.isdisjoint(about)}
-
-    for proxy, rows in sorted(chosen(behind).items()):
-        fail = "fails" if len(rows) == 1 else "fail"
-        yield f"{some_names([names[row] for row in rows])} {fail} with the proxy {names[proxy]}."
-    for service, callers in chosen(_callers(result.all_rows, edges, certain=True)).items():
-        yield _certain(service, callers, names)
-    guessed = chosen(_callers(result.all_rows, edges, certain=False))
-    for service, callers in guessed.items():
-        why = next(iter(callers.values())).why
-        yield f"{some_names([names[row] for row in callers])} may fail with {names[service]} ({why})."
-    if guessed:
+    """The Services that take their callers down, then those that may. about: only the lines on these rows."""
+    callers: dict[tuple[bool, str], dict[str, Dependency]] = {}
+    for row, same in needs_of(result):
+        for each in same if row.broken is None and (not about or row.name in about or same[0].service in about) else ():
+            cells = (o.fails_with if each.is_certain else o.may_fail_with for o in row.outcomes.values())
+            if any(each.service in found for found in cells):
+                callers.setdefault((not each.is_certain, each.service), {}).setdefault(names[row.name], each)
+    for (is_guess, service), found in sorted(callers.items(), key=lambda each: (each[0][0], -len(each[1]))):
+        first = min(found.values(), key=lambda each: each.purpose is not Purpose.LIVENESS)
+        who, needed = some_names(found), names[service]
+        if is_guess:
+            yield f"{who} may fail with {needed} ({first.why})."
+            continue
+        verb, subject = ("fails", "it") if len(found) == 1 else ("fail", bare_name(first.workload))
+        yield f"{who} {verb} with {needed}, which {subject} needs {NEEDED_FOR[first.purpose]} ({first.why})."
+        if first.purpose is Purpose.LIVENESS:
+            yield f"A restart does not bring {needed} back: let the liveness probe ask only its own container."
+    if any(is_guess for is_guess, _ in callers):
         yield "To confirm or strike out what may fail, run clusterproof needs."
-
-
-def _certain(service: str, callers: Mapping[str, Dependency], names: Mapping[str, str]) -> str:
-    first = min(callers.values(), key=lambda each: each.purpose is not Purpose.LIVENESS)
-    who, needed = some_names([names[row] for row in callers]), names[service]
-    needs = "fails" if len(callers) == 1 else "fail"
-    subject = "it" if len(callers) == 1 else bare_name(first.workload)
-    text = f"{who} {needs} with {needed}, which {subject} needs {NEEDED_FOR[first.purpose]} ({first.why})."
-    if first.purpose is Purpose.LIVENESS:
-        text += f" A restart does not bring {needed} back: let the liveness probe ask only its own container."
-    return text

@@ -12,8 +12,6 @@
 | `[[, and {key}]]` | nothing if one of its fields is empty or missing |
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from math import inf
@@ -21,7 +19,7 @@ from typing import Any
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
-from clusterproof.checker.drill.report.table import some_names
+from clusterproof.checker.drill.report.names import some_names
 from clusterproof.checker.drill.report.words import age, amount, date, duration, moment
 from clusterproof.checker.drill.rules.rule import Wording
 from clusterproof.checker.drill.rules.table import RULES

@@ -1,18 +1,17 @@
 """The result of a drill as a map."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 
 import attrs
 
 from clusterproof.checker.drill.model.events import Event
-from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.report.accepted import Accepted, accepted_outages
-from clusterproof.checker.drill.report.needs import NEEDED_FOR
+from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
+from clusterproof.checker.drill.report.answers import Accepted, accepted_outages
+from clusterproof.checker.drill.report.legend import legend
+from clusterproof.checker.drill.report.names import short_names, some_names
+from clusterproof.checker.drill.report.needs import NEEDED_FOR, needs_of
 from clusterproof.checker.drill.report.story import reason_text
-from clusterproof.checker.drill.report.table import names_of, some_names
 from clusterproof.checker.drill.report.words import cell, how_often
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
@@ -26,12 +25,13 @@ _LEVELS: Mapping[Grade, Level] = {
     Grade.UNFINISHED: "stuck",
     Grade.NO_ANSWER: "unknown",
 }
+_ROLES: Mapping[str, Role] = {"address": "address", "Service": "service", "workload": "workload"}
 
 
 def service_map(result: DrillResult) -> ServiceMap:
     """A box for each row, with the events that can happen here."""
-    rows = [*result.entry_points, *result.rows]
-    names, accepted = names_of(rows), accepted_outages(result)
+    rows = result.all_rows
+    names, accepted = short_names(row.name for row in rows), accepted_outages(result)
     possible = [e for e in result.events if any(row.outcomes[e.name].grade is not Grade.NOT_POSSIBLE for row in rows)]
     events = possible or result.events
     proxies = {name for row in result.entry_points for name in row.controllers}
@@ -39,24 +39,21 @@ def service_map(result: DrillResult) -> ServiceMap:
         Box(
             name=row.name,
             label=names[row.name],
-            role="proxy" if row.name in proxies else _role(row),
+            role="proxy" if row.name in proxies else _ROLES[row.sort],
             pods="" if row.is_address else "on each node" if row.pods is None else counted(row.pods, "pod"),
             statuses=tuple(_status(row, event.name, names, accepted) for event in events),
             single_point=_single_point(row, events),
         )
         for row in rows
     )
-    links = (*_address_links(result.entry_points), *_needs(result.rows, result.dependencies))
+    links = (*_address_links(result.entry_points), *(_link(row, same) for row, same in needs_of(result)))
+    cells = [attrs.evolve(each, may_fail_with=()) for row in rows if not row.broken for each in row.outcomes.values()]
     return ServiceMap(
         boxes=tuple(boxes),
         links=tuple(link for link in links if link.needed in names and link.needed != link.caller),
         events=tuple(MapEvent(name=each.name, label=" ".join(each.heading).strip(), says=each.says) for each in events),
-        notes=_marks([outcome for row in rows for outcome in row.outcomes.values()]),
+        notes=tuple(legend(rows, cells, verbose=True)),
     )
-
-
-def _role(row: ServiceResult) -> Role:
-    return "address" if row.is_address else "service" if row.takes_requests else "workload"
 
 
 def _status(row: ServiceResult, event: str, names: Mapping[str, str], accepted: Accepted) -> Status:
@@ -75,9 +72,7 @@ def _status(row: ServiceResult, event: str, names: Mapping[str, str], accepted: 
         level, text = "accepted", f"{text}, {word}"
     for verb, others in (("fails", outcome.fails_with), ("may fail", outcome.may_fail_with)):
         notes += [f"{verb} with {some_names([names.get(name, name) for name in others])}"] if others else []
-    notes += filter(
-        None, map(reason_text, (outcome.stuck.why if outcome.stuck else None, outcome.unknown, outcome.excuse))
-    )
+    notes += filter(None, map(reason_text, (outcome.stuck and outcome.stuck.why, outcome.unknown, outcome.excuse)))
     return Status(
         event=event, level=level, text=text, seconds=None if seconds == inf else int(seconds), note="; ".join(notes)
     )
@@ -85,7 +80,7 @@ def _status(row: ServiceResult, event: str, names: Mapping[str, str], accepted: 
 
 def _single_point(row: ServiceResult, events: Sequence[Event]) -> str:
     """The reason why one pod or one worker takes a Service down. An unlucky placement alone does not count."""
-    if _role(row) != "service" or row.broken is not None:
+    if row.sort != "Service" or row.broken is not None:
         return ""
     if row.pods == row.needed:
         return "it has one pod" if row.pods == 1 else f"it needs all of its {row.pods} pods"
@@ -107,27 +102,13 @@ def _address_links(addresses: Sequence[ServiceResult]) -> Iterator[Link]:
         yield from (Link(caller=row.name, needed=name, is_certain=True, fate=fate, why=why) for name in row.services)
 
 
-def _needs(rows: Sequence[ServiceResult], dependencies: Sequence[Dependency]) -> Iterator[Link]:
-    """One link from a row to each Service that its workloads need, for the most severe reason."""
-    own: dict[str, list[Dependency]] = {}
-    for each in sorted(dependencies, key=lambda each: (each.purpose is Purpose.START, not each.is_certain)):
-        own.setdefault(each.workload, []).append(each)
-    for row in rows:
-        by_service: dict[str, list[Dependency]] = {}
-        for each in (each for workload in row.workloads for each in own.get(workload, ())):
-            by_service.setdefault(each.service, []).append(each)
-        for service, same in by_service.items():
-            yield Link(
-                caller=row.name,
-                needed=service,
-                is_certain=any(each.is_certain for each in same),
-                fate=_fate(row, same),
-                why="; ".join(dict.fromkeys(_why(each) for each in same)),
-            )
-
-
-def _why(dependency: Dependency) -> str:
-    return f"{'' if dependency.is_certain else 'guessed: '}{NEEDED_FOR[dependency.purpose]} ({dependency.why})"
+def _link(row: ServiceResult, same: Sequence[Dependency]) -> Link:
+    """The link from a row to a Service that its workloads need."""
+    why = dict.fromkeys(f"{'guessed: ' * (not e.is_certain)}{NEEDED_FOR[e.purpose]} ({e.why})" for e in same)
+    is_certain = any(each.is_certain for each in same)
+    return Link(
+        caller=row.name, needed=same[0].service, is_certain=is_certain, fate=_fate(row, same), why="; ".join(why)
+    )
 
 
 def _fate(row: ServiceResult, same: Sequence[Dependency]) -> Fate:
@@ -140,15 +121,3 @@ def _fate(row: ServiceResult, same: Sequence[Dependency]) -> Fate:
         return "may fail"
     starts = [each.is_certain for each in same if each.purpose is Purpose.START]
     return "cannot start" if any(starts) else "may not start" if starts else ""
-
-
-def _marks(outcomes: Sequence[Outcome]) -> tuple[str, ...]:
-    found = [each.likelihood for each in outcomes if each.likelihood is not None and not each.likelihood.now]
-    counts = [f"{each.count}/{each.drawn}: {how_often(each)} of the pods." for each in found if each.count]
-    some = {each.is_blip for each in outcomes if each.grade is Grade.SOME}
-    return (
-        *["some: only some requests fail."] * (False in some),
-        *["blip: a few requests fail, for seconds."] * (True in some),
-        *counts[:1],
-        *["~: only in an unlucky placement of the pods."] * any(not each.count for each in found),
-    )

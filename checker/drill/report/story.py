@@ -1,7 +1,5 @@
 """The words for stories, obstacles, remedies and excuses. {0} is the first object that a record is about."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof.checker.drill.model.outcome import Grade, Outcome

@@ -1,24 +1,20 @@
 """The table of a drill: a row for each address and each Service, a column for each event that does harm."""
 
-from __future__ import annotations
-
-from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.report.findings import Harm
+from clusterproof.checker.drill.report.names import plural
 from clusterproof.checker.drill.report.words import cell
-from clusterproof.checker.render.escape import printable
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 
-MAX_NAMES = 3
-MAX_NAMES_WIDTH = 34
+WIDTH, GAP = 100, 2
 MIN_LABEL, MAX_LABEL = 27, 40
-"""The limits of the first column, where long names are cut."""
-GAP = 2
-PODS = "  pods"
-WIDTH = 100
+"""The limits of the first column. A longer label gets a line of its own."""
+
+Group = Sequence[ServiceResult]
+"""The rows that share a line."""
 
 
 @frozen(kw_only=True)
@@ -37,7 +33,7 @@ def harmful(rows: Sequence[ServiceResult], events: Sequence[Event]) -> list[Even
 
     `worker-lost-after-upgrade` gets one only if it is worse than losing a worker at any other time.
     """
-    shown = [event for event in events if any(_is_harm(row.outcomes.get(event.name)) for row in rows)]
+    shown = [event for event in events if any(_is_harm(row.outcomes[event.name].shown) for row in rows)]
     if {"worker-lost", "worker-lost-after-upgrade"} <= {event.name for event in shown}:
         pairs = [(row.outcomes["worker-lost"], row.outcomes["worker-lost-after-upgrade"]) for row in rows]
         if not any(after.badness > before.badness for before, after in pairs):
@@ -45,170 +41,139 @@ def harmful(rows: Sequence[ServiceResult], events: Sequence[Event]) -> list[Even
     return shown
 
 
-def _is_harm(outcome: Outcome | None) -> bool:
-    shown = outcome and outcome.shown
-    return shown is not None and shown.grade not in (Grade.OK, Grade.NOT_POSSIBLE) and not shown.is_blip
-
-
-def _fitting(rows: Sequence[ServiceResult], events: Sequence[Event], names: Mapping[str, str]) -> list[Event]:
-    """The most harmful events whose columns fit beside the names."""
-
-    def harm(event: Event) -> tuple[int, int, float]:
-        found = [row.outcomes[event.name].badness for row in rows]
-        return max(found)[0], sum(level > 0 for level, _, _ in found), max(found)[1]
-
-    label = min(len(names[rows[0].name]), MIN_LABEL) if len(rows) == 1 else MIN_LABEL
-    widths = {event: GAP + _column_width(rows, event) for event in sorted(events, key=harm, reverse=True)}
-    kept = [*widths]
-    while len(kept) > 1 and label + len(PODS) + sum(map(widths.__getitem__, kept)) > WIDTH:
-        kept.pop()
-    return [event for event in events if event in kept]
-
-
-def _width(rows: Sequence[ServiceResult], events: Iterable[Event]) -> int:
-    """The width of the table without its first column."""
-    return len(PODS) + sum(GAP + _column_width(rows, event) for event in events)
-
-
-def _column_width(rows: Sequence[ServiceResult], event: Event) -> int:
-    return max(map(len, (*event.heading, *(cell(row.outcomes[event.name]) for row in rows))))
+def _is_harm(outcome: Outcome) -> bool:
+    return outcome.grade not in (Grade.OK, Grade.NOT_POSSIBLE) and not outcome.is_blip
 
 
 def table_of(
-    rows: Sequence[ServiceResult], events: Sequence[Event], names: Mapping[str, str], limit: int | None
+    rows: Sequence[ServiceResult],
+    events: Sequence[Event],
+    names: Mapping[str, str],
+    limit: int | None,
+    told: Sequence[Harm] = (),
 ) -> Table:
     """The table of the events that do harm.
 
-    limit: the most lines, where equal rows share one and the last sums up the rest. None gives each row its own line,
-    and continues in a second table with the columns that do not fit.
+    limit: the most lines of cells. None gives each row its own, and puts further columns into a second table.
+    told: the harms that the report goes on to describe. Their rows and events are the last to lose their place.
     """
     wanted = harmful(rows, events)
     if not wanted:
         return Table()
-    columns = wanted if limit is None else _fitting(rows, wanted, names)
+    columns = wanted if limit is None else _fitting(rows, wanted, [each.event for each in told])
+    first = [row.name for each in told for row in (each.row, *each.down[:1])]
     addresses, services = [row for row in rows if row.is_address], [row for row in rows if not row.is_address]
-    groups = _groups(addresses, columns, limit and max(limit // 2, limit - len(services)))
-    groups += _groups(services, columns, limit and limit - len(groups), _needed(addresses))
-    longest = MAX_LABEL if limit is None else min(MAX_LABEL, WIDTH - _width(rows, columns))
-    labels = [_label(each, columns, names, longest, addresses if each[0].is_address else services) for each in groups]
-    first = max(map(len, labels))
-    starts = [
-        f"{label:<{first}}{pods:>6}"
-        for label, pods in (("", ""), ("", "pods"), *zip(labels, map(_pods, groups), strict=True))
-    ]
-    lines, cells, block = list[str](), list[Outcome](), starts
-    for event in columns:
-        worst = [max((row.outcomes[event.name] for row in group), key=_badness) for group in groups]
-        texts = [*event.heading, *map(cell, worst)]
-        width = max(map(len, texts))
-        if block is not starts and len(block[0]) + GAP + width > WIDTH:
-            lines, block = [*lines, *block, ""], starts
-        block = [f"{line}{'':{GAP}}{text:<{width}}" for line, text in zip(block, texts, strict=True)]
-        cells += worst
-    hidden = [event for event in wanted if event not in columns]
-    return Table(lines=[line.rstrip() for line in (*lines, *block)], cells=cells, hidden=hidden)
+    groups = _groups(addresses, columns, limit and max((limit + 2) // 3, limit - len(services)), first)
+    groups += _groups(services, columns, limit and limit - len(groups), first)
+    worst = [[max((row.outcomes[event.name] for row in group), key=_badness) for group in groups] for event in columns]
+    pods = _column(("", "pods"), map(_pods, groups))
+    others = [_column(event.heading, map(cell, cells)) for event, cells in zip(columns, worst, strict=True)]
+    longest = MAX_LABEL if limit is None else min(MAX_LABEL, WIDTH - sum(len(each[0]) for each in (pods, *others)))
+    labels = ["", "", *(_label(each, rows, columns, names, longest) for each in groups)]
+    width, blocks = max(len(each) for each in labels if len(each) <= longest), [pods]
+    for column in others:
+        if width + len(blocks[-1][0] + column[0]) > WIDTH:
+            blocks.append(pods)
+        blocks[-1] = [*map(str.__add__, blocks[-1], column)]
+    lines: list[str] = []
+    for block in blocks:
+        for label, line in zip(labels, block, strict=True):
+            lines += [label.ljust(width) + line] if len(label) <= width else [label, " " * width + line]
+        lines.append("")
+    return Table(
+        lines=[line.rstrip() for line in lines[:-1]],
+        cells=[each for column in worst for each in column],
+        hidden=[event for event in wanted if event not in columns],
+    )
 
 
-def _needed(addresses: Sequence[ServiceResult]) -> set[str]:
-    """The Services whose outages reach an address, or may."""
-    found = {name for row in addresses for name in (*row.services, *row.controllers)}
-    cells = (each for row in addresses for each in row.outcomes.values())
-    return found | {name for each in cells for name in (*each.fails_with, *each.may_fail_with)}
+def _column(heading: Sequence[str], cells: Iterable[str]) -> list[str]:
+    texts = [*heading, *cells]
+    width = max(map(len, texts))
+    return [" " * GAP + each.ljust(width) for each in texts]
 
 
-def _groups(
-    rows: Sequence[ServiceResult], events: Sequence[Event], limit: int | None, first: Collection[str] = ()
-) -> list[list[ServiceResult]]:
-    """The rows of each line, the worst first. first: the rows whose outages users notice, which come before others."""
+def _fitting(rows: Sequence[ServiceResult], events: Sequence[Event], first: Sequence[Event]) -> list[Event]:
+    """The most harmful events whose columns fit beside the names and the pods."""
 
-    def weight(row: ServiceResult) -> tuple[object, ...]:
-        badness = sorted((row.outcomes[event.name].badness for event in events), reverse=True)
-        return row.name in first and any(each.is_outage for each in row.outcomes.values()), badness
+    def harm(event: Event) -> tuple[object, ...]:
+        found = [row.outcomes[event.name].badness for row in rows]
+        return event in first, max(found)[0], sum(level > 0 for level, _, _ in found), max(found)[1]
 
-    alike: dict[object, list[ServiceResult]] = {}
-    for row in sorted(rows, key=weight, reverse=True):
-        alike.setdefault(row.name if limit is None else _cells(row, events), []).append(row)
-    groups = [*alike.values()]
+    label = min(MIN_LABEL, len(rows[0].name)) if len(rows) == 1 else MIN_LABEL
+    left, kept = (
+        WIDTH - label - GAP - len("1/node" if any(row.pods is None for row in rows) else "pods"),
+        set[str](),
+    )
+    for event in sorted(events, key=harm, reverse=True):
+        left -= GAP + max(map(len, (*event.heading, *(cell(row.outcomes[event.name]) for row in rows))))
+        kept |= {event.name} if left >= 0 else set()
+    return [event for event in events if event.name in kept]
+
+
+def _groups(rows: Group, events: Sequence[Event], limit: int | None, first: Sequence[str]) -> list[Group]:
+    """The rows of each line, the worst first.
+
+    Equal rows share a line. If that is not enough, rows share one whose outages differ only in their length. If that
+    is not enough either, the last line takes those that show no new kind of outage, and then the mildest.
+    """
+
+    def grouped(key: Callable[[ServiceResult], object]) -> list[Group]:
+        alike: dict[object, list[ServiceResult]] = {}
+        for row in sorted(
+            rows, key=lambda row: sorted(row.outcomes[e.name].badness for e in events)[::-1], reverse=True
+        ):
+            alike.setdefault(key(row), []).append(row)
+        return [sorted(each, key=lambda row: (*first, row.name).index(row.name)) for each in alike.values()]
+
+    groups = grouped(lambda row: row.name if limit is None else _cells(row, events))
     if limit is None or len(groups) <= limit:
         return groups
-    return [*groups[: limit - 1], [row for group in groups[limit - 1 :] for row in group]]
+    groups = grouped(lambda row: _kinds(row, events))
+    if len(groups) <= limit:
+        return groups
+    seen, new = set[object](), list[bool]()
+    for group in groups:
+        new.append(not seen.issuperset(_kinds(group[0], events)))
+        seen.update(_kinds(group[0], events))
+    kept = sorted(range(len(groups)), key=lambda n: (not new[n], groups[n][0].name not in first))[: limit - 1]
+    rest = [row for number, group in enumerate(groups) if number not in kept for row in group]
+    return [*(groups[number] for number in sorted(kept)), rest]
 
 
 def _cells(row: ServiceResult, events: Sequence[Event]) -> tuple[str, ...]:
     return _pods([row]), *(cell(row.outcomes[event.name]) for event in events)
 
 
+def _kinds(row: ServiceResult, events: Sequence[Event]) -> frozenset[object]:
+    """The outages of a row, without their lengths."""
+    found = ((event.name, row.outcomes[event.name]) for event in events)
+    return frozenset((name, o.badness[0], o.shown.badness[0], bool(o.stuck)) for name, o in found if o.shown.badness[0])
+
+
 def _badness(outcome: Outcome) -> tuple[object, ...]:
     return outcome.badness, outcome.shown.badness, bool(outcome.may_fail_with), outcome.is_possible
 
 
-def _label(
-    group: Sequence[ServiceResult],
-    events: Sequence[Event],
-    names: Mapping[str, str],
-    longest: int,
-    of: Sequence[ServiceResult],
-) -> str:
-    """As many names as fit, or the number of the rows. of: all rows of the same sort."""
-    kinds = {"addresses" if row.is_address else "Services" if row.takes_requests else "workloads" for row in group}
-    many = kinds.pop() if len(kinds) == 1 else "rows"
-    if len({_cells(row, events) for row in group}) > 1:
-        text = f"{len(group)} {'more ' * (len(group) < len(of))}{many}, at worst"
-        return text if len(text) <= longest else f"{len(group)} more, at worst"
-    shown = [names[row.name] for row in group]
-    for count in range(min(len(shown), MAX_NAMES), 0, -1):
-        text = ", ".join(shown[:count]) + f" and {len(shown) - count} more" * (count < len(shown))
-        if len(text) <= longest:
-            return text
-    if len(group) == len(of) > 1:
-        return f"both {many}" if len(group) == 2 else f"all {len(group)} {many}"
-    more = f" +{len(shown) - 1}" * (len(shown) > 1)
-    return cut(shown[0], longest - len(more)) + more
+def _label(group: Group, rows: Group, events: Sequence[Event], names: Mapping[str, str], longest: int) -> str:
+    """The first name, and the others or their number. Only a label that is longer than a whole line is cut."""
+    shown, more, sorts = [names[row.name] for row in group], len(group) - 1, {row.sort for row in group}
+    many = f"{len(group)} {plural(group[0].sort) if len(sorts) == 1 else 'rows'}"
+    is_all = len(group) == sum(row.sort in sorts for row in rows)
+    labels = [", ".join(shown), *[f"{shown[0]} and {more} more", f"{shown[0]} +{more}"] * (more > 0)]
+    if len({_cells(row, events) for row in group}) > 1:  # a name would be misleading beside an outage of another kind
+        named = labels if len({_kinds(row, events) for row in group}) == 1 else ()
+        labels = [f"{each}, at worst" for each in (*named, many if is_all else f"{len(group)} more")]
+    elif more and is_all:
+        labels.insert(1, f"both {plural(group[0].sort)}" if more == len(sorts) == 1 else f"all {many}")
+    label = next((each for each in labels if len(each) <= longest), labels[-1])
+    return label if len(label) <= WIDTH else f"{label[: WIDTH // 2]}...{label[3 - WIDTH // 2 :]}"
 
 
-def _pods(rows: Sequence[ServiceResult]) -> str:
-    found = {"node" if row.pods is None else str(row.pods) for row in rows}
-    return found.pop() if len(found) == 1 else ""
-
-
-def cut(name: str, longest: int) -> str:
-    """A long name without its middle. Hosts differ at their beginning, and objects at their end.
-
-    >>> cut("VirtualService/kubeflow/profiles/accounts", 40)
-    'VirtualService/.../profiles/accounts'
-    >>> cut("accounts.production.example.com", 21)
-    'accounts.produ...com'
-    """
-    if len(name) <= longest:
-        return name
-    first, *parts = name.split("/")
-    whole_parts = ("/".join([first, "...", *parts[start:]]) for start in range(1, len(parts)))
-    head = longest * 2 // 3 if "." in first else longest // 3
-    without_middle = f"{name[:head].rstrip('.')}...{name[head + 3 - longest :].lstrip('.')}"
-    return next((each for each in whole_parts if len(each) <= longest), without_middle)
-
-
-def some_names(names: Sequence[str]) -> str:
-    """The first few names, and the number of the others."""
-    shown = list(names[:MAX_NAMES] if len(names) <= MAX_NAMES + 1 else names[: MAX_NAMES - 1])
-    while len(shown) > 1 and len(", ".join(shown)) > MAX_NAMES_WIDTH:
-        shown.pop()
-    text = ", ".join(shown)
-    return text if len(shown) == len(names) else f"{text} and {len(names) - len(shown)} more"
-
-
-def names_of(rows: Sequence[ServiceResult]) -> dict[str, str]:
-    """The names to show for rows. A host keeps its name."""
-    addresses = {row.name: printable(row.name) for row in rows if Ref.named(row.name).kind == ADDRESS}
-    return addresses | short_names(row.name for row in rows if row.name not in addresses)
-
-
-def short_names(names: Iterable[str]) -> dict[str, str]:
-    """The names to show: a Service without its kind, and a namespace only where the name alone means several."""
-    parts = {name: name.split("/") for name in names}
-    namesakes = Counter((each[0], each[-1]) for each in parts.values())
-    found = {}
-    for name, (kind, *namespace, last) in parts.items():
-        shown = [*([] if kind == "Service" else [kind]), *(namespace if namesakes[kind, last] > 1 else []), last]
-        found[name] = printable("/".join(shown))
-    return found
+def _pods(rows: Group) -> str:
+    """The number of pods, or its range."""
+    counts = {row.pods for row in rows}
+    if None in counts:
+        return "1/node" if len(counts) == 1 else ""
+    least, most = min(each or 0 for each in counts), max(each or 0 for each in counts)
+    return str(least) if least == most else f"{least}-{most}" if most < 1000 else ""

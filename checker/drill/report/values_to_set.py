@@ -1,7 +1,5 @@
 """Translates the patches of a fix into the values of a chart, where its templates copy values into those fields."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import reduce
 from typing import Any

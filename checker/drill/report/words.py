@@ -1,16 +1,12 @@
-"""The words for durations and for the cells of the table."""
-
-from __future__ import annotations
+"""The words for durations, for the cells of the table, and for outages."""
 
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from math import ceil, inf
 
-from clusterproof.checker.drill.model.events import Event
+from clusterproof.checker.drill.model.events import Event, Kind
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome
-
-NEARLY = 0.8
-"""An outage that lasts this share of another one is nearly as long."""
+from clusterproof.checker.drill.report.story import reason_text
 
 
 def duration(seconds: float) -> str:
@@ -74,22 +70,41 @@ def how_often(likelihood: Likelihood) -> str:
     return f"in {likelihood.count} of {likelihood.drawn} placements" if likelihood.count else "in an unlucky placement"
 
 
-def mark(likelihood: Likelihood) -> str:
-    """The mark in a cell after an outage that does not occur in every placement."""
-    return " now" if likelihood.now else f" {likelihood.count}/{likelihood.drawn}" if likelihood.count else "~"
+def how_long(outcomes: Sequence[Outcome]) -> tuple[str, str]:
+    """How long the outages last that end by themselves, and what ends the others. Each is empty if there are none."""
+    ending = [each.seconds for each in outcomes if each.grade is Grade.DOWN]
+    remedies = {reason_text(each.remedy) for each in outcomes if each.grade is Grade.NEVER}
+    return (
+        f" for {'up to ' * (len(outcomes) > 1)}{duration(max(ending))}" if ending else "",
+        f" until you {remedies.pop() if len(remedies) == 1 else 'act'}" if remedies else "",
+    )
+
+
+def outage_text(who: str, event: Event, outcome: Outcome) -> str:
+    """What an event does to a row, in a sentence without its full stop."""
+    when = f"when {circumstances(event, [outcome])}"
+    if outcome.stuck and outcome.seconds != inf:
+        what = "the drain" if event.kind is Kind.DRAIN else "the rollout" if event.release == "good" else "that"
+        return f"{who} blocks {what} permanently {when}: {reason_text(outcome.stuck.why).rstrip('.')}"
+    if outcome.seconds:
+        seconds, until = how_long([outcome])
+        return f"{who} is down{seconds} {when}{until and ','}{until}"
+    if outcome.remedy is not None:
+        return f"{who} lacks a pod {when}, until you {reason_text(outcome.remedy)}"
+    return f"{who} fails some requests for {duration(outcome.partly_seconds)} {when}"
 
 
 def cell(outcome: Outcome) -> str:
-    """The cell for a Service and an event."""
+    """The cell for a Service and an event. A mark follows an outage that does not occur in every placement."""
     if outcome.feared is not None:
         return f"{cell(outcome.feared)}?"
-    marks = "" if outcome.likelihood is None else mark(outcome.likelihood)
+    often = outcome.likelihood
+    marks = "" if often is None else " now" if often.now else f" {often.count}/{often.drawn}" if often.count else "~"
     marks += "*" if outcome.may_fail_with and not outcome.is_outage else ""
-    partly = "always" if outcome.partly_seconds == inf else duration(outcome.partly_seconds)
     words = {
         Grade.NOT_POSSIBLE: "-",
         Grade.OK: "ok",
-        Grade.SOME: "blip" if outcome.is_blip else f"some {partly}",
+        Grade.SOME: "errors stay" if outcome.partly_seconds == inf else f"errors {duration(outcome.partly_seconds)}",
         Grade.DOWN: f"DOWN {duration(outcome.seconds)}",
         Grade.NEVER: "STAYS DOWN",
         Grade.UNFINISHED: "STUCK",

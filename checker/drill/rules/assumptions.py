@@ -1,27 +1,21 @@
 """Rules that name the defaults and guesses on which the answers rely."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.model.scripts.nodes import REBOOT_SECONDS
 from clusterproof.checker.drill.plan import quorums
 from clusterproof.checker.drill.plan.invented import missing_claims
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, assumption
 from clusterproof.checker.drill.simulate.failover import SWITCHOVER_SECONDS
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.setup.workloads import (
-    full_name,
-)
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 
-@rule(
-    "defaults",
-    Severity.ASSUMPTION,
+@assumption(
     "The size of the cluster, and the time of a start",
     {
         "": "{workers:#worker}[[ in {zones:#zone}]] (--nodes), pods start in {startup:duration} (--startup).",
@@ -34,41 +28,27 @@ from clusterproof.models.kubernetes.setup.workloads import (
 def defaults(facts: Facts) -> Iterator[Note]:
     """Every report prints these, so findings that depend on them are no questions."""
     size = {"workers": len(workers_of(facts.nodes)), "zones": len(zones_of(facts.nodes))}
-    times = {"startup": facts.setting.startup_seconds, "reboot": REBOOT_SECONDS}
+    times = {"startup": facts.cluster.startup_seconds, "reboot": REBOOT_SECONDS}
     is_seen = facts.present.is_exact and any(each.startup_seconds for each in facts.present.workloads.values())
-    case = "seen" if is_seen else "nodes" if facts.setting.labels_known else ""
+    case = "seen" if is_seen else "nodes" if facts.labels_known else ""
     yield Note(data=size | times, case=case, origin=Basis.ASSUMED)
 
 
-@rule(
-    "node-labels",
-    Severity.ASSUMPTION,
-    "Invented labels of nodes",
-    "Workers have the labels that pods ask for (--nodes).",
-)
+@assumption("Invented labels of nodes", "Workers have the labels that pods ask for (--nodes).")
 def node_labels(facts: Facts) -> Iterator[Note]:
     """Without them, such pods would stay Pending."""
     simulated = [node.labels for node in facts.cluster.topology.nodes]
-    if not facts.setting.labels_known and (
-        facts.cluster.unknown_labels or simulated != [n.labels for n in facts.nodes]
-    ):
+    if not facts.labels_known and (facts.cluster.unknown_labels or simulated != [n.labels for n in facts.nodes]):
         yield Note(origin=Basis.ASSUMED)
 
 
-@rule(
-    "missing-claim",
-    Severity.ASSUMPTION,
-    "A claim is in no manifest",
-    "{0:kind} {0:exists|exist}, although no manifest has {0:it|them}.",
-)
-def assumed_claims(facts: Facts) -> Iterator[Note]:
+@assumption("A claim is in no manifest", "{0:kind} {0:exists|exist}, although no manifest has {0:it|them}.")
+def missing_claim(facts: Facts) -> Iterator[Note]:
     """The rule `access-mode` asks where more depends on it."""
     return (Note(objects=(claim,), origin=Basis.ASSUMED) for claim in missing_claims(facts.manifests))
 
 
-@rule(
-    "quorum",
-    Severity.ASSUMPTION,
+@assumption(
     "The number of pods that a StatefulSet needs",
     {
         "": "{0} {0:is|are} taken to need a quorum of {needed} pods.",
@@ -79,7 +59,7 @@ def assumed_claims(facts: Facts) -> Iterator[Note]:
         "one": f"Where most pods have to run, add the annotation {QUORUM}: majority.",
     },
 )
-def assumed_quorums(facts: Facts) -> Iterator[Note]:
+def quorum(facts: Facts) -> Iterator[Note]:
     """The rows that need several pods, and the StatefulSets that have a budget but no other sign of a quorum."""
     for row in (row for row in facts.services if row.needed > 1):
         yield Note(objects=(Ref.named(row.name),), data={"needed": row.needed})
@@ -90,9 +70,7 @@ def assumed_quorums(facts: Facts) -> Iterator[Note]:
                 yield note_on(each, case="one", origin=Basis.ASSUMED)
 
 
-@rule(
-    "operator-defaults",
-    Severity.ASSUMPTION,
+@assumption(
     "Operators have their default settings",
     "Default settings for the operators of {0:kind}. Their releases are not drilled.",
 )
@@ -102,14 +80,12 @@ def operator_defaults(facts: Facts) -> Iterator[Note]:
     return (Note(objects=(each,)) for each in dict.fromkeys(Ref.to(each) for each in makers if each))
 
 
-@rule(
-    "failover",
-    Severity.ASSUMPTION,
+@assumption(
     "The time in which a leader is replaced",
     f"A lost leader of {{0}} is replaced after {{seconds:duration}} (annotation {FAILOVER}), "
     f"and after {SWITCHOVER_SECONDS}s if it is stopped in order.",
 )
-def failovers(facts: Facts) -> Iterator[Note]:
+def failover(facts: Facts) -> Iterator[Note]:
     """For each Service that leads to a leader."""
     for one in facts.applications:
         for service in one.manifests.services:
@@ -117,16 +93,14 @@ def failovers(facts: Facts) -> Iterator[Note]:
                 yield Note(objects=(Ref.to(service),), data={"seconds": seconds})
 
 
-@rule(
-    "outside-service",
-    Severity.ASSUMPTION,
+@assumption(
     "A needed Service that is not drilled always answers",
     {
         "": "{0} always answers, although it is not drilled; {1} needs it ({evidence}).",
         "guess": "{0} always answers, although it is not drilled; {1} may need it ({evidence}).",
     },
 )
-def outside_services(facts: Facts) -> Iterator[Note]:
+def outside_service(facts: Facts) -> Iterator[Note]:
     """Each with the first workload that needs it."""
     edges = (
         e for e in reversed(facts.dependencies.edges) if e.service not in facts.rows and e.origin is not Origin.WEBHOOK

@@ -1,11 +1,9 @@
 """Rules on the certificates of addresses. Their dates count, not the conditions that cert-manager reports."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.model.notes import Basis, Note
+from clusterproof.checker.drill.rules.rule import Facts, assumption, error, unchecked, warning
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.status import Certificate
 from clusterproof.models.kubernetes.manifests.certificates import served_secrets
@@ -36,9 +34,7 @@ def _note(facts: Facts, address: Ref, secret: Ref, certificate: Certificate) -> 
     )
 
 
-@rule(
-    "certificate-expired",
-    Severity.ERROR,
+@error(
     "The certificate of an address has expired",
     {
         "": "Clients refuse {0}: {0:its|their} certificate expired on {end:date} (today is {today:date}).",
@@ -47,23 +43,21 @@ def _note(facts: Facts, address: Ref, secret: Ref, certificate: Certificate) -> 
     {"": "Renew {1:kind}."},
     comes_first=True,
 )
-def expired(facts: Facts) -> Iterator[Note]:
+def certificate_expired(facts: Facts) -> Iterator[Note]:
     """On the date that the drill assumes."""
     for address, secret, found in _served(facts):
         if found is not None and found.end_time < facts.present.date:
             yield _note(facts, address, secret, found)
 
 
-@rule(
-    "renewal-overdue",
-    Severity.WARNING,
+@warning(
     "cert-manager has not renewed a certificate",
     "The certificate of {0} ends on {end:date}, and its renewal is overdue since {renewal:date} "
     "(today is {today:date}).",
     "kubectl describe certificate says why.",
     comes_first=True,
 )
-def overdue(facts: Facts) -> Iterator[Note]:
+def renewal_overdue(facts: Facts) -> Iterator[Note]:
     """The early sign of an expiry."""
     for address, secret, found in _served(facts):
         if found is not None and found.renewal_time is not None:
@@ -72,15 +66,13 @@ def overdue(facts: Facts) -> Iterator[Note]:
                 yield note
 
 
-@rule(
-    "certificate-ends-soon",
-    Severity.WARNING,
+@warning(
     "A certificate ends soon, and nothing is known to renew it",
     "The certificate of {0} ends on {end:date} (today is {today:date}), and nothing is known to renew it.",
     "Renew {1:kind}.",
     comes_first=True,
 )
-def ends_soon(facts: Facts) -> Iterator[Note]:
+def certificate_ends_soon(facts: Facts) -> Iterator[Note]:
     """Within two weeks, and in the last third of its life, because short lives are normal where something renews."""
     for address, secret, found in _served(facts):
         if found is not None and found.renewal_time is None:
@@ -89,26 +81,20 @@ def ends_soon(facts: Facts) -> Iterator[Note]:
                 yield _note(facts, address, secret, found)
 
 
-@rule(
-    "certificate-valid",
-    Severity.ASSUMPTION,
-    "The end date of a certificate",
-    "The certificate of {0} is valid until {end:date} (today is {today:date}).",
+@assumption(
+    "The end date of a certificate", "The certificate of {0} is valid until {end:date} (today is {today:date})."
 )
-def valid(facts: Facts) -> Iterator[Note]:
+def certificate_valid(facts: Facts) -> Iterator[Note]:
     """Neither its names nor its issuer are checked."""
     for address, secret, found in _served(facts):
         if found is not None and found.end_time >= facts.present.date:
             yield _note(facts, address, secret, found)
 
 
-@rule(
-    "certificates",
-    Severity.UNCHECKED,
-    "certificates",
-    "The certificates of {0}, because neither a Secret nor a Certificate of cert-manager shows them.",
+@unchecked(
+    "certificates", "The certificates of {0}, because neither a Secret nor a Certificate of cert-manager shows them."
 )
-def unknown(facts: Facts) -> Iterator[Note]:
+def certificates(facts: Facts) -> Iterator[Note]:
     """Also of addresses that name no Secret, because TLS may end at a load balancer."""
     served = [*_served(facts)]
     hosts = {address.name for address, _, _ in served}

@@ -1,16 +1,14 @@
 """Rules on a change between two versions: refused updates, lost names, and what happens without anybody noticing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.events import CHANGE
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.appliers import Delivery
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.lost_names import LostName, Use, named_by, pods_in
 from clusterproof.checker.drill.plan.selecting import selects, services_by_workload
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, error, question, warning
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
@@ -39,9 +37,7 @@ def may_be_gone(job: Delivery) -> bool:
     return job.tool == "kubectl" or has_revision or job.written.value("spec.ttlSecondsAfterFinished") is not None
 
 
-@rule(
-    "refused-update",
-    Severity.ERROR,
+@error(
     "The API server refuses an update",
     {
         "": "The API server refuses the update of {0:kind}, because {1} cannot be changed.",
@@ -54,7 +50,7 @@ def may_be_gone(job: Delivery) -> bool:
         "job": "[[If not, write {instead}.]]",
     },
 )
-def refused_updates(facts: Facts) -> Iterator[Note]:
+def refused_update(facts: Facts) -> Iterator[Note]:
     """A Job counts only if a tool keeps it in the cluster."""
     for each in facts.change.refused if facts.change else ():
         assert facts.change is not None
@@ -70,9 +66,7 @@ _NO_START = "Running pods go on, but no new pod can start."
 _KEEP = "Keep it until nothing names it, or change the name."
 
 
-@rule(
-    "lost-name",
-    Severity.ERROR,
+@error(
     "A name no longer resolves",
     {
         "start": "{1:kind} is deleted, but {0} still {0:names|name} it. " + _NO_START,
@@ -93,7 +87,7 @@ _KEEP = "Keep it until nothing names it, or change the name."
     dict.fromkeys(("start", "key", "host", "certificate", "route", "webhook"), _KEEP)
     | {"new": "Write the name of an existing Service.", "port": "Keep both ports until nothing calls the old one."},
 )
-def lost_names(facts: Facts) -> Iterator[Note]:
+def lost_name(facts: Facts) -> Iterator[Note]:
     """One note for each object and name."""
     for each in {(each.user, each.lost, each.key): each for each in reversed(facts.lost)}.values():
         yield Note(
@@ -125,9 +119,7 @@ def _interrupted(facts: Facts) -> Iterator[tuple[Change, Ref]]:
             yield facts.change, Ref.named(row.name)
 
 
-@rule(
-    "service-moves-first",
-    Severity.WARNING,
+@warning(
     "A Service leaves its running pods",
     {
         "selector": "The new selector of {0:kind} takes effect at once, and does not select the running pods.",
@@ -138,7 +130,7 @@ def _interrupted(facts: Facts) -> Iterator[tuple[Change, Ref]]:
         "ports": "Give the pods both ports first, and change the Service in a later release.",
     },
 )
-def services_that_move(facts: Facts) -> Iterator[Note]:
+def service_moves_first(facts: Facts) -> Iterator[Note]:
     """It explains an outage in the event `change`."""
     for change, ref in _interrupted(facts):
         service = next((each for each in change.after.services if Ref.to(each) == ref), None)
@@ -148,9 +140,7 @@ def services_that_move(facts: Facts) -> Iterator[Note]:
             yield Note(objects=(ref,), source=change.new.objects[ref].written.place(f"spec.{field}"), case=field)
 
 
-@rule(
-    "lost-pods",
-    Severity.QUESTION,
+@question(
     "A Service loses all its pods",
     "{0:kind} no longer {0:selects|select} a pod of the manifests. Does anybody still call {0:it|them}?",
 )
@@ -169,14 +159,12 @@ def _with_pods(manifests: Manifests) -> set[Ref]:
     return {Ref.to(each) for user, _, _ in pods_in(manifests) for each in services[str(user)]}
 
 
-@rule(
-    "workload-replaced",
-    Severity.WARNING,
+@warning(
     "A workload is deleted under its Service",
     "{1:kind} is deleted before other pods behind {0:kind} are ready.",
     "Add the new workload first, and delete the old one in a later release.",
 )
-def replaced_workloads(facts: Facts) -> Iterator[Note]:
+def workload_replaced(facts: Facts) -> Iterator[Note]:
     """It explains an outage in the event `change`."""
     for change, ref in _interrupted(facts):
         gone = [each for each in workloads_of(change.before) if Ref.to(each) in (*change.deleted, *change.replaced)]
@@ -184,14 +172,12 @@ def replaced_workloads(facts: Facts) -> Iterator[Note]:
             yield from (note_on(service, Ref.to(each)) for each in gone if selects(service, each))
 
 
-@rule(
-    "no-restart",
-    Severity.WARNING,
+@warning(
     "Settings change, and no pod restarts",
     "The pods of {0} do not restart, so they keep the old {names:value|values} of {names} until they are replaced.",
     "Put a checksum of the settings into an annotation of the pods, or restart them.",
 )
-def settings_without_restart(facts: Facts) -> Iterator[Note]:
+def no_restart(facts: Facts) -> Iterator[Note]:
     """A container reads its variables once. A cluster's ConfigMaps may have been read without their values."""
     change = facts.change
     if change is None or change.old.is_cluster:
@@ -211,8 +197,8 @@ def settings_without_restart(facts: Facts) -> Iterator[Note]:
                 yield Note(objects=(ref,), source=source, data={"names": names})
 
 
-@rule("lost-host", Severity.WARNING, "A host is no longer served", "No route is left for {0}.")
-def lost_hosts(facts: Facts) -> Iterator[Note]:
+@warning("A host is no longer served", "No route is left for {0}.")
+def lost_host(facts: Facts) -> Iterator[Note]:
     """A host may be removed on purpose. One that another changed object names may have moved to an unknown kind."""
     change = facts.change
     if change is None:
@@ -229,12 +215,7 @@ def lost_hosts(facts: Facts) -> Iterator[Note]:
             yield Note(objects=(Ref(ADDRESS, host),))
 
 
-@rule(
-    "no-way-back",
-    Severity.WARNING,
-    "The change cannot be reverted",
-    "A revert would be refused, because {1} of {0:kind} cannot be changed back.",
-)
-def irreversible_updates(facts: Facts) -> Iterator[Note]:
+@warning("The change cannot be reverted", "A revert would be refused, because {1} of {0:kind} cannot be changed back.")
+def no_way_back(facts: Facts) -> Iterator[Note]:
     """Such as a claim that grows, or a ConfigMap that becomes immutable."""
     return (_on_field(each, each.old) for each in (facts.change.irreversible if facts.change else ()))

@@ -1,14 +1,12 @@
 """Rules on workloads that run today but cannot start again once they are down, which no single event may show."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from attrs import evolve
 
-from clusterproof.checker.drill.model.notes import Note, Severity, note_on
+from clusterproof.checker.drill.model.notes import Note, note_on
 from clusterproof.checker.drill.plan.quorums import quorum_of
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, question, warning
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import dns_service
 from clusterproof.checker.inputs.clusters.dependencies.modelled import readiness_needs_quorum
@@ -37,15 +35,13 @@ _TOLERATED_BY_DNS = ("CriticalAddonsOnly", "node-role.kubernetes.io/control-plan
 _PASSING_TAINTS = ("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/")
 
 
-@rule(
-    "registry-cycle",
-    Severity.WARNING,
+@warning(
     "A registry needs an image that it serves",
     "{1} needs its image from the registry {0}[[, which needs {needed}]] ({evidence}). "
     "Once all of them are down, they may never start again.",
     "Pull that image from elsewhere.",
 )
-def registry_cycles(facts: Facts) -> Iterator[Note]:
+def registry_cycle(facts: Facts) -> Iterator[Note]:
     """The event all-pods-restart finds other cycles."""
     dependencies = facts.dependencies
     edges: dict[str, list[Dependency]] = {}
@@ -81,14 +77,12 @@ def _cycle(start: str, edges: Mapping[str, Sequence[Dependency]]) -> Sequence[De
     return ()
 
 
-@rule(
-    "ordered-quorum",
-    Severity.QUESTION,
+@question(
     "A quorum may never form again",
     "If the readiness probe of {0} needs the quorum, OrderedReady never creates the second pod after all are gone.",
     'Say it with the annotation clusterproof/needs: "quorum: readiness" or "quorum: nothing".',
 )
-def ordered_quorums(facts: Facts) -> Iterator[Note]:
+def ordered_quorum(facts: Facts) -> Iterator[Note]:
     """If the probe is known to need the quorum, the event all-pods-restart shows the outage."""
     manifests, dependencies = facts.manifests, facts.dependencies
     for each in manifests.stateful_sets:
@@ -102,9 +96,7 @@ def ordered_quorums(facts: Facts) -> Iterator[Note]:
 _LEAVE_OUT = "Leave out {namespace} with a namespaceSelector, or set failurePolicy: Ignore."
 
 
-@rule(
-    "vital-webhook",
-    Severity.WARNING,
+@warning(
     "A webhook blocks what it needs to come back",
     {
         "writes": "While the webhook {1} is away, nobody can write {guarded}, so nodes or the control plane may not "
@@ -121,7 +113,7 @@ _LEAVE_OUT = "Leave out {namespace} with a namespaceSelector, or set failurePoli
         "add-ons": _LEAVE_OUT,
     },
 )
-def vital_webhooks(facts: Facts) -> Iterator[Note]:
+def vital_webhook(facts: Facts) -> Iterator[Note]:
     """Webhooks that fail closed for the objects without which nodes and the control plane do not come back."""
     labels = {each.metadata.name: each.metadata.labels for each in facts.manifests.namespaces}
     for configuration in facts.manifests.webhook_configurations:
@@ -132,13 +124,11 @@ def vital_webhooks(facts: Facts) -> Iterator[Note]:
                 yield note_on(configuration, Ref(PART, webhook.name), case=locked[1], namespace=locked[0])
 
 
-@rule(
-    "blocking-webhook",
-    Severity.WARNING,
+@warning(
     "The API server refuses writes while a webhook is down",
     "While the webhook {0} is down, the API server refuses {operations} of {resources}.",
 )
-def blocking_webhooks(facts: Facts) -> Iterator[Note]:
+def blocking_webhook(facts: Facts) -> Iterator[Note]:
     """The Services that go down in some event, and that answer a webhook with failurePolicy Fail."""
     guarded: dict[Ref, list[WebhookRule]] = {}
     for webhook in (each for one in facts.manifests.webhook_configurations for each in one.webhooks):
@@ -193,15 +183,13 @@ def _guarded(webhook: Webhook, labels: Mapping[str, api.Labels]) -> Iterator[str
             yield f"{namespace}/{requests[0].resource}"
 
 
-@rule(
-    "tainted-nodes",
-    Severity.WARNING,
+@warning(
     "No node may accept the pods of DNS",
     "Every node has a taint ({keys}). Unless DNS and other add-ons tolerate it, their next pods have no place, and "
     "every call by name fails.",
     "Add their manifests to drill that.",
 )
-def dns_without_place(facts: Facts) -> Iterator[Note]:
+def tainted_nodes(facts: Facts) -> Iterator[Note]:
     """Every node has a taint that DNS does not usually tolerate, and the manifests do not contain DNS."""
     taints = [
         [

@@ -1,17 +1,12 @@
 """Rules on how events are played: two faults at once, releases, and the pace of upgrades."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.selecting import selects
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, assumption, warning
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.setup.workloads import (
-    full_name,
-    workloads_of,
-)
+from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 
 
 def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:
@@ -25,32 +20,23 @@ def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:
                 yield Note(objects=(Ref.named(row.name),))
 
 
-@rule(
-    "moving-tag",
-    Severity.WARNING,
+@warning(
     "A bad release also breaks the pods that replace evicted ones",
     "With the tag latest, a bad image during a cluster upgrade takes down {0}.",
     "Pin the tag.",
 )
-def moving_tags(facts: Facts) -> Iterator[Note]:
+def moving_tag(facts: Facts) -> Iterator[Note]:
     """A new pod of the old release pulls the new image."""
     return _hit_by_two_faults(facts, "upgrade-during-bad-release")
 
 
-@rule(
-    "pull-always",
-    Severity.WARNING,
-    "Each restart needs the registry",
-    "{0} cannot restart without the registry (imagePullPolicy Always).",
-)
-def pulls_at_each_start(facts: Facts) -> Iterator[Note]:
+@warning("Each restart needs the registry", "{0} cannot restart without the registry (imagePullPolicy Always).")
+def pull_always(facts: Facts) -> Iterator[Note]:
     """The policy is the default for the tag latest, or none."""
     return _hit_by_two_faults(facts, "registry-away")
 
 
-@rule(
-    "reset-replicas",
-    Severity.WARNING,
+@warning(
     "Each release resets an autoscaled workload",
     "Each release sets {0} back to replicas: {replicas}, although the autoscaler keeps {least} to {most} pods.",
     "Leave replicas out. The first release without it sets 1 pod.",
@@ -64,11 +50,8 @@ def reset_replicas(facts: Facts) -> Iterator[Note]:
             yield note_on(workload, replicas=scaler.reset_to, least=scaler.min_replicas, most=scaler.max_replicas)
 
 
-@rule(
-    "drain-pace",
-    Severity.ASSUMPTION,
-    "One drain at a time",
-    "One drain at a time. Without a PodDisruptionBudget, faster ones can stop all pods of {0}.",
+@assumption(
+    "One drain at a time", "One drain at a time. Without a PodDisruptionBudget, faster ones can stop all pods of {0}."
 )
 def drain_pace(facts: Facts) -> Iterator[Note]:
     """The Services that survive an upgrade only because of its pace: no budget holds back the next drain."""
@@ -92,13 +75,10 @@ _REPLACED = (
 _FIRST = {"all": "all new workers first", "each": "the new worker first", "none": "the old worker first"}
 
 
-@rule(
-    "replacement",
-    Severity.ASSUMPTION,
-    "The way in which workers are replaced",
-    {case: _REPLACED.replace("FIRST", first) for case, first in _FIRST.items()},
+@assumption(
+    "The way in which workers are replaced", {case: _REPLACED.replace("FIRST", first) for case, first in _FIRST.items()}
 )
-def replacements(facts: Facts) -> Iterator[Note]:
+def replacement(facts: Facts) -> Iterator[Note]:
     """One note for each way that a pool has."""
     pools = facts.cluster.site.pools.values() if any(each.replaces_nodes for each in facts.events) else ()
     for how in dict.fromkeys(how for _, how in pools):

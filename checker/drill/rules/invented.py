@@ -1,13 +1,11 @@
 """Rules that ask for the facts on which the marked cells of the table depend."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.invented import CLAIM, LABEL
 from clusterproof.checker.drill.plan.selecting import services_without_workload
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, question
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
@@ -27,9 +25,7 @@ def _feared(facts: Facts, kind: str) -> Iterator[Note]:
             yield note_on(workloads[name], about, case=case, origin=Basis.ASSUMED, events=tuple(cells))
 
 
-@rule(
-    "access-mode",
-    Severity.QUESTION,
+@question(
     "An outage depends on the access mode of a missing claim",
     {
         "": "Can only one node at a time mount the claim {1}? Then {0} is down for longer, or more often ({events}).",
@@ -41,26 +37,22 @@ def _feared(facts: Facts, kind: str) -> Iterator[Note]:
         "stuck": "If so, use the strategy Recreate. Add the claim to the manifests.",
     },
 )
-def access_modes(facts: Facts) -> Iterator[Note]:
+def access_mode(facts: Facts) -> Iterator[Note]:
     """Most claims are ReadWriteOnce, but nothing here says so."""
     return _feared(facts, CLAIM)
 
 
-@rule(
-    "node-pool",
-    Severity.QUESTION,
+@question(
     "An outage depends on invented labels of nodes",
     "Do few workers have the label {1} that {0} asks for? Then it may go down ({events}).",
     "Pass --nodes.",
 )
-def node_pools(facts: Facts) -> Iterator[Note]:
+def node_pool(facts: Facts) -> Iterator[Note]:
     """The assumed workers share the values that pods ask for."""
     return _feared(facts, LABEL)
 
 
-@rule(
-    "operator-labels",
-    Severity.QUESTION,
+@question(
     "A Service may select no pod of an operator",
     "Does {0:kind} select pods of an operator? They are not known to have the labels {labels}.",
     "If they do not, it never answers.",

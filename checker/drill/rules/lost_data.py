@@ -1,15 +1,13 @@
 """Rules on the data that a change deletes or leaves behind."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import partial
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity
+from clusterproof.checker.drill.model.notes import Basis, Note
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.selecting import selects
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, error
 from clusterproof.models.kubernetes.api import StatefulSet
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
@@ -18,9 +16,7 @@ from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
 CLAIM = "PersistentVolumeClaim"
 
 
-@rule(
-    "lost-data",
-    Severity.ERROR,
+@error(
     "Data is deleted or left behind",
     {
         "deleted": "{1:kind} is deleted with its data, while {0} stays.",

@@ -1,30 +1,26 @@
 """Rules on the use of memory. A limit is never taken for the use, and a sample is never taken for a peak."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator
 from math import ceil
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.present import memory_use_of
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, assumption, mistake, unchecked, warning
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import at, items_of
 from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.explain.catalogue.resources import MEBIBYTE, request_for
-from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 _JAVA = re.compile(r"(?<![\w-])(?:-Xmx|-XX:MaxHeapSize=)(\d{1,15})([kmgt]?)\b", re.IGNORECASE)
 _NODE = re.compile(r"(?<![\w-])--max[-_]old[-_]space[-_]size[= ](\d{1,9})\b")
 _UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30, "t": 2**40}
 
 
-@rule(
-    "memory-eviction",
-    Severity.WARNING,
+@warning(
     "A worker runs out of memory after an event",
     {
         "": "When {event}, {node} runs out of memory and evicts {0}[[ {times:#time}]], whatever its budget says: "
@@ -35,11 +31,11 @@ _UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30, "t": 2**40}
     {"": "Request {enough:bytes}."},
     comes_first=True,
 )
-def evictions(facts: Facts) -> Iterator[Note]:
+def memory_eviction(facts: Facts) -> Iterator[Note]:
     """For each workload, the first such event in the table."""
     order = [each.name for each in facts.events]
     first = {e.workload: e for e in sorted(facts.evictions, key=lambda each: (-order.index(each.event), each.times))}
-    for workload in _drilled(facts):
+    for workload in facts.workloads:
         found, spec = first.get(full_name(workload)), template_of(workload).spec
         if found is not None:
             use, request = memory_use_of(facts.present, workload) or 0, pod_requests(spec).get("memory", 0)
@@ -55,13 +51,7 @@ def evictions(facts: Facts) -> Iterator[Note]:
             )
 
 
-def _drilled(facts: Facts) -> list[Workload]:
-    return [each for application in facts.applications for each in application.workloads]
-
-
-@rule(
-    "use-above-limit",
-    Severity.MISTAKE,
+@mistake(
     "A pod needs more memory than its limit",
     "The pods of {0} need {use:bytes}, and are killed at their limit of {limit:bytes}.",
     "Raise the limit.",
@@ -69,15 +59,13 @@ def _drilled(facts: Facts) -> list[Workload]:
 )
 def use_above_limit(facts: Facts) -> Iterator[Note]:
     """Only a setting can say so: a measured use is below the limit."""
-    for workload in _drilled(facts):
+    for workload in facts.workloads:
         spec = template_of(workload).spec
         if spec.memory_use is not None and is_killed_at_limit(spec.memory_use.anywhere, memory_limit(spec)):
             yield note_on(workload, origin=Basis.DECLARED, use=spec.memory_use.anywhere, limit=memory_limit(spec))
 
 
-@rule(
-    "heap-above-limit",
-    Severity.WARNING,
+@warning(
     "A heap may grow to the limit of its container",
     "{flag} lets the heap of {0} grow to {heap:bytes}, but its container is killed at {limit:bytes}.",
     "Keep the heap below about three quarters of the limit.",
@@ -106,21 +94,19 @@ def _heaps(text: str) -> Iterator[tuple[str, int]]:
     yield from ((found[0], int(found[1]) * MEBIBYTE) for found in _NODE.finditer(text))
 
 
-@rule(
-    "memory-headroom",
-    Severity.ASSUMPTION,
+@assumption(
     "The use of memory is one sample",
     "The use of memory is one sample, no peak[[; {node} is {full}% full]]"
     "[[; {closest} is at {percent}% of its limit]].",
 )
-def headroom(facts: Facts) -> Iterator[Note]:
+def memory_headroom(facts: Facts) -> Iterator[Note]:
     """The fullest worker, and the container that is closest to its limit. The use includes caches."""
     present, used = facts.present, Counter[str]()
     if not (present.is_exact and present.status.memory):
         return
     for pod in present.status.pods:
         used[pod.node] += sum(present.status.memory.get((pod.namespace, pod.name), {}).values())
-    nodes = facts.nodes if facts.setting.sizes_known else ()
+    nodes = facts.nodes if facts.sizes_known else ()
     sizes = {node.name: size for node in nodes if (size := node.allocatable.get("memory"))}
     full, node = max(((ceil(100 * used[name] / size), name) for name, size in sizes.items()), default=(0, ""))
     shares = [
@@ -134,25 +120,18 @@ def headroom(facts: Facts) -> Iterator[Note]:
     yield Note(data={"node": node, "full": full, "closest": closest, "percent": percent})
 
 
-@rule(
-    "memory-use",
-    Severity.UNCHECKED,
-    "the use of memory",
+@unchecked(
+    "memory use",
     "The use of memory[[ of {0}]]. Add PodMetrics to a dump, or set it as in --set deployment/web.memory=2Gi.",
 )
-def unknown_use(facts: Facts) -> Iterator[Note]:
+def memory_use(facts: Facts) -> Iterator[Note]:
     """The workloads are named only if the use of others is known."""
-    workloads = _drilled(facts)
+    workloads = facts.workloads
     unknown = [each for each in workloads if memory_use_of(facts.present, each) is None]
     yield from [Note()] if len(unknown) == len(workloads) else (Note(objects=(Ref.to(each),)) for each in unknown)
 
 
-@rule(
-    "disk-use",
-    Severity.UNCHECKED,
-    "how full disks are",
-    "How full disks and volumes are, which no object of Kubernetes says.",
-)
-def unknown_disks(_: Facts) -> Iterator[Note]:
+@unchecked("disk use", "How full disks and volumes are, which no object of Kubernetes says.")
+def disk_use(_: Facts) -> Iterator[Note]:
     """A dump shows only the consequences: nodes under pressure, and evicted pods."""
     yield Note()

@@ -1,12 +1,10 @@
 """Rules on the connections that NetworkPolicies block. A certain block also changes the cells of its client."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.blocks import DNS, Block, Doubt, is_of_plugin
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, assumption, mistake, unchecked
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY
 
@@ -31,9 +29,7 @@ def _note(block: Block) -> Note:
     )
 
 
-@rule(
-    "blocked-address",
-    Severity.MISTAKE,
+@mistake(
     "No NetworkPolicy lets the proxy in",
     {
         "": "{1:kind} keeps the proxy or load balancer of {0} from reaching {server}, and " + _NO_OTHER,
@@ -43,14 +39,12 @@ def _note(block: Block) -> Note:
     },
     {"": _ALLOW},
 )
-def blocked_addresses(facts: Facts) -> Iterator[Note]:
+def blocked_address(facts: Facts) -> Iterator[Note]:
     """A proxy that is not in the manifests may be any pod in any namespace."""
     return (_note(each) for each in facts.blocks if each.dependency is None)
 
 
-@rule(
-    "blocked-dependency",
-    Severity.MISTAKE,
+@mistake(
     "No NetworkPolicy lets a pod reach what it needs",
     {
         "": "{1:kind} keeps {0} from reaching {server} ({evidence}), and " + _NO_OTHER,
@@ -61,24 +55,22 @@ def blocked_addresses(facts: Facts) -> Iterator[Note]:
     },
     {"": _ALLOW},
 )
-def blocked_dependencies(facts: Facts) -> Iterator[Note]:
+def blocked_dependency(facts: Facts) -> Iterator[Note]:
     """One note for each workload and server, the certain ones first."""
     blocks = sorted((each for each in facts.blocks if each.dependency), key=lambda each: each.doubt is Doubt.NONE)
     return map(_note, {(each.client, each.server): each for each in blocks}.values())
 
 
-@rule(
-    "network-policy",
-    Severity.ASSUMPTION,
+@assumption(
     "The NetworkPolicies in the manifests are all",
     "There are no NetworkPolicies besides {0}, and the network plugin enforces them.",
 )
-def assumed_policies(facts: Facts) -> Iterator[Note]:
+def network_policy(facts: Facts) -> Iterator[Note]:
     """Another policy could allow what these block, or block what they leave open."""
     return (note_on(each) for each in facts.manifests.written if each.key[:2] == NETWORK_POLICY)
 
 
-@rule("plugin-policy", Severity.UNCHECKED, "the policies of the network plugin", "{0:kind}, assumed to block nothing.")
-def plugin_policies(facts: Facts) -> Iterator[Note]:
+@unchecked("the policies of the network plugin", "{0:kind}, assumed to block nothing.")
+def plugin_policy(facts: Facts) -> Iterator[Note]:
     """Such as those of Cilium and Calico."""
     return map(note_on, filter(is_of_plugin, facts.manifests.written))

@@ -1,30 +1,21 @@
 """Rules on where pods are, and on whether the workers have capacity for them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import ceil
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity
+from clusterproof.checker.drill.model.notes import Basis, Note
 from clusterproof.checker.drill.rules.pods_left import max_left
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, assumption, question, warning
 from clusterproof.checker.inputs.clusters.capacity import shortage
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
-from clusterproof.models.kubernetes.setup.workloads import (
-    Workload,
-    full_name,
-    replicas_of,
-    template_of,
-)
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, replicas_of, template_of
 
 
-@rule(
-    "together-now",
-    Severity.WARNING,
+@warning(
     "All pods of a Service are in one place right now",
     {
         "node": "The {pods} pods of {0} are on one node right now ({place}).",
@@ -46,9 +37,7 @@ def together_now(facts: Facts) -> Iterator[Note]:
                 break
 
 
-@rule(
-    "no-capacity",
-    Severity.WARNING,
+@warning(
     "The workers lack capacity for some pods",
     {
         "": "There is no capacity for {pods:#pod} of {0} ({why}).",
@@ -58,15 +47,13 @@ def together_now(facts: Facts) -> Iterator[Note]:
 )
 def no_capacity(facts: Facts) -> Iterator[Note]:
     """The pods that do not fit after the worst loss of one worker."""
-    if facts.setting.sizes_known and (found := shortage(facts.manifests, facts.nodes)):
+    if facts.sizes_known and (found := shortage(facts.manifests, facts.nodes)):
         names = tuple(map(Ref.named, found.pods))
         data = {"pods": sum(found.pods.values()), "lost": found.lost, "why": found.why, "peers": names * found.others}
         yield from (Note(objects=(name,), case="lost" if found.lost else "", data=data) for name in names)
 
 
-@rule(
-    "more-zones",
-    Severity.QUESTION,
+@question(
     "A quorum needs more zones than were assumed",
     "{0} {0:needs|need} {zones} zones to survive the loss of one.",
     "If you have them, pass --zones {zones}.",
@@ -74,7 +61,7 @@ def no_capacity(facts: Facts) -> Iterator[Note]:
 def more_zones(facts: Facts) -> Iterator[Note]:
     """Only for assumed nodes."""
     there, most = len(zones_of(facts.nodes)), len(workers_of(facts.nodes))
-    for row in () if facts.setting.labels_known else facts.services:
+    for row in () if facts.labels_known else facts.services:
         found = row.outcomes.get("zone-lost")
         if row.needed > 1 and row.pods and row.pods > row.needed and found and found.is_outage:
             zones = ceil(row.pods / (row.pods - row.needed))
@@ -82,9 +69,7 @@ def more_zones(facts: Facts) -> Iterator[Note]:
                 yield Note(objects=(Ref.named(row.name),), data={"zones": zones}, origin=Basis.ASSUMED)
 
 
-@rule(
-    "scale-down-together",
-    Severity.WARNING,
+@warning(
     "A scale-down may leave all pods in one place",
     {
         HOSTNAME: "After the load has fallen, all pods of {0} may be on one worker, whatever rules spread them.",
@@ -92,10 +77,10 @@ def more_zones(facts: Facts) -> Iterator[Note]:
     },
     "[[A minimum of {enough} pods prevents this.]]",
 )
-def together_after_a_scale_down(facts: Facts) -> Iterator[Note]:
+def scale_down_together(facts: Facts) -> Iterator[Note]:
     """The worker that keeps the pods depends on the number of workers, so workers count only if that is known."""
     reported: set[str] = set()
-    are_known = facts.setting.labels_known
+    are_known = facts.labels_known
     for event, key in (*[("worker-lost", HOSTNAME)] * are_known, ("zone-lost", ZONE)):
         left = {name: count for each in facts.applications for name, count in max_left(each, facts.nodes, key).items()}
         for row in facts.services:
@@ -105,9 +90,7 @@ def together_after_a_scale_down(facts: Facts) -> Iterator[Note]:
                 yield Note(objects=(Ref.named(row.name),), case=key, data={"enough": are_known and most + 1})
 
 
-@rule(
-    "crowded-together",
-    Severity.QUESTION,
+@question(
     "Full workers may push all pods onto one",
     "Capacity is short, so full workers may push all pods of {0} onto one worker, in a placement that was not tried "
     "(--placements N).",
@@ -131,9 +114,7 @@ def _may_share_a_node(workload: Workload, nodes: Sequence[api.NodeSpec]) -> bool
     return fits and not (hard_constraints(spec) or spec.required_pod_anti_affinity)
 
 
-@rule(
-    "fewer-workers",
-    Severity.ASSUMPTION,
+@assumption(
     "Only some workers were simulated",
     "{used} of {there} workers were simulated. An outage after the loss of a zone may last longer, because Kubernetes "
     "evicts the pods of one lost worker after the other.",

@@ -5,8 +5,6 @@ Source: pkg/controller/replicaset/replica_set.go (getPodsToDelete),
 https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/#known-limitations
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 

@@ -1,10 +1,8 @@
 """Rules on ports and probes. `containerPort` is only informational, so an undeclared port proves nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.selecting import selected, services_by_workload
 from clusterproof.checker.drill.plan.sidecars import probed_sidecars
 from clusterproof.checker.drill.plan.undeclared_ports import (
@@ -13,18 +11,13 @@ from clusterproof.checker.drill.plan.undeclared_ports import (
     idle_side_ports,
     undeclared_ports,
 )
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, question, unchecked, warning
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.decisions.ports import listening_port, listens_on
 from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
-from clusterproof.models.kubernetes.setup.workloads import (
-    Workload,
-    full_name,
-    template_of,
-    workloads_of,
-)
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 
 def _undeclared(manifests: api.Manifests, guess: PortGuess) -> Iterator[tuple[Workload, UndeclaredPort]]:
@@ -40,29 +33,25 @@ def _declared(workload: Workload) -> tuple[int, ...]:
     return tuple(port.container_port for each in template_of(workload).spec.containers for port in each.ports)
 
 
-@rule(
-    "wide-selector",
-    Severity.WARNING,
+@warning(
     "A Service selects the pods of another application",
     "{0:kind} also selects the pods of {1}, which declare no port {port}[[, only {declared}]]. "
     "Their share of the requests probably fails all the time.",
     "Add a label to the selector that {1} does not have.",
 )
-def wide_selectors(facts: Facts) -> Iterator[Note]:
+def wide_selector(facts: Facts) -> Iterator[Note]:
     """Another workload behind the Service declares the port."""
     found = _undeclared(facts.manifests, PortGuess.OTHER_APPLICATION)
     for workload, each in {(id(port.service), id(w)): (w, port) for w, port in found}.values():
         yield note_on(each.service, Ref.to(workload), port=each.port, declared=_declared(workload))
 
 
-@rule(
-    "other-port",
-    Severity.QUESTION,
+@question(
     "A Service leads to a port that its pods do not declare",
     "{0:kind} leads to port {port}, but {1} declares {declared}. The drill assumes that something listens on {port}.",
     "If nothing does, not even an injected sidecar, every request fails until you correct the targetPort.",
 )
-def other_ports(facts: Facts) -> Iterator[Note]:
+def other_port(facts: Facts) -> Iterator[Note]:
     """The Service or the declaration is out of date, and nothing says which."""
     for workload, each in _undeclared(facts.manifests, PortGuess.MISMATCH):
         yield note_on(
@@ -70,14 +59,12 @@ def other_ports(facts: Facts) -> Iterator[Note]:
         )
 
 
-@rule(
-    "port-variable",
-    Severity.QUESTION,
+@question(
     "A port differs from the variable PORT",
     "Does anything in {0} listen on port {port}? A probe or a Service asks it, but PORT is {own}.",
     "If nothing does, not even an injected sidecar, every request fails until you correct one of them.",
 )
-def port_variables(facts: Facts) -> Iterator[Note]:
+def port_variable(facts: Facts) -> Iterator[Note]:
     """By convention, a container with this variable listens there, and on its declared ports."""
     services = services_by_workload(facts.manifests)
     for workload in workloads_of(facts.manifests):
@@ -98,14 +85,12 @@ def port_variables(facts: Facts) -> Iterator[Note]:
                 yield note_on(workload, Ref(PART, str(port)), origin=Basis.ASSUMED, port=port, own=tuple(own))
 
 
-@rule(
-    "sidecar-probe",
-    Severity.WARNING,
+@warning(
     "Only a sidecar has a readiness probe",
     "Only the sidecar {sidecar} of {0} has a readiness probe, so a pod is ready although the application may not be. "
     "The drill does not count this probe.",
 )
-def sidecar_probes(facts: Facts) -> Iterator[Note]:
+def sidecar_probe(facts: Facts) -> Iterator[Note]:
     """A probe matters only behind a Service."""
     for one in facts.applications:
         for workload in workloads_of(one.as_written) if one.manifests.services else ():
@@ -113,13 +98,11 @@ def sidecar_probes(facts: Facts) -> Iterator[Note]:
                 yield note_on(workload, sidecar=probed[0].name)
 
 
-@rule(
-    "undeclared-port",
-    Severity.QUESTION,
+@question(
     "A port is used but not declared",
     "Does {0} listen on port {port}? A probe or a Service asks it, and no container declares it. The drill assumes so.",
 )
-def assumed_ports(facts: Facts) -> Iterator[Note]:
+def undeclared_port(facts: Facts) -> Iterator[Note]:
     """Other ports of the same workload are declared and used."""
     asked = [(w, port) for w in workloads_of(facts.manifests) for port in asked_by_probes(template_of(w).spec)]
     asked += ((workload, each.port) for workload, each in _undeclared(facts.manifests, PortGuess.FURTHER_PORT))
@@ -127,13 +110,8 @@ def assumed_ports(facts: Facts) -> Iterator[Note]:
         yield note_on(workload, origin=Basis.ASSUMED, port=port)
 
 
-@rule(
-    "side-port",
-    Severity.UNCHECKED,
-    "ports for metrics",
-    "Port {port} of {0:kind}, because no container has a port named {name}.",
-)
-def side_ports(facts: Facts) -> Iterator[Note]:
+@unchecked("ports for metrics", "Port {port} of {0:kind}, because no container has a port named {name}.")
+def side_port(facts: Facts) -> Iterator[Note]:
     """Charts leave such a port in the Service when its exporter is switched off."""
     index = WorkloadIndex(workloads_of(facts.manifests))
     for service in facts.manifests.services:

@@ -1,15 +1,13 @@
 """Rules on what is wrong right now in a real cluster. Their notes come first, with counts and ages."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.plan.real_workloads import CRASHING, STARTING
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, assumption, error, unchecked, warning
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
@@ -25,9 +23,7 @@ _WHY = "[[ ({why})]][[, for {age:age}]]"
 _SPARE = "{0} has {healthy:#healthy pod} of {wanted}" + _WHY + "."
 
 
-@rule(
-    "down-now",
-    Severity.WARNING,
+@warning(
     "A Service is down right now",
     "{0} {0:is|are} down now, with {healthy} of {wanted:#pod} ready" + _WHY + ".",
     comes_first=True,
@@ -39,9 +35,7 @@ def down_now(facts: Facts) -> Iterator[Note]:
             yield Note(objects=(Ref.named(row.name),), data=data)
 
 
-@rule(
-    "node-problem",
-    Severity.WARNING,
+@warning(
     "A node is down, under pressure or cordoned",
     {
         NOT_READY: "{0} {0:is|are} NotReady[[, for {age:age}]].",
@@ -50,7 +44,7 @@ def down_now(facts: Facts) -> Iterator[Note]:
     },
     comes_first=True,
 )
-def node_problems(facts: Facts) -> Iterator[Note]:
+def node_problem(facts: Facts) -> Iterator[Note]:
     """Pods on a node that is down count as not ready."""
     present, workers = facts.present, set(workers_of(facts.nodes))
     for node in facts.nodes if present.is_exact else ():
@@ -62,9 +56,7 @@ def node_problems(facts: Facts) -> Iterator[Note]:
             yield Note(objects=subject, case="cordoned")
 
 
-@rule(
-    "pods-not-ready",
-    Severity.WARNING,
+@warning(
     "A Service has fewer healthy pods than it wants",
     {
         "": _SPARE,
@@ -117,9 +109,7 @@ def _age(present: Present, times: Iterable[int | None]) -> int:
     return max(present.taken - max((each for each in times if each is not None), default=present.taken), 0)
 
 
-@rule(
-    "killed-for-memory",
-    Severity.WARNING,
+@warning(
     "Containers were killed for memory",
     "In {pods:#pod} of {0}, {container} was OOMKilled[[ at its limit of {limit:bytes}]] "
     "({restarts:#restart}[[, the last {age:age} ago]]).",
@@ -138,9 +128,7 @@ def killed_for_memory(facts: Facts) -> Iterator[Note]:
     return _of_containers(facts, counts)
 
 
-@rule(
-    "restarts",
-    Severity.WARNING,
+@warning(
     "Containers restart again and again",
     "In {pods:#pod} of {0}, {container} restarts again and again ({restarts:#restart}[[, the last {age:age} ago]]).",
     "kubectl logs --previous and kubectl describe pod say why.",
@@ -183,9 +171,7 @@ def _workloads(facts: Facts) -> Iterable[tuple[str, RealWorkload]]:
     return facts.present.workloads.items() if facts.present.is_exact else ()
 
 
-@rule(
-    "evicted-pods",
-    Severity.WARNING,
+@warning(
     "A kubelet has evicted pods",
     "{pods:#pod} of {0} {pods:was|were} evicted[[, the last {age:age} ago]][[: {message}]].",
     comes_first=True,
@@ -219,19 +205,13 @@ _BLOCKS = {
 }
 
 
-@rule(
-    "drain-blocked",
-    Severity.ERROR,
-    "A budget of pods that were not drilled blocks the drain",
-    _BLOCKS,
-    comes_first=True,
-)
+@error("A budget of pods that were not drilled blocks the drain", _BLOCKS, comes_first=True)
 def drain_blocked(facts: Facts) -> Iterator[Note]:
     """No row shows it, and the user has asked about this very drain."""
     return (note for note, is_drilled in _blocking_budgets(facts) if facts.present.only_nodes and not is_drilled)
 
 
-@rule("budget-blocks-now", Severity.WARNING, "A budget allows no eviction right now", _BLOCKS, comes_first=True)
+@warning("A budget allows no eviction right now", _BLOCKS, comes_first=True)
 def budget_blocks_now(facts: Facts) -> Iterator[Note]:
     """As its status says."""
     return (note for note, is_drilled in _blocking_budgets(facts) if is_drilled or not facts.present.only_nodes)
@@ -258,9 +238,7 @@ def _blocking_budgets(facts: Facts) -> Iterator[tuple[Note, bool]]:
         )
 
 
-@rule(
-    "rollout-now",
-    Severity.WARNING,
+@warning(
     "A rollout is under way, or new pods do not start",
     {
         "under way": "A rollout of {0} is under way.",
@@ -269,7 +247,7 @@ def _blocking_budgets(facts: Facts) -> Iterator[tuple[Note, bool]]:
     },
     comes_first=True,
 )
-def rollouts_now(facts: Facts) -> Iterator[Note]:
+def rollout_now(facts: Facts) -> Iterator[Note]:
     """Old and new pods count alike. A StatefulSet or DaemonSet may keep old pods on purpose."""
     for name, real in _workloads(facts):
         subject, pods = Ref.named(name), [each for each in real.all_pods if each.is_active]
@@ -287,9 +265,7 @@ def _first_reason(pods: Sequence[PodStatus], present: Present) -> str:
     return next(filter(None, (_why_not_ready(each, present) for each in pods)), "")
 
 
-@rule(
-    "damaged-status",
-    Severity.WARNING,
+@warning(
     "A part of a status cannot be read",
     "{field} {mistake}. It is ignored[[, like {more:#more damaged field}]], so the cluster may be worse off.",
     comes_first=True,
@@ -301,13 +277,11 @@ def damaged_status(facts: Facts) -> Iterator[Note]:
         yield Note(source=source, data={"field": field, "mistake": mistake, "more": len(damaged) - 1})
 
 
-@rule(
-    "date",
-    Severity.ASSUMPTION,
+@assumption(
     "The date that the answers assume",
     "[[The state is that of {taken:time}.]][[ Certificates are judged on {today:date} (--now).]]",
 )
-def dates(facts: Facts) -> Iterator[Note]:
+def date(facts: Facts) -> Iterator[Note]:
     """Ages count up to the time of the state."""
     present, status = facts.present, facts.present.status
     taken = present.taken if present.is_exact and status.latest_time is not None else 0
@@ -315,56 +289,48 @@ def dates(facts: Facts) -> Iterator[Note]:
         yield Note(data={"taken": taken, "today": present.date if status.certificates else 0})
 
 
-@rule(
-    "observed-startup",
-    Severity.ASSUMPTION,
+@assumption(
     "A start-up time comes from real pods",
     "The pods of {0} took {seconds:duration} from getting a node to being ready.",
 )
-def observed_startups(facts: Facts) -> Iterator[Note]:
+def observed_startup(facts: Facts) -> Iterator[Note]:
     """Of pods that never restarted."""
     for name, real in _workloads(facts):
         if real.startup_seconds and real.spec.startup_seconds is None:
             yield Note(objects=(Ref.named(name),), data={"seconds": real.startup_seconds})
 
 
-@rule(
-    "present-state",
-    Severity.UNCHECKED,
+@unchecked(
     "the present state of pods",
     {
         "healthy": "The present state of pods and nodes, because of --healthy.",
         "no pods": "The pods of {0}, which the dump does not list. Add pods to kubectl get.",
     },
 )
-def unknown_state(facts: Facts) -> Iterator[Note]:
+def present_state(facts: Facts) -> Iterator[Note]:
     """A workload of a real cluster is never taken to be healthy in silence."""
     present = facts.present
     if not present.is_exact:
         yield from [Note(case="healthy", origin=Basis.DECLARED)] if facts.request.drill else ()
         return
     stored = {each.source for each in facts.manifests.written if each.is_stored}
-    for workload in (each for application in facts.applications for each in application.workloads):
+    for workload in facts.workloads:
         if workload.source in stored and not present.workloads[full_name(workload)].all_pods:
             yield note_on(workload, case="no pods")
 
 
-@rule(
-    "present-placement",
-    Severity.UNCHECKED,
+@unchecked(
     "where pods are now (add the nodes)",
     "Where the pods are now, because their nodes are unknown. Add nodes to kubectl get, or pass --nodes.",
 )
-def unknown_placement(facts: Facts) -> Iterator[Note]:
+def present_placement(facts: Facts) -> Iterator[Note]:
     """Failing pods count all the same."""
     known = {node.name for node in facts.nodes}
     if any(not known.issuperset(each.nodes) for each in facts.present.workloads.values()):
         yield Note(origin=Basis.ASSUMED)
 
 
-@rule(
-    "other-namespaces",
-    Severity.UNCHECKED,
+@unchecked(
     "other namespaces (drop -n)",
     "The Services and budgets outside of {namespace}, which may go down or block the drain. Leave -n out.",
 )

@@ -1,13 +1,11 @@
 """Rules on the text of the input: what Kubernetes drops, and what was written for the drill but has no effect."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from difflib import get_close_matches
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity
+from clusterproof.checker.drill.model.notes import Basis, Note
 from clusterproof.checker.drill.plan.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, mistake, warning
 from clusterproof.checker.reports.accepted import unknown_objects
 from clusterproof.models.kubernetes.api.operators import LEADER
 from clusterproof.models.kubernetes.api.refs import PART, Ref
@@ -26,42 +24,40 @@ def _remarks(facts: Facts, flaw: Flaw, origin: Basis = Basis.READ) -> Iterator[N
             yield Note(objects=about, source=each.source, data={"text": each.text}, origin=origin)
 
 
-@rule("missing-backend", Severity.MISTAKE, "A route leads to a missing Service or port", _QUOTED)
-def missing_backends(facts: Facts) -> Iterator[Note]:
+@mistake("A route leads to a missing Service or port", _QUOTED)
+def missing_backend(facts: Facts) -> Iterator[Note]:
     """Ingresses and routes whose requests reach no pod."""
     yield from _remarks(facts, Flaw.MISSING_PORT)
     yield from _remarks(facts, Flaw.MISSING_SERVICE, facts.absence)
 
 
-@rule("unknown-field", Severity.MISTAKE, "Kubernetes drops a field", _QUOTED)
-def unknown_fields(facts: Facts) -> Iterator[Note]:
+@mistake("Kubernetes drops a field", _QUOTED)
+def unknown_field(facts: Facts) -> Iterator[Note]:
     """Those that would change the answers come first."""
     yield from _remarks(facts, Flaw.MISSPELT_FIELD)
     yield from _remarks(facts, Flaw.UNKNOWN_FIELD)
 
 
-@rule("repeated-field", Severity.MISTAKE, "A field is given twice", _QUOTED)
-def repeated_fields(facts: Facts) -> Iterator[Note]:
+@mistake("A field is given twice", _QUOTED)
+def repeated_field(facts: Facts) -> Iterator[Note]:
     """Only the last value counts."""
     return _remarks(facts, Flaw.REPEATED_FIELD)
 
 
-@rule("doubtful-value", Severity.WARNING, "A valid value is probably a mistake", _QUOTED)
-def doubtful_values(facts: Facts) -> Iterator[Note]:
+@warning("A valid value is probably a mistake", _QUOTED)
+def doubtful_value(facts: Facts) -> Iterator[Note]:
     """Such as a preStop pause that outlasts the grace period."""
     return _remarks(facts, Flaw.DOUBTFUL_VALUE)
 
 
-@rule("input", Severity.WARNING, "A part of the input was skipped or completed", _QUOTED)
-def other_warnings(facts: Facts) -> Iterator[Note]:
+@warning("A part of the input was skipped or completed", _QUOTED)
+def input_(facts: Facts) -> Iterator[Note]:
     """The warnings of readers and renderers that are not about one field."""
     recorded = {one_line(str(each)) for each in facts.manifests.remarks}
     return (Note(data={"text": text}) for text in facts.manifests.warnings if text not in recorded)
 
 
-@rule(
-    "idle-annotation",
-    Severity.MISTAKE,
+@mistake(
     "An annotation of clusterproof has no effect",
     {
         "name": "There is no annotation {1}.",
@@ -74,7 +70,7 @@ def other_warnings(facts: Facts) -> Iterator[Note]:
         "pods": "Move it to the metadata of the {kind}.",
     },
 )
-def idle_annotations(facts: Facts) -> Iterator[Note]:
+def idle_annotation(facts: Facts) -> Iterator[Note]:
     """An operator's object hands its annotations on to the workloads that it makes."""
     makers = {(each.kind, each.metadata.namespace, each.metadata.name) for each in facts.manifests.made.values()}
     for written, path, key, _ in own_annotations(facts.manifests):
@@ -92,19 +88,14 @@ def idle_annotations(facts: Facts) -> Iterator[Note]:
         )
 
 
-@rule("idle-declaration", Severity.WARNING, "A declared dependency has no effect", _QUOTED)
-def idle_declarations(facts: Facts) -> Iterator[Note]:
+@warning("A declared dependency has no effect", _QUOTED)
+def idle_declaration(facts: Facts) -> Iterator[Note]:
     """It names a Service or a probe that does not exist."""
     return (Note(data={"text": text}) for text in facts.dependencies.warnings)
 
 
-@rule(
-    "idle-acceptance",
-    Severity.WARNING,
-    "An accepted finding names no object",
-    "Accepted findings name {0}, and there is no such Service or workload.",
-)
-def idle_acceptances(facts: Facts) -> Iterator[Note]:
+@warning("An accepted finding names no object", "Accepted findings name {0}, and there is no such Service or workload.")
+def idle_acceptance(facts: Facts) -> Iterator[Note]:
     """The object may have been renamed."""
     known = (*facts.rows, *(str(Ref.to(each)) for each in facts.manifests.written))
     return (Note(objects=(Ref(PART, name),)) for name in unknown_objects(facts.accepted, known))

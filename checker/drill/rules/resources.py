@@ -1,14 +1,12 @@
 """Rules on what pods use while they run. The drill simulates only what they request."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 
-from clusterproof.checker.drill.model.notes import Note, Severity, note_on
+from clusterproof.checker.drill.model.notes import Note, note_on
 from clusterproof.checker.drill.plan.scalers import scalers
 from clusterproof.checker.drill.plan.selecting import selects
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, assumption, mistake
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import DNS_SERVICES
 from clusterproof.models.kubernetes import api
@@ -23,9 +21,7 @@ MIN_LIMIT = 2**12
 LARGE_VOLUME = 2**30
 
 
-@rule(
-    "tiny-limit",
-    Severity.MISTAKE,
+@mistake(
     "A limit within which no pod runs",
     {
         "memory": "The pods of {0} are killed again and again, because their limit of memory is {limit} B.",
@@ -33,7 +29,7 @@ LARGE_VOLUME = 2**30
     },
     "Write an amount such as 512Mi.",
 )
-def tiny_limits(facts: Facts) -> Iterator[Note]:
+def tiny_limit(facts: Facts) -> Iterator[Note]:
     """A limit of 0 means none for memory, but not for the disk.
 
     Source: pkg/kubelet/eviction/eviction_manager.go (podEphemeralStorageLimitEviction)
@@ -48,14 +44,12 @@ def tiny_limits(facts: Facts) -> Iterator[Note]:
                 break
 
 
-@rule(
-    "large-empty-dir",
-    Severity.ASSUMPTION,
+@assumption(
     "No disk fills up",
     "No disk fills up. The emptyDir of {0} may outgrow the request for ephemeral-storage; sizeLimit reserves nothing, "
     "and a full worker evicts pods.",
 )
-def assumed_disks(facts: Facts) -> Iterator[Note]:
+def large_empty_dir(facts: Facts) -> Iterator[Note]:
     """The workloads that expect a large emptyDir on the node's disk, and do not request it."""
     written = {each.source: each for each in facts.manifests.written}
     for workload in workloads_of(facts.manifests):
@@ -68,13 +62,11 @@ def assumed_disks(facts: Facts) -> Iterator[Note]:
                     yield note_on(workload)
 
 
-@rule(
-    "preempting-scale-up",
-    Severity.ASSUMPTION,
+@assumption(
     "A workload with a high priority is not scaled up",
     "{0} is not scaled up. On full workers, its new pods would preempt those with a lower priority: {lower}.",
 )
-def assumed_scale(facts: Facts) -> Iterator[Note]:
+def preempting_scale_up(facts: Facts) -> Iterator[Note]:
     """The workloads whose further pods would preempt others. DNS usually grows with the number of nodes."""
     manifests = facts.manifests
     specs = {full_name(each): (each, template_of(each).spec) for each in workloads_of(manifests)}

@@ -1,8 +1,7 @@
 """A rule, and the facts that it may look at."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
 
 import attrs
 from attrs import Factory
@@ -21,22 +20,11 @@ from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependen
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.accepted import Accepted
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import Manifests, NodeSpec, Topology
+from clusterproof.models.kubernetes.api import Manifests, NodeSpec
+from clusterproof.models.kubernetes.setup.workloads import Workload
 
 Wording = str | Mapping[str, str]
 """A template that `report/notes.py` fills, or one for each `Note.case`."""
-
-
-@frozen(kw_only=True)
-class Setting:
-    """The nodes and the startup time, and which of these facts are only assumed."""
-
-    topology: Topology
-    labels_known: bool = True
-    """Whether the nodes have their real labels. Otherwise they are assumed to have the labels that pods ask for."""
-    sizes_known: bool = True
-    """Whether the nodes have a size. Otherwise they have capacity for everything."""
-    startup_seconds: int = 10
 
 
 @frozen(kw_only=True)
@@ -47,7 +35,12 @@ class Facts:
     manifests: Manifests
     applications: Sequence[Application]
     cluster: DrilledCluster
-    setting: Setting
+    nodes: Sequence[NodeSpec]
+    """The nodes as they were given or assumed, before any shortcut."""
+    labels_known: bool
+    """Whether the nodes have their real labels. Otherwise they are assumed to have the labels that pods ask for."""
+    sizes_known: bool
+    """Whether the nodes have a size. Otherwise they have capacity for everything."""
     dependencies: Dependencies
     coverage: Coverage
     accepted: Sequence[Accepted] = ()
@@ -72,9 +65,9 @@ class Facts:
         return [row for row in self.rows.values() if not row.is_address]
 
     @property
-    def nodes(self) -> Sequence[NodeSpec]:
-        """The nodes as they were given or assumed, before any shortcut."""
-        return self.setting.topology.nodes
+    def workloads(self) -> list[Workload]:
+        """The workloads that were drilled."""
+        return [each for application in self.applications for each in application.workloads]
 
     @property
     def absence(self) -> Basis:
@@ -101,21 +94,26 @@ class Rule:
 
     def notes(self, facts: Facts) -> list[Note]:
         """Its notes, with their rule and severity."""
-        return [attrs.evolve(note, rule=self.name, severity=self._severity(note)) for note in self.find(facts)]
-
-    def _severity(self, note: Note) -> Severity:
-        is_doubtful = note.origin is Basis.ASSUMED and self.severity in (
-            Severity.ERROR,
-            Severity.MISTAKE,
-            Severity.WARNING,
-        )
-        return Severity.QUESTION if is_doubtful else self.severity
+        is_claim = self.severity in (Severity.ERROR, Severity.MISTAKE, Severity.WARNING)
+        if_assumed = Severity.QUESTION if is_claim else self.severity
+        return [
+            attrs.evolve(note, rule=self.name, severity=if_assumed if note.origin is Basis.ASSUMED else self.severity)
+            for note in self.find(facts)
+        ]
 
 
-def rule(
-    name: str, severity: Severity, title: str, says: Wording, fix: Wording = "", *, comes_first: bool = False
+def _rule(
+    severity: Severity, title: str, says: Wording, fix: Wording = "", *, comes_first: bool = False
 ) -> Callable[[Callable[[Facts], Iterable[Note]]], Rule]:
-    """Make a rule of a function that finds its notes."""
-    return lambda find: Rule(
-        name=name, severity=severity, title=title, says=says, fix=fix, comes_first=comes_first, find=find
-    )
+    """Make a rule of a function that finds its notes. Like a property, it has the function's name, with dashes."""
+
+    def make(find: Callable[[Facts], Iterable[Note]]) -> Rule:
+        name = find.__name__.strip("_").replace("_", "-")
+        return Rule(name=name, severity=severity, title=title, says=says, fix=fix, comes_first=comes_first, find=find)
+
+    return make
+
+
+error, mistake, warning = (partial(_rule, each) for each in (Severity.ERROR, Severity.MISTAKE, Severity.WARNING))
+question, assumption = partial(_rule, Severity.QUESTION), partial(_rule, Severity.ASSUMPTION)
+unchecked = partial(_rule, Severity.UNCHECKED)

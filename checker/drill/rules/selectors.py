@@ -1,27 +1,19 @@
 """Rules on selectors and autoscalers that do not reach the pods that they are meant for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity, note_on
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.scalers import idle_autoscalers
 from clusterproof.checker.drill.plan.selecting import budgets_without_workload
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.rules.rule import Facts, mistake, warning
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, placed_pod
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches, selects_a_leader
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import constraint_selector
-from clusterproof.models.kubernetes.setup.workloads import (
-    full_name,
-    replicas_of,
-    workloads_of,
-)
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 
 
-@rule(
-    "idle-budget",
-    Severity.MISTAKE,
+@mistake(
     "A PodDisruptionBudget protects no pod",
     {
         "": "{0:kind} {0:protects|protect} no pod, because no workload in the namespace has the selected labels.",
@@ -29,7 +21,7 @@ from clusterproof.models.kubernetes.setup.workloads import (
     },
     "Compare the selector with the labels of the pods.",
 )
-def idle_budgets(facts: Facts) -> Iterator[Note]:
+def idle_budget(facts: Facts) -> Iterator[Note]:
     """Pods that were not read may have the labels, and an operator may set more labels than its table lists."""
     with_operators = {each.metadata.namespace for each in facts.manifests.made.values()}
     for budget in () if facts.coverage.omitted else budgets_without_workload(facts.manifests):
@@ -41,28 +33,24 @@ def idle_budgets(facts: Facts) -> Iterator[Note]:
             yield note_on(budget, origin=facts.absence)
 
 
-@rule(
-    "idle-autoscaler",
-    Severity.MISTAKE,
+@mistake(
     "An autoscaler cannot scale",
     "{0:kind} cannot scale by load, because a container of {1} requests no CPU.",
     "Request CPU in every container.",
 )
-def autoscalers_without_requests(facts: Facts) -> Iterator[Note]:
+def idle_autoscaler(facts: Facts) -> Iterator[Note]:
     """They scale by CPU utilization alone."""
     return (note_on(autoscaler, Ref.to(workload)) for autoscaler, workload in idle_autoscalers(facts.manifests))
 
 
-@rule(
-    "idle-spread",
-    Severity.WARNING,
+@warning(
     "A rule that should keep pods apart has no effect",
     {
         "podAntiAffinity": "A selector in podAntiAffinity of {0} matches none of the pods here, so it has no effect.",
         "spread": "A selector in topologySpreadConstraints of {0} matches none of its own pods, so it has no effect.",
     },
 )
-def idle_spreads(facts: Facts) -> Iterator[Note]:
+def idle_spread(facts: Facts) -> Iterator[Note]:
     """The workloads with several pods whose anti-affinity or spread selects no pod."""
     index = WorkloadIndex(workloads_of(facts.manifests))
     made = {name for each in facts.applications for name in each.makers}  # these may have more labels than are known

@@ -1,7 +1,5 @@
 """The table of all rules."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterproof.checker.drill.model.notes import Note, Severity

@@ -1,11 +1,9 @@
 """Rules on the route of requests: the assumed delays, and the parts that were not drilled."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, Severity
-from clusterproof.checker.drill.rules.rule import Facts, rule
+from clusterproof.checker.drill.model.notes import Basis, Note
+from clusterproof.checker.drill.rules.rule import Facts, assumption, question, unchecked
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Backend
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
@@ -15,14 +13,12 @@ def _backends(facts: Facts) -> list[Backend]:
     return [backend for each in facts.applications for backend in each.backends] if facts.cluster.traffic else []
 
 
-@rule(
-    "readiness-gate-unknown",
-    Severity.QUESTION,
+@question(
     "Pods behind a load balancer may lack a readiness gate",
-    "{0} may go down in rollouts and drains, where the table says some, unless the pods have a readiness gate.",
+    "{0} may go down in rollouts and drains, where the table says errors, unless the pods have a readiness gate.",
     "Add their Namespace to the manifests; it needs the label {label}: enabled.",
 )
-def unknown_gates(facts: Facts) -> Iterator[Note]:
+def readiness_gate_unknown(facts: Facts) -> Iterator[Note]:
     """A label of the Namespace decides, and the Namespace is not in the manifests."""
     for address, label in {
         each.address: each.gate_label for each in _backends(facts) if each.gate == "unknown"
@@ -30,13 +26,8 @@ def unknown_gates(facts: Facts) -> Iterator[Note]:
         yield Note(objects=(Ref(ADDRESS, address),), data={"label": label}, origin=Basis.ASSUMED)
 
 
-@rule(
-    "proxy",
-    Severity.UNCHECKED,
-    "the ingress controller or gateway",
-    "The way to {0}, because no pods were found for {proxy}.",
-)
-def missing_proxies(facts: Facts) -> Iterator[Note]:
+@unchecked("ingress or gateway pods", "The way to {0}, because no pods were found for {proxy}.")
+def proxy(facts: Facts) -> Iterator[Note]:
     """The ingress controllers and gateways that are not in the manifests."""
     missing = (
         (each.address, each.missing_controller or f"Service/{each.controller}")
@@ -46,9 +37,7 @@ def missing_proxies(facts: Facts) -> Iterator[Note]:
     return (Note(objects=(Ref(ADDRESS, address),), data={"proxy": proxy}) for address, proxy in dict.fromkeys(missing))
 
 
-@rule(
-    "delays",
-    Severity.ASSUMPTION,
+@assumption(
     "The delays of proxies and load balancers",
     "The delays of {0}.[[ A pod that stops is dropped after {delay:duration}.]]"
     "[[ A new pod is used after {registration:duration}.]][[ A lost node is dropped after {health_check:duration}.]]",

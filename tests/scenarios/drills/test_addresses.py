@@ -30,8 +30,8 @@ def test_an_address_is_down_with_its_proxy() -> None:
 
     assert [found.cell(ADDRESS)[key] for key in ("outcome", "fails_with")] == ["down", ["Service/edge"]]
     assert [each["object"] for each in found.data["findings"]] == ["Service/edge"]
-    assert found.said.startswith("When a container crashes, both addresses can stop answering for up to 10s.")
-    assert "edge has one pod. When a container crashes, it is down for 10s. That takes down shop" in found.said
+    assert found.said.startswith("When a container crashes, both addresses can be down for up to 10s.")
+    assert "edge has one pod. It is down for 10s when a container crashes. That takes down shop" in found.said
 
 
 @pytest.mark.parametrize("accept", ["container-crash<=10s", "web: any<=10s", f"{ADDRESS}: any<=10s"])
@@ -103,7 +103,7 @@ def test_an_address_never_answers_if_its_service_selects_nothing() -> None:
     """A wrong selector is one finding, and the address is named with it."""
     found = drill(CRASH, workload(), service("web", {"app": "wbe"}), NGINX)
 
-    assert found.said.startswith(f"{ADDRESS}, web never answer.")
+    assert found.said.startswith(f"{ADDRESS} and web never answer.")
     assert "1. web never answers: it selects no pod" in found.said
     assert ADDRESS not in [each["object"] for each in found.data["findings"]]
 
@@ -116,7 +116,7 @@ def test_the_stop_race_is_told_once_and_gets_no_column() -> None:
     assert found.said.startswith(f"No outage: {ADDRESS} and 1 Service keep answering. Drilled 1 of 1 workload.")
     assert "A few requests fail, for at most 5s, when a rollout is restarted." in found.said
     assert "For web: a preStop pause ends the errors (up to 5s)" in found.said
-    assert "the ingress controller or gateway" in found.said
+    assert "ingress or gateway pods" in found.said
 
 
 @pytest.mark.parametrize(

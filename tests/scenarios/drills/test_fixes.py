@@ -376,7 +376,7 @@ def test_no_outage_ends_while_the_database_is_down() -> None:
     found = drill("container-crash", app("web", {"image": "nginx"}, needs="db"), app("db", REDIS), ingress())
 
     [fix] = found.data["changes"]
-    assert "no outage of its own, but it still fails with db: container crashes" in found.said
+    assert "it ends its own outages (container crashes), but it still fails with db" in found.said
     assert {effect["after"]["outcome"] for effect in fix["effects"]} == {"down"}
 
 

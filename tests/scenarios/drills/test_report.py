@@ -37,6 +37,7 @@ def test_the_default_report_fits_one_screen(folders: int) -> None:
     assert len(text.splitlines()) <= 40
     assert max(map(len, text.splitlines())) <= 100
     assert "\n1. dead-" in text
+    assert folders or " ..." not in text  # only a paragraph of more than six lines is cut
 
 
 def test_findings_are_ranked_by_what_they_take_down() -> None:
@@ -45,8 +46,21 @@ def test_findings_are_ranked_by_what_they_take_down() -> None:
 
     said = drill(CRASH, *objects, options="--set=deployment/batch.startup=5m").said
 
-    assert "1. db has one pod. When a container crashes, it is down for 10s. That takes down shop.example.com" in said
+    assert "1. db has one pod. It is down for 10s when a container crashes. That takes down shop.example.com" in said
     assert "2. batch has one pod." in said
+
+
+def test_the_headline_is_about_the_first_finding() -> None:
+    """A database that only probably takes three addresses down comes after what certainly takes one down."""
+    callers = [
+        each for name in "abc" for each in (app(name, env(DB_HOST="db"), replicas=2), ingress(name, f"{name}.io"))
+    ]
+    objects = *callers, app("db", kind="StatefulSet"), app("web"), ingress()
+
+    said = drill(CRASH, *objects, options=workers(2)).said
+
+    assert said.startswith("When a container crashes, shop.example.com can be down for 10s.")
+    assert ("1. web has one pod." in said, "2. db has one pod." in said) == (True, True)
 
 
 def test_workloads_with_one_cause_are_one_finding() -> None:
@@ -54,7 +68,7 @@ def test_workloads_with_one_cause_are_one_finding() -> None:
     said = drill(CRASH, *map(app, ("a", "b", "web")), ingress(), options="--set deployment/a.startup=5m").said
 
     assert "1. web has one pod." in said
-    assert "The same cause affects a, b." in said
+    assert "The same cause affects a and b." in said
 
 
 def test_a_webhook_says_what_it_blocks() -> None:

@@ -162,7 +162,12 @@ COMPARISONS = {
         1,
         "loses the port 80, but till still calls it (A)",
     ),
-    "a route is left without pods": ([WEB, SERVICE, ingress()], [SERVICE, ingress()], 1, "shop.example.com, web down"),
+    "a route is left without pods": (
+        [WEB, SERVICE, ingress()],
+        [SERVICE, ingress()],
+        1,
+        "shop.example.com and web down",
+    ),
     "a workload is scaled to zero": ([WEB, SERVICE], [workload(replicas=0), SERVICE], 0, "no longer selects"),
     "a new name is in no file": ([WEB], [READER], 0, "Does something else create ConfigMap/env?"),
     "a pull secret goes": (
@@ -277,7 +282,7 @@ def test_a_new_outage_in_another_event_fails(change: Callable[..., Any]) -> None
     ran, _ = change([WEB, SERVICE], [workload(replicas=1), SERVICE], "--event", "container-crash", *QUICK)
 
     assert ran.code == 1
-    assert "  new     One pod: web stops answering" in ran.out
+    assert "  new     One pod: web is down" in ran.out
 
 
 def test_later_events_know_what_is_missing(change: Callable[..., Any]) -> None:

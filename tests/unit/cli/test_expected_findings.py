@@ -155,9 +155,9 @@ def test_only_new_findings_fail(here: Path, command: Callable[..., Any]) -> None
     assert (same.code, worse.code, better.code) == (0, 1, 0)
     assert same.out.startswith("Nothing changed since old.json: 1 finding.\n")
     assert worse.out.startswith(
-        "Changes since good.json:\n  new     One pod: cart-service stops answering for 10s when a container crashes\n"
+        "Changes since good.json:\n  new     One pod: cart-service is down for 10s when a container crashes\n"
     )
-    assert "  fixed   One pod: cart-service stops answering for 10s when a container crashes\n" in better.out
+    assert "  fixed   One pod: cart-service is down for 10s when a container crashes\n" in better.out
 
 
 ROUTE = """---
@@ -217,7 +217,7 @@ def test_a_longer_outage_is_new(cart: None, command: Callable[..., Any]) -> None
     ran = command(*CRASH, "--startup", "60s", "--baseline", "old.json")
 
     assert ran.code == 1
-    assert "longer  cart-service stops answering for 1m when a container crashes; before:" in ran.out
+    assert "longer  cart-service is down for 1m when a container crashes; before:" in ran.out
 
 
 def test_a_check_has_a_baseline_too(bridge: Path, command: Callable[..., Any]) -> None:

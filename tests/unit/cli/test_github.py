@@ -20,7 +20,7 @@ LOST = Answer(
     name="worker-lost",
     about="Service/web",
     state="finding",
-    text="web stops answering for 6m when a worker is lost",
+    text="web is down for 6m when a worker is lost",
     rule="second-pod",
     cause="One pod",
     change="run two pods",
@@ -69,13 +69,13 @@ def test_a_finding_is_shown_on_its_line(repository: Path, capsys: pytest.Capture
 
     assert code == 1
     assert captured.err == (
-        "::error file=k8s/cart.yaml,line=5,title=One pod::cart stops answering for 10s when a container crashes. "
+        "::error file=k8s/cart.yaml,line=5,title=One pod::cart is down for 10s when a container crashes. "
         "Change: run two pods\n"
     )
     text = (repository / "summary.md").read_text()
     assert text.startswith("from another step\n### clusterproof drill: 1 finding\n")
-    assert "| k8s/cart.yaml:5 | One pod: cart stops answering for 10s when a container crashes | run two" in text
-    assert "When a container crashes, cart stops answering for 10s." in text
+    assert "| k8s/cart.yaml:5 | One pod: cart is down for 10s when a container crashes | run two" in text
+    assert "When a container crashes, cart is down for 10s." in text
 
 
 def test_json_for_a_program_is_no_report(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:

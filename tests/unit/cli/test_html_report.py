@@ -61,7 +61,7 @@ def test_a_drill_as_a_page(command: Callable[..., Any]) -> None:
     assert data["headline"] in done.out
     assert data["command"] == "clusterproof drill -f web.yaml"
     [[service, pods, lost]] = data["table"]["rows"]
-    assert (service["text"], pods["text"], lost["text"], lost["grade"]) == ("web", "1", "DOWN 6m", "bad")
+    assert (service["text"], pods["text"], lost["text"], lost["grade"]) == ("web", "1 pod", "DOWN 6m", "bad")
     assert data["cards"][0]["code"] == "spec: {replicas: 2}\n"
     story = data["stories"][lost["story"]]
     assert story["replay"] == "clusterproof drill -f web.yaml --event worker-lost -v"

@@ -111,7 +111,7 @@ def test_accepted_outages_are_not_red(shop: DrillResult) -> None:
     assert levels["cart"] == levels["shop.example.com"] == ["down", "accepted"]
     assert levels["mail"] == ["down", "down"]
     assert (rows["cart"].text, rows["cart"].grade) == ("DOWN 10s, accepted", "accepted")
-    assert rows["prices, mail"].grade == "bad"
+    assert rows["prices and mail"].grade == "bad"
 
 
 def test_each_workload_has_its_own_yaml(shop: DrillResult) -> None:

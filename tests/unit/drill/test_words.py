@@ -2,111 +2,101 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 import attrs
 import pytest
 
+from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
 from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, ServiceResult, Stuck, permanent_outage
 from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.report.headline import headline
-from clusterproof.checker.drill.report.table import names_of, short_names, table_of
+from clusterproof.checker.drill.report.names import short_names
+from clusterproof.checker.drill.report.screen import Screen
+from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.models.kubernetes.api import Source
 
 SIX_MINUTES = Outcome(seconds=360)
 FOR_GOOD = permanent_outage(Reason(Why.RETURN_ANY_WORKER))
 FINE = Outcome()
+STUCK = Outcome(stuck=Stuck(Reason(Why.NO_NODE)))
 
 
-def told(event: str, **outcomes: Outcome) -> str:
-    """Return the first sentence if an event has these effects on some Services."""
-    rows = [
-        ServiceResult(name=f"Service/{name}", workloads=(), pods=1, outcomes={event: each})
-        for name, each in outcomes.items()
-    ]
-    return headline(rows, [BY_NAME[event]], short_names(row.name for row in rows))
+def screen(cells: Mapping[str, Mapping[str, Outcome]], *, verbose: bool = False) -> str:
+    """Return the report on some rows with their cells. A name without a kind is that of a Service."""
+    rows = tuple(
+        ServiceResult(name=name if "/" in name else f"Service/{name}", workloads=(f"Pod/{name}",), pods=1, outcomes=own)
+        for name, own in cells.items()
+    )
+    one = ApplicationResult(
+        all_rows=rows, all_fixed_rows=rows, sources={f"Pod/{name}": Source("a", 1) for name in cells}
+    )
+    result = DrillResult(drilled=[one], events=[BY_NAME[name] for name in rows[0].outcomes], answers=())
+    return Screen(result=result, terminal=Terminal(), verbose=verbose).text()
+
+
+def first_lines(cells: Mapping[str, Mapping[str, Outcome]]) -> str:
+    """Return the headline."""
+    return " ".join(screen(cells).partition("\n\n")[0].split())
+
+
+UNLUCKY = attrs.evolve(SIX_MINUTES, likelihood=Likelihood(7, 20))
 
 
 @pytest.mark.parametrize(
     ("outcomes", "says"),
     [
-        ({"web": SIX_MINUTES}, "web stops answering for 6m."),
-        ({"web": SIX_MINUTES, "db": SIX_MINUTES}, "both Services can stop answering for up to 6m."),
-        ({"web": SIX_MINUTES, "db": FINE}, "web can stop answering for 6m."),
-        ({"web": FOR_GOOD, "db": FINE}, "web can stop answering until you bring a worker back."),
+        ({"web": SIX_MINUTES}, ", web is down for 6m."),
+        ({"web": SIX_MINUTES, "db": SIX_MINUTES}, ", both Services can be down for up to 6m."),
+        ({"web": SIX_MINUTES, "db": FINE}, ", web can be down for 6m."),
+        ({"web": FOR_GOOD, "db": FINE}, ", web can be down until you bring a worker back."),
         (
             {"web": SIX_MINUTES, "db": FOR_GOOD, "queue": SIX_MINUTES},
-            "each of the 3 Services can stop answering for up to 6m, and 1 of them until you bring a worker back.",
+            ", each of the 3 Services can be down for up to 6m, and 1 of them until you bring a worker back.",
         ),
         (
             {"web": FOR_GOOD, "db": attrs.evolve(FOR_GOOD, remedy=Reason(Why.DELETE_NODE))},
-            "both Services can stop answering until you act.",
+            ", both Services can be down until you act.",
         ),
+        ({"web": UNLUCKY}, " (in 7 of 20 placements), web is down for 6m."),
+        ({"web": UNLUCKY, "db": SIX_MINUTES}, ", both Services can be down for up to 6m."),
+        ({"web": FINE, "Deployment/worker": SIX_MINUTES}, ", Deployment/worker is down for 6m."),
+        ({"web": SIX_MINUTES, "Deployment/worker": FOR_GOOD}, ", web is down for 6m."),
     ],
 )
-def test_lost_worker_takes_some_services(outcomes: dict[str, Outcome], says: str) -> None:
-    """The first sentence says how many Services a lost worker can stop, for how long, and what ends this."""
-    assert told("worker-lost", **outcomes) == f"When a worker is lost, {says}"
-
-
-def test_how_often() -> None:
-    """The first sentence says in how many placements an outage occurs, if that is so for all that it counts."""
-    unlucky = attrs.evolve(SIX_MINUTES, likelihood=Likelihood(7, 20))
-
-    assert told("worker-lost", web=unlucky).startswith("When a worker is lost (in 7 of 20 placements), web stops")
-    assert "placements" not in told("worker-lost", web=unlucky, db=SIX_MINUTES)
-
-
-def test_upgrade_that_never_ends() -> None:
-    """A drain that waits forever is reported first, even if every request is answered."""
-    assert told("upgrade", web=Outcome(stuck=Stuck(Reason(Why.NO_NODE)))) == (
-        "The cluster upgrade never ends; 1 Service keeps answering."
+def test_a_lost_worker_takes_some_services(outcomes: dict[str, Outcome], says: str) -> None:
+    """The first sentence says how many Services can be down, how often and how long; else it names other workloads."""
+    assert (
+        first_lines({name: {"worker-lost": each} for name, each in outcomes.items()}) == f"When a worker is lost{says}"
     )
 
 
-def test_missing_answers_are_no_outages() -> None:
-    """An event without a result counts neither as an outage nor as a proof that there is none."""
-    missing = Outcome(unknown=Reason(Why.RESTLESS))
-
-    assert told("upgrade", web=missing).startswith("No outage was found, but some answers are missing")
-    assert not missing.is_outage
-
-
-def test_upgrade_takes_all_services() -> None:
-    """An event that affects every worker stops all Services that do not survive it."""
-    assert told("upgrade", web=SIX_MINUTES, db=SIX_MINUTES).endswith("both Services stop answering for up to 6m.")
-
-
-def test_the_likelier_event_comes_first() -> None:
-    """If a lost zone is hardly worse than a lost worker, the more likely lost worker is reported."""
-    events = {"worker-lost": SIX_MINUTES, "zone-lost": Outcome(seconds=370)}
-    row = ServiceResult(name="Service/web", workloads=(), pods=1, outcomes=events)
-
-    said = headline([row], [BY_NAME[name] for name in events], {"Service/web": "web"})
-
-    assert said == "When a worker is lost, web stops answering for 6m."
-
-
-def test_a_good_release_that_harms() -> None:
-    """If every release takes a Service down for good, it is not blamed on a bad one."""
-    row = ServiceResult(
-        name="Service/web", workloads=(), pods=1, outcomes={"bad-release": FOR_GOOD, "rollout": FOR_GOOD}
-    )
-    events = [BY_NAME["bad-release"], BY_NAME["rollout"]]
-
-    assert headline([row], events, {"Service/web": "web"}).startswith("When a rollout is restarted, web stops")
-
-
-def test_workloads_do_not_answer() -> None:
-    """A workload without a Service is reported as "stops running", and not as "stops answering"."""
-    row = ServiceResult(name="Deployment/worker", workloads=(), pods=1, outcomes={"upgrade": SIX_MINUTES})
-
-    assert "worker stops running for 6m" in headline([row], [BY_NAME["upgrade"]], short_names([row.name]))
+@pytest.mark.parametrize(
+    ("cells", "begin"),
+    [
+        ({"web": {"upgrade": STUCK}}, "The cluster upgrade never ends; 1 Service keeps answering."),
+        ({"web": {"upgrade": STUCK}, "db": {"upgrade": SIX_MINUTES}}, "The cluster upgrade never ends. When the"),
+        (
+            {"web": {"upgrade": Outcome(unknown=Reason(Why.RESTLESS))}},
+            "No outage was found, but some answers are missing",
+        ),
+        ({name: {"rollout": SIX_MINUTES} for name in "ab"}, "When a rollout is restarted, both Services are down"),
+        ({"web": {"worker-lost": SIX_MINUTES, "zone-lost": Outcome(seconds=370)}}, "When a worker is lost, web"),
+        ({"web": {"bad-release": FOR_GOOD, "rollout": FOR_GOOD}}, "When a rollout is restarted, web"),
+    ],
+    ids=["stuck", "stuck and down", "no answer", "all at once", "the likelier event", "a good release"],
+)
+def test_the_event_of_the_headline(cells: dict[str, dict[str, Outcome]], begin: str) -> None:
+    """A stuck drain comes first, a missing answer is no proof, and of two equal events the usual one is named."""
+    assert first_lines(cells).startswith(begin)
 
 
 @pytest.mark.parametrize(
     ("names", "shown"),
     [
         (["Service/shop/web", "Deployment/shop/queue"], ["web", "Deployment/queue"]),
-        (["Service/shop/web", "Service/web"], ["shop/web", "web"]),
+        (["Service/shop/web", "Service/web", "a.example.com/web"], ["shop/web", "web", "a.example.com/web"]),
     ],
 )
 def test_shared_namespace_is_left_out(names: list[str], shown: list[str]) -> None:
@@ -114,28 +104,27 @@ def test_shared_namespace_is_left_out(names: list[str], shown: list[str]) -> Non
     assert list(short_names(names).values()) == shown
 
 
-def test_workloads_without_a_service_come_first_only_if_all_services_answer() -> None:
-    """The first sentence is about a workload without a Service if that stops and every Service keeps answering."""
-
-    def said(service: Outcome) -> str:
-        outcomes = {"Service/web": service, "Deployment/worker": SIX_MINUTES}
-        rows = [
-            ServiceResult(name=name, workloads=(), pods=1, outcomes={"upgrade": each})
-            for name, each in outcomes.items()
-        ]
-        return headline(rows, [BY_NAME["upgrade"]], short_names(outcomes))
-
-    assert "Deployment/worker stops running for 6m" in said(FINE)
-    assert "web stops answering for 6m" in said(SIX_MINUTES)
-
-
 def test_many_events_do_not_make_the_table_too_wide() -> None:
-    """The columns that do not fit get a table of their own below the others."""
-    row = ServiceResult(name="Service/checkout", workloads=(), pods=2, outcomes={e.name: FOR_GOOD for e in EVENTS})
+    """With -v, the columns that do not fit get a table of their own below the others."""
+    table = screen({"checkout": {each.name: FOR_GOOD for each in EVENTS}}, verbose=True).partition("\n\nSTAYS")[0]
 
-    lines = table_of([row], EVENTS, names_of([row]), None).lines
+    assert max(map(len, table.splitlines())) <= 100
+    assert table.count("STAYS DOWN") == len(EVENTS) - 1  # a lost worker is as bad after an upgrade
 
-    assert max(map(len, lines)) <= 100
-    assert (
-        sum(line.count("STAYS DOWN") for line in lines) == len(EVENTS) - 1
-    )  # a lost worker is as bad after an upgrade
+
+def test_no_kind_of_outage_hides_in_a_summed_line() -> None:
+    """Among many rows with longer outages, the only stuck one and the only one that stays down keep their own lines."""
+    events = ("bad-release", "rollout", "container-crash", "upgrade", "worker-lost")
+    cells = {
+        f"s{number}": {e: Outcome(seconds=1000 + number) if number >> bit & 1 else FINE for bit, e in enumerate(events)}
+        for number in range(32)
+    }
+    cells |= {"blocker": cells["s0"] | {"rollout": STUCK}, "store": cells["s0"] | {"worker-lost": FOR_GOOD}}
+
+    lines = screen(cells).splitlines()
+
+    assert [line.split()[:2] for line in lines if "  STUCK" in line or "  STAYS" in line] == [
+        ["store", "1"],
+        ["blocker", "1"],
+    ]
+    assert sum(", at worst" in line for line in lines) == 1

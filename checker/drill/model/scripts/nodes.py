@@ -1,7 +1,5 @@
 """The scripts that drain workers, to reboot them or to replace them by new machines."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from functools import partial
 

@@ -4,8 +4,6 @@ Sources: https://helm.sh/docs/topics/charts_hooks/#hook-deletion-policies,
 https://argo-cd.readthedocs.io/en/stable/user-guide/sync-options/#force-sync
 """
 
-from __future__ import annotations
-
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.setup.workloads import Workload
