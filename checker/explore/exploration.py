@@ -91,6 +91,10 @@ class Exploration:
         return context
 
     # ---------------------------------------------------------------- walking
+    def prepare_walks(self) -> None:
+        """Load or compile the machine code, which the other processes then share."""
+        self._contexts.walks_of(0)
+
     def search(self) -> None:
         """Add up the reports of walks until there is a reason to end."""
         self.cut = self._reason_to_end()

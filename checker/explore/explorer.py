@@ -104,7 +104,8 @@ def explore_scopes(
 def _run(exploration: Exploration) -> None:
     """Try stored counterexamples, search, and shrink. One Ctrl-C ends the search, and another the shrinking."""
     first, stop = exploration.context(0), exploration.stop
-    stop.started = time.monotonic()  # the time to build a large system does not count
+    exploration.prepare_walks()
+    stop.started = time.monotonic()  # the time to build a large system, or to compile the walk, does not count
     exploration.store = CounterexampleStore(exploration.database, first.compiled.system.name)
     with deferred_interrupts() as stop.interrupted:
         walking = time.monotonic()

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections import Counter
 from collections.abc import Sequence
+from contextlib import suppress
 
 import attrs
 
@@ -31,6 +32,7 @@ from clusterproof.checker.search.shared.memory import peak_mib
 from clusterproof.checker.search.walks.candidates import stem_of, try_steps
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.monitor import PropertyStatus
+from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.instances import PropertyInstance
 
 
@@ -190,17 +192,19 @@ def _coverage(
 
 def _diverse(exploration: Exploration) -> list[Trace]:
     """A sample of the passing walks, chosen greedily to share as few kinds of steps as possible."""
-    limit = exploration.show
-    runs = [(context := exploration.context(scope), route.path(context)) for scope, route in exploration.passing]
-    kinds = [{(instance.name, instance.lane) for instance, _ in path.steps} for _, path in runs]
-    chosen: list[int] = []
-    while len(chosen) < min(limit, len(runs)):
-        left = [number for number in range(len(runs)) if number not in chosen]
-        chosen.append(
-            max(left, key=lambda n: min((_jaccard_distance(kinds[n], kinds[c]) for c in chosen), default=len(kinds[n])))
+    runs = [(exploration.context(scope), route) for scope, route in exploration.passing]
+    taken = [[context.instances[number] for number, _ in route.steps] for context, route in runs]
+    kinds = [{(instance.name, instance.lane) for instance in instances} for instances in taken]
+    left, shown = list(range(len(runs))), dict[int, Trace]()
+    while left and len(shown) < exploration.show:
+        best = max(
+            left, key=lambda n: min((_jaccard_distance(kinds[n], kinds[c]) for c in shown), default=len(kinds[n]))
         )
-    built = (build_run(context.compiled, path) for context, path in (runs[number] for number in chosen))
-    return [attrs.evolve(run, shortest=False) for run in built]
+        left.remove(best)
+        context, route = runs[best]
+        with suppress(UserCodeError, ImpureError):  # from an action that the walk did not try
+            shown[best] = attrs.evolve(build_run(context.compiled, route.path(context)), shortest=False)
+    return list(shown.values())
 
 
 def _jaccard_distance(one: set[tuple[str, str]], other: set[tuple[str, str]]) -> float:

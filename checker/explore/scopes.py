@@ -9,6 +9,8 @@ from typing import Any
 from attrs import Factory
 
 from clusterproof.checker.check.obligations import Obligations
+from clusterproof.checker.search.engines.choice import MIN_ADDRESS_BYTES
+from clusterproof.checker.search.shared.memory import address_limit
 from clusterproof.checker.search.symmetry.declared import check_symmetry
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.summaries import PythonWalks, Walks
@@ -56,7 +58,7 @@ class ScopeContexts:
     def walks_of(self, scope: int) -> Walks:
         """The walks in the context of a scope. They keep what they have learned from one round to the next."""
         if scope not in self._walks:
-            self._walks[scope] = PythonWalks(self.of(scope))
+            self._walks[scope] = _fastest_walks(self.of(scope))
         return self._walks[scope]
 
     def forget_many_values(self) -> None:
@@ -68,3 +70,17 @@ class ScopeContexts:
 
     def _context(self, compiled: Compiled) -> WalkContext:
         return WalkContext(compiled, Obligations.of(compiled, self.chosen).open)
+
+
+def _fastest_walks(context: WalkContext) -> Walks:
+    """The walks in machine code, or else those in Python."""
+    limit = address_limit()
+    if limit is not None and limit < MIN_ADDRESS_BYTES:  # numpy would end the process
+        return PythonWalks(context)
+    from clusterproof.checker.search.engines.learned.machine_code.code_store import CompilerMissingError  # noqa: PLC0415
+    from clusterproof.checker.search.native_walks.walker import NativeWalks  # noqa: PLC0415  (numpy is slow to import)
+
+    try:
+        return NativeWalks(context)
+    except CompilerMissingError:
+        return PythonWalks(context)

@@ -33,6 +33,8 @@ class DeclaredTypes:
     """The warnings, by line and type."""
     checked: set[tuple[int, str]] = Factory(set)
     """The (slot, character) of each value that was checked."""
+    misfits: set[tuple[int, str]] = Factory(set)
+    """Those of them that do not fit."""
     _members: dict[int, tuple[type, Any, set[Any]] | None] = Factory(dict)
     """For a slot with a `tuple[T, ...]` or `frozenset[T]`: this class, T, and the tokens of members that fit."""
 

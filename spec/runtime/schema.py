@@ -164,7 +164,9 @@ class Schema:
         for slot, character in self._unchecked(dict(writes)):
             self.types.checked.add((slot, character))
             value = self.decode[slot][ord(character)]
-            self.types.check(slot, self.slots[slot].path, value, lines.get(slot) or otherwise)
+            if not self.types.fits(slot, value):
+                self.types.misfits.add((slot, character))
+                self.types.check(slot, self.slots[slot].path, value, lines.get(slot) or otherwise)
 
     def have_declared_types(self, written: dict[int, str]) -> bool:
         """Whether no value is outside the type of its field, except those that have a warning already."""

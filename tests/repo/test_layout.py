@@ -102,6 +102,7 @@ LAYERS = {
         replay ray
         simulator
         cluster_simulator engines
+        native_walks
     """,
     "checker/search/engines": """
         reference searches

@@ -117,6 +117,10 @@ class WalkMonitor:
             if status.instance.prop is NO_DEADLOCK:
                 status.claims.add(NO_DEADLOCK_CLAIM)
 
+    def open_endings(self) -> list[PropertyStatus]:
+        """The liveness properties that have neither a counterexample nor an error."""
+        return [each for each in self.statuses if each.kind in LIVENESS and not each.broken and each.error is None]
+
     def check_state(self, row: str, changed: Collection[int] | None) -> list[Violation]:
         """Evaluate the properties on a state.
 

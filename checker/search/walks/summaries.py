@@ -10,16 +10,14 @@ from attrs import field
 
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
-from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.fair_suffix import fair_suffix, liveness_violations
 from clusterproof.checker.search.walks.swarm import SwarmConfig
+from clusterproof.checker.search.walks.value_hashes import ValueHashes
 from clusterproof.checker.search.walks.walk import Walk, Walker
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
-from clusterproof.runtime.plain_values import plain_identity
-from clusterproof.runtime.records import identity_of
-from clusterproof.runtime.schema import Schema, differing_slots
+from clusterproof.runtime.schema import differing_slots
 
 
 class Summary(NamedTuple):
@@ -51,13 +49,6 @@ class Walks(Protocol):
         """Take a walk of at most `length` steps, and a fair suffix if a liveness property is open."""
 
 
-def value_hash(schema: Schema, slot: int, code: int) -> int:
-    """The hash of a value in a slot. It is the same in forked processes, although these number values differently."""
-    value = schema.decode[slot][code]
-    # Integers are hashed as text, because hash(-1) == hash(-2).
-    return hash((slot, str(value) if type(value) is int else plain_identity(value) or identity_of(value)))
-
-
 @define(eq=False)
 class PythonWalks:
     """`Walks` that need no machine code."""
@@ -68,6 +59,10 @@ class PythonWalks:
     """The fingerprint of each row."""
     _of_values: dict[tuple[int, str], int] = field(init=False, factory=dict)
     """The hash of each value of each slot."""
+    _hashes: ValueHashes = field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self._hashes = ValueHashes(self.context.compiled.schema)
 
     def begin_round(self) -> None:
         """See `Walks`."""
@@ -94,10 +89,7 @@ class PythonWalks:
 
     def _liveness_violations(self, walk: Walk, rng: random.Random, length: int) -> Sequence[Counterexample]:
         """Counterexamples for the liveness properties that a walk violates if it continues fairly."""
-        statuses = self.context.monitor.statuses
-        if walk.error is None and any(
-            each.kind in LIVENESS and not each.broken and each.error is None for each in statuses
-        ):
+        if walk.error is None and self.context.monitor.open_endings():
             try:
                 return liveness_violations(self.context, walk.path, fair_suffix(walk, rng, length))
             except (UserCodeError, ImpureError) as error:
@@ -124,5 +116,5 @@ class PythonWalks:
     def _hash(self, slot: int, character: str) -> int:
         found = self._of_values.get((slot, character))
         if found is None:
-            found = self._of_values[slot, character] = value_hash(self.context.compiled.schema, slot, ord(character))
+            found = self._of_values[slot, character] = self._hashes.of(slot, ord(character))
         return found

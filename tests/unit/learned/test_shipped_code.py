@@ -22,6 +22,7 @@ from support.systems.all_loops import run_all_loops
 
 import clusterproof.checker.search.engines.learned as engine
 from clusterproof.checker.cli import main
+from clusterproof.checker.search import native_walks
 from clusterproof.checker.search.engines.learned.loops import kernel_table
 from clusterproof.checker.search.engines.learned.machine_code import code_store, shipped_code, sources
 from clusterproof.checker.search.engines.learned.machine_code.machine_code import MachineCode
@@ -53,8 +54,9 @@ FACTOR = 2
 
 
 def compiled_functions() -> set[MachineCode]:
-    """Return every compiled function of the learned engine."""
-    names = [each.name for each in pkgutil.walk_packages(engine.__path__, f"{engine.__name__}.") if not each.ispkg]
+    """Return every compiled function of the learned engine and the walks."""
+    found = [each for one in (engine, native_walks) for each in pkgutil.walk_packages(one.__path__, f"{one.__name__}.")]
+    names = [each.name for each in found if not each.ispkg]
     modules = [import_module(name) for name in names if not name.endswith(".compiling")]  # this one needs numba
     return {value for module in modules for value in vars(module).values() if isinstance(value, MachineCode)}
 

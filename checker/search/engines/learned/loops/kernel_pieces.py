@@ -128,13 +128,14 @@ def set_child(trees: PieceTrees, piece: int, key: int, child: int) -> None:
 
 
 @compiled
-def add_paths(trees: PieceTrees, paths: NDArray[np.int32], registers: NDArray[np.int32]) -> int:
+def add_paths(trees: PieceTrees, paths: NDArray[np.int32], registers: NDArray[np.int32], end: int) -> int:
     """Add paths to the trees. Return -1, or the piece of a path that contradicts an earlier one.
 
     paths: for each its piece, its row in `registers`, its leaf's position, its length, and the registers that it read.
+    end: the used length of `paths`.
     """
     at = 0
-    while at < paths.shape[0]:
+    while at < end:
         piece, row, leaf, length = paths[at], paths[at + 1], paths[at + 2], paths[at + 3]
         child, key = int(trees.roots[piece]), 0
         for position in range(at + 4, at + 4 + length):

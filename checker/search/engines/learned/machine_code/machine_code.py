@@ -53,6 +53,12 @@ def with_arguments(function: Callable[..., Any], *arguments: Any) -> Callable[[i
     return function.with_arguments(*arguments)
 
 
+def for_many_calls(function: Callable[..., int], *arguments: Any) -> Callable[[int], int]:
+    """Like `with_arguments`, for a function that returns an integer. The result is faster, and for one thread."""
+    assert isinstance(function, MachineCode)
+    return function.for_many_calls(*arguments)
+
+
 class MachineCode:
     """A function with one piece of machine code for each shape of its arguments: see `shape_of`."""
 
@@ -74,6 +80,19 @@ class MachineCode:
             own = type(words).from_buffer_copy(words)
             own[-1] = part
             return self._call(entry, own)
+
+        return call
+
+    def for_many_calls(self, *arguments: Any) -> Callable[[int], int]:
+        """See the function `for_many_calls`."""
+        entry, words = self._prepare((*arguments, 0))
+        unused, view = ctypes.c_void_p(), memoryview(words).cast("B").cast("q")
+        unused_at, words_at = ctypes.addressof(unused), ctypes.addressof(words)
+
+        def call(last: int, _keep_alive: Any = (arguments, unused)) -> int:
+            view[-1] = last
+            entry(unused_at, unused_at, words_at)
+            return view[0]
 
         return call
 

@@ -67,7 +67,7 @@ class PieceCache:
     """The number of calls of pieces so far."""
     _roots: Growing = field(init=False)
     _table: NDArray[np.int64] = field(init=False)
-    _leaves: Growing = field(init=False)
+    leaves: Growing = field(init=False)
     _counts: NDArray[np.int64] = field(init=False)
     _joins: dict[object, int] = field(init=False, factory=dict)
     """The piece that continues after each part of a fold."""
@@ -94,20 +94,20 @@ class PieceCache:
             larger = np.zeros((1 << wanted.bit_length(), 2), np.int64)
             copy_entries(self._table, larger)
             self._table = larger
-        return PieceTrees(self._roots.array, self._table, self._leaves.array, self._counts)
+        return PieceTrees(self._roots.array, self._table, self.leaves.array, self._counts)
 
     def clear(self) -> None:
         """Forget all trees. No register may hold a variable."""
         self._roots.array[:] = 0
         self._table, self._counts = np.zeros((FIRST_BUCKETS, 2), np.int64), np.zeros(2, np.int64)
-        self._leaves = Growing(np.int32)
+        self.leaves = Growing(np.int32)
         self._spare += self._joins.values()
         self._joins.clear()
         self.variables.clear()
 
     def is_full(self) -> bool:
         """Whether the cache should be cleared. Only counts decide."""
-        return max(int(self._counts[ENTRIES]), self._leaves.size // 8, 8 * len(self.variables)) > MAX_ENTRIES
+        return max(int(self._counts[ENTRIES]), self.leaves.size // 8, 8 * len(self.variables)) > MAX_ENTRIES
 
     def learn(self, pieces: Sequence[int], registers: NDArray[np.int32], pause: Callable[[int], None]) -> None:
         """Run each piece on its row of `registers`, and add the results to the trees.
@@ -120,7 +120,7 @@ class PieceCache:
         numbers = memoryview(registers.reshape(-1))  # type: ignore[arg-type]
         paths: list[int] = []
         leaves: list[int] = []
-        first = self._leaves.size
+        first = self.leaves.size
         for index, piece in enumerate(pieces):
             if not index % PAUSE_EVERY:
                 pause(index)
@@ -135,21 +135,21 @@ class PieceCache:
             if folds is None:
                 paths += (piece, index, first + len(leaves), len(reads), *reads)
             else:
-                self._add_folds(piece, index, own, folds, paths, leaves)
+                self.add_folds(piece, index, own, folds, paths, leaves)
             leaves += leaf
         self.misses += len(pieces)
-        self._leaves.extend(np.array(leaves, np.int32))
-        failed = add_paths(self.trees(len(paths)), np.array(paths, np.int32), registers)
+        self.leaves.extend(np.array(leaves, np.int32))
+        failed = add_paths(self.trees(len(paths)), np.array(paths, np.int32), registers, len(paths))
         if failed >= 0:
             raise impure(all_pieces[failed].name, "read something else in an equal state")
 
-    def _add_folds(
+    def add_folds(
         self, piece: int, index: int, registers: Sequence[int], folds: Folds, paths: list[int], leaves: list[int]
     ) -> None:
         """Add a path whose branches join after each id of a fold. Each join begins a tree of its own."""
         origin = begin = piece = self._origins.get(piece, piece)
         for reads, join in folds.trail():
-            paths += (piece, index, self._leaves.size + len(leaves), len(reads), *reads)
+            paths += (piece, index, self.leaves.size + len(leaves), len(reads), *reads)
             if join is not None:
                 key = (piece, None, *[registers[each] for each in reads]) if join == BEGIN else (begin, join)
                 if key not in self._joins:

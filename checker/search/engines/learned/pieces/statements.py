@@ -58,6 +58,8 @@ class Statements:
 
     compiled: Compiled
     cache: PieceCache
+    warns_once: bool = True
+    """Whether a value outside its type is plain once it has a warning. Then leaves depend on earlier calls."""
     marks: Notes = field(init=False, factory=Notes)
     claims: Notes = field(init=False, factory=Notes)
     actors: dict[int, Instance] = field(init=False)
@@ -343,6 +345,9 @@ class _ActionStatement(_Statement):
             character = characters[slot] = schema.encode(slot, stored)
             writes += slot, ord(character)
         if not schema.have_declared_types(characters):  # the warning names the last assignment of the whole action
+            raise _UnusualError
+        misfits = schema.types.misfits
+        if misfits and not self.function.statements.warns_once and not misfits.isdisjoint(characters.items()):
             raise _UnusualError
 
 

@@ -1,0 +1,238 @@
+"""Starts the compiled walks, and answers their requests."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable
+from functools import partial
+
+import attrs
+from attrs import field
+
+from clusterproof.checker.search.engines.learned.loops.kernel_pieces import PieceTrees
+from clusterproof.checker.search.engines.learned.machine_code.machine_code import for_many_calls
+from clusterproof.checker.search.native_walks import arrays
+from clusterproof.checker.search.native_walks.arrays import (
+    BEGAN,
+    DONE,
+    ENTRY,
+    FUNCTION,
+    GROW,
+    HASH,
+    INSTANCE,
+    JUDGE,
+    LEARN,
+    MARKED,
+    OF_ENDINGS,
+    PARENT,
+    PIECE,
+    STUCK,
+    SUFFIX,
+    SUSPECT,
+    Walk,
+)  # fmt: skip
+from clusterproof.checker.search.native_walks.layout import fill, new_walk, properties_of, with_space
+from clusterproof.checker.search.native_walks.learning import Learner
+from clusterproof.checker.search.native_walks.loop import BEGIN, RESTART, go_on
+from clusterproof.checker.search.native_walks.paths import continued, labelled, step_between, visited_path
+from clusterproof.checker.search.native_walks.tables import KEY, RANDOM_LIMIT, VALUE, Table, new_table, size_of
+from clusterproof.checker.search.native_walks.watching import exclude, has
+from clusterproof.checker.search.shared.answers import Counterexample, statement_of
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
+from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.fair_suffix import liveness_violations
+from clusterproof.checker.search.walks.monitor import PropertyStatus, Violation
+from clusterproof.checker.search.walks.schedule import Weights
+from clusterproof.checker.search.walks.summaries import Summary
+from clusterproof.checker.search.walks.swarm import STRATEGIES, SwarmConfig
+from clusterproof.checker.search.walks.value_hashes import ValueHashes
+from clusterproof.data_classes import define
+from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.runtime.schema import patch
+
+
+@define(eq=False)
+class NativeWalks:
+    """`Walks` in machine code. The constructor raises CompilerMissingError if there is none."""
+
+    context: WalkContext
+    learner: Learner = field(init=False)
+    walk: Walk = field(init=False)
+    _at: memoryview = field(init=False)
+    """`Walk.at`, which Python reads and writes faster through this view."""
+    _hashes: Table = field(init=False)
+    """`Walk.hashes`, which stay from one round to the next."""
+    _value_hashes: ValueHashes = field(init=False)
+    _go_on: Callable[[int], int] = field(init=False)
+    _trees: PieceTrees = field(init=False)
+    """The trees to which `_go_on` is bound."""
+    _config: SwarmConfig | None = field(init=False, default=None)
+    _open_endings: list[PropertyStatus] = field(init=False, factory=list)
+    """The liveness properties that are neither violated nor in error."""
+    _found: list[Counterexample] = field(init=False, factory=list)
+    _marks: list[str] = field(init=False, factory=list)
+
+    def __attrs_post_init__(self) -> None:
+        self.learner, self._hashes = Learner(self.context), new_table(VALUE + 1)
+        self._value_hashes = ValueHashes(self.context.compiled.schema)
+        self.begin_round()
+
+    def begin_round(self) -> None:
+        """See `Walks`."""
+        context, learner = self.context, self.learner
+        context.reset()
+        self.walk = new_walk(context, learner.pieces, learner.cache.width, self._hashes)
+        self._at, self._config = self.walk.at.data, None
+        self._at[arrays.SEEKS_DEADLOCK] = any(each.prop is NO_DEADLOCK for each in context.property_instances)
+        self._open_endings = context.monitor.open_endings()
+        learner.use(self.walk.registers)
+        self._bind()
+
+    def _bind(self) -> None:
+        self._trees = self.learner.trees
+        self._go_on = for_many_calls(go_on, self._trees, self.walk)
+
+    def take(self, config: SwarmConfig, rng: random.Random, length: int, suffix_length: int) -> Summary:
+        """See `Walks`."""
+        if config is not self._config:
+            self._configure(config)
+        at = self._at
+        restarts = at[BEGAN] and rng.random() < config.restart_rate
+        at[arrays.START] = RESTART if restarts else rng.randrange(len(self.context.starts))
+        at[arrays.SEED], at[arrays.LENGTH], at[arrays.PHASE] = rng.randrange(RANDOM_LIMIT), length, BEGIN
+        at[arrays.SUFFIX_LENGTH] = suffix_length if self._open_endings else 0
+        self._found, self._marks = [], []
+        try:
+            self._run()
+            if self._open_endings:
+                self._judge_ending()
+        except (UserCodeError, ImpureError) as error:
+            return self._summary(error)
+        return self._summary(None)
+
+    def _configure(self, config: SwarmConfig) -> None:
+        weights, at = Weights(config, self.context.instances), self._at
+        self._config = config
+        self.walk.order.weights[:] = weights.of
+        fill(self.walk.functions.sets[arrays.ALLOWED], weights.ordinary | weights.disturbances)
+        at[arrays.STRATEGY], at[arrays.PRIORITY_CHANGES] = STRATEGIES.index(config.strategy), config.changes
+        at[arrays.DISTURBANCE_RATE] = int(weights.disturbance_rate * RANDOM_LIMIT)
+
+    def _summary(self, error: Exception | None) -> Summary:
+        at, trail = self._at, self.walk.trail.states
+        end = (at[SUFFIX] or size_of(trail)) + 1
+        is_from_start = not self.walk.visited.states.item(at[BEGAN], PARENT)
+        return Summary(
+            steps=at[arrays.WALKED] if at[SUFFIX] else at[arrays.STEP],
+            taken=trail[2:end, INSTANCE].tolist(),
+            marks=self._marks,
+            states=set(trail[1 if is_from_start else 2 : end, KEY].tolist()),
+            is_from_start=is_from_start,
+            found=self._found,
+            error=error,
+            path=partial(self._replayed, end - 1 if error is None else size_of(trail)),
+        )
+
+    # ---------------------------------------------------------------- requests
+    def _run(self) -> None:
+        """Run the loop until the walk has ended, or a liveness property has raised an exception."""
+        at, learner = self._at, self.learner
+        while (request := self._go_on(0)) != DONE:
+            try:
+                if request == LEARN:
+                    learner.learn(at[PIECE], at[FUNCTION])
+                elif request == JUDGE:
+                    self.walk.results[at[ENTRY], VALUE] = self._truth(at[FUNCTION])
+                else:
+                    self._answer(request)
+            except (UserCodeError, ImpureError) as error:
+                status = self._status_of(at[FUNCTION]) if request in (LEARN, JUDGE) else None
+                if status is None:
+                    raise
+                if status in self._open_endings:  # `liveness_violations` finds the first state in which it raises
+                    at[SUSPECT] = 1
+                    return
+                status.error = error
+                self._note([Violation(instance=status.instance, says="")])
+                self._stop_judging(status)
+            finally:
+                if learner.trees is not self._trees:
+                    self._bind()
+
+    def _answer(self, request: int) -> None:
+        at = self._at
+        if request == HASH:
+            key = self._hashes.item(at[ENTRY], KEY)
+            self._hashes[at[ENTRY], VALUE] = self._value_hashes.of(key >> 32, key & 0xFFFFFFFF)
+        elif request == MARKED:
+            self._marks += self.learner.statements.marks.of[at[arrays.MARKS]]
+        elif request == STUCK:
+            if found := self.context.deadlocks(self.learner.rows()[0]):
+                self._note(found)
+                at[arrays.SEEKS_DEADLOCK] = 0
+        elif request == GROW:
+            self.walk = with_space(self.walk)
+            self._hashes = self.walk.hashes
+            self._bind()
+
+    def _status_of(self, function: int) -> PropertyStatus | None:
+        """The status of a property; None for an instance or a constraint."""
+        number, statuses = function - len(self.context.instances), self.context.monitor.statuses
+        return statuses[number] if 0 <= number < len(statuses) else None
+
+    def _truth(self, function: int) -> bool:
+        """Call a property, record its claims, and return whether they hold; for a response, whether `then` does."""
+        context, (row, raw) = self.context, self.learner.rows()
+        instance = properties_of(context)[function - len(context.instances)]
+        if instance.prop.kind == "step":
+            info = context.instances[self._at[arrays.TAKER]].info if instance.prop.wants_step else None
+            judgement = context.memo.judge(instance, row, raw, info)
+        else:
+            judgement = context.memo.judge(instance, row)
+        status = self._status_of(function)
+        if status is not None and not has(self.walk.functions.sets[OF_ENDINGS], function):
+            self._note(status.add(judgement))
+        return judgement.holds if judgement.response is None else judgement.response.then
+
+    def _stop_judging(self, status: PropertyStatus) -> None:
+        function = len(self.context.instances) + self.context.monitor.statuses.index(status)
+        for kind in (arrays.OF_STATES, arrays.OF_STEPS, OF_ENDINGS):
+            exclude(self.walk.functions.sets[kind], function)
+
+    # ---------------------------------------------------------------- findings
+    def _note(self, violations: list[Violation]) -> None:
+        """Record the violations of a property in the current state, or for the next step."""
+        if not violations:
+            return
+        path = self._replayed(size_of(self.walk.trail.states))
+        if violations[0].instance.prop.kind == "step":
+            changes = self.walk.registers.step[: self._at[arrays.CHANGED]].tolist()
+            (row, raw), taker = self.learner.rows(), self.context.instances[self._at[arrays.TAKER]]
+            after = patch(row, tuple((slot, chr(code)) for slot, code, _ in changes))
+            path = path.then(step_between(self.context, taker, row, after, raw), after)
+        self._found += [Counterexample(instance=each.instance, says=each.says, path=path) for each in violations]
+
+    def _judge_ending(self) -> None:
+        """Search for fair runs that violate a liveness property, if the loop has not ruled them out."""
+        context, at, trail = self.context, self._at, self.walk.trail
+        for status in self._open_endings:
+            if not status.claims and status.kind != "promise":
+                status.claims.add(statement_of(status.instance))
+        if not at[SUSPECT]:
+            return
+        walked = self._path(at[SUFFIX])
+        entries = range(at[SUFFIX] + 1, size_of(trail.states) + 1)
+        suffix = continued(context, Path(steps=(), rows=walked.rows[-1:]), trail, entries)
+        for found in liveness_violations(context, walked, suffix):
+            self._found.append(attrs.evolve(found, path=labelled(context, found.path)))
+            self._stop_judging(context.monitor.statuses[context.property_instances.index(found.instance)])
+            self._open_endings = context.monitor.open_endings()
+
+    def _path(self, last: int) -> Path:
+        """The path from an initial state to an entry of the trail, without labels."""
+        before = visited_path(self.context, self.walk.visited, self._at[BEGAN])
+        return continued(self.context, before, self.walk.trail, range(2, last + 1))
+
+    def _replayed(self, last: int) -> Path:
+        return labelled(self.context, self._path(last))
