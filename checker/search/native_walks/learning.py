@@ -95,7 +95,7 @@ class Learner:
     def rows(self) -> tuple[str, str]:
         """The current row, and the row after the step that is being judged."""
         slots = self.cache.slots
-        text = utf_32_le_decode(self._registers.rows[: 2 * slots], "surrogatepass")[0]
+        text = utf_32_le_decode(self._registers.rows.data[: 2 * slots], "surrogatepass")[0]
         return text[:slots], text[slots:]
 
     def learn(self, piece: int, function: int) -> None:
