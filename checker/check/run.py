@@ -31,6 +31,7 @@ from clusterproof.checker.check.selection import (
 )
 from clusterproof.checker.check.single_faults import TIME_SHARE, Results, SingleFaults, search_stepwise
 from clusterproof.checker.check.summary import SearchSummary, unused_symmetry
+from clusterproof.checker.results.reasons import Hint, joined_reasons
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.stop_reason import (
     ALL_DECIDED,
@@ -181,7 +182,7 @@ class Run:
                 report_refuted([found], self.on_refuted)
         if stopped_by(cut) in LIMITS and self.system.to_shrink and not self.summary.explorations[-1].exhausted:
             for instance in (each for each in unknown if results[each].verdict is Verdict.UNDETERMINED):
-                reason = f"{results[instance].reason}\n  for fewer states, {self.system.to_shrink}"
+                reason = joined_reasons([results[instance].reason, Hint(f"for fewer states, {self.system.to_shrink}")])
                 results[instance] = attrs.evolve(results[instance], reason=reason)
         return results
 
@@ -255,7 +256,7 @@ class Run:
         decided, notes = self.single_faults.search(unknown, search)
         for instance, text in notes.items():
             known = results[instance]
-            results[instance] = attrs.evolve(known, reason=f"{known.reason}; {text}")
+            results[instance] = attrs.evolve(known, reason=joined_reasons([known.reason, text]))
         found = {instance: self._with_traces(answer, 0) for instance, answer in decided.items()}
         results |= found
         report_refuted(found.values(), self.on_refuted)

@@ -13,6 +13,7 @@ from typing import NamedTuple
 import attrs
 from attrs import field
 
+from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
@@ -178,7 +179,7 @@ def search_stepwise(
         if stage != stages[-1] and result.verdict is not Verdict.UNDETERMINED:
             result = attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=run.cut or FIRST_REFUTATION, traces=())
         if result.verdict is Verdict.UNDETERMINED and held[instance]:
-            result = attrs.evolve(result, reason=_with_note(result.reason, _describe(faults, held[instance])))
+            result = attrs.evolve(result, reason=joined_reasons([result.reason, _describe(faults, held[instance])]))
         results[instance] = result
     return Steps(results, stage == stages[-1])
 
@@ -187,9 +188,3 @@ def _describe(faults: SingleFaults, stages: Sequence[tuple[str, ...]]) -> str:
     budgets = {name: faults.budget_of(name) for stage in stages for name in stage}
     alone = " or ".join(f"one {name}" if count == 1 else f"{count} times {name}" for name, count in budgets.items())
     return "holds " + " and ".join(["without faults"] * (() in stages) + [f"with {alone}"] * bool(alone))
-
-
-def _with_note(reason: str, note: str) -> str:
-    """Add a note to the first line of a reason. Further lines say what to write."""
-    first, newline, rest = reason.partition("\n")
-    return f"{first}; {note}{newline}{rest}"

@@ -85,7 +85,7 @@ def why_wrong(
         says, more = raised_rows(answer)
         rows += more
         if false and answer.kind == "raised":
-            rows.append(("change", f"if it is a refusal, add {type(answer.value).__name__} to `refused`"))
+            rows.append(("fix", f"if it is a refusal, add {type(answer.value).__name__} to `refused`"))
     elif answer.kind == "refused":
         says = "the code refused a call that the specification allows"
     elif outcome.differences:
@@ -101,7 +101,7 @@ def raised_rows(answer: CallResult) -> tuple[str, list[Row]]:
     if answer.kind == "raised":
         return "the code raised an exception", [("raised at", own_line(answer.value))]
     advice = "if it only takes long, write timeout=SECONDS; if it blocks by design, preconditions=[ACTION]"
-    return "the code does not answer", [("waits at", own_line(answer.value)), ("change", advice)]
+    return "the code does not answer", [("waits at", own_line(answer.value)), ("fix", advice)]
 
 
 def _allowed(oracle: Oracle, action: Action[Any], result: Any) -> str:

@@ -134,10 +134,10 @@ class DrillResult:
     @property
     def exit_code(self) -> int:
         """2 if Kubernetes would refuse an object or no event can happen, 1 for an outage, 3 if answers are missing."""
-        states = {answer.state for answer in self.answers}
         if self.is_refused or self.is_idle:
             return WRONG_INPUT
         if self.outages and not self.coverage.has_only_side_files:
             return OUTAGE
-        is_missing = self.is_interrupted or "no answer" in states or (self.is_strict and self.coverage.omitted)
+        is_open = self.is_interrupted or any(each.state == "no answer" for each in self.answers)
+        is_missing = is_open or (self.is_strict and self.coverage.omitted)
         return NO_ANSWER if is_missing or self.coverage.missing or self.unrendered else 0

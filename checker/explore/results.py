@@ -18,6 +18,7 @@ from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.findings import Finding, Key, key_of
 from clusterproof.checker.explore.tally import Tally
 from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
+from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.result import Exploration as Explored
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
@@ -127,7 +128,8 @@ def _result(exploration: Exploration, key: Key, statuses: Sequence[PropertyStatu
 
 def _no_counterexample(exploration: Exploration) -> str:
     walks = sum(tally.walks for tally in exploration.tallies.values())
-    return f"no counterexample in {walks:,} walks, {exploration.seen:,} states ({exploration.cut}); {PROVES_NOTHING}"
+    sample = f"no counterexample in {walks:,} walks, {exploration.seen:,} states ({exploration.cut})"
+    return joined_reasons([sample, PROVES_NOTHING])
 
 
 def _with_traces(

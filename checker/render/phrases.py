@@ -140,7 +140,7 @@ def reasons(trace: Trace, *, brief: bool = False) -> list[tuple[str, list[str]]]
         parts = [("shows", [*says, *details])]
     else:
         happened = [*map(printable, why.happened)] or (_false_since(trace) if says else [])
-        parts = [("expected", says), ("happened", [*happened, *details]), ("change", [*map(printable, why.change)])]
+        parts = [("expected", says), ("happened", [*happened, *details]), ("fix", [*map(printable, why.change)])]
     return [(heading, lines) for heading, lines in parts if lines]
 
 

@@ -13,8 +13,9 @@ from clusterproof.checker.inputs.targets.resolving import is_python
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.evidence_files import Evidence
 from clusterproof.checker.reports.words import MANAGED, command_of, file_command
+from clusterproof.checker.results.reasons import Growth, parts_of
 from clusterproof.checker.results.result import NO_MACHINE_CODE, CheckResult
-from clusterproof.checker.results.stop_reason import GROWS, StoppedBy, stopped_by
+from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.suggested_changes import SuggestedChange
 
@@ -104,7 +105,7 @@ def _steps(subject: Subject, asked: Request, result: CheckResult, evidence: Evid
     decisive = [one for one in result.explorations if not one.first_look]
     undecided = any(one.verdict is Verdict.UNDETERMINED for one in result.properties)
     stops, at_the_start = {stopped_by(one.cut) for one in decisive}, stopped_by(subject.incomplete)
-    if any(GROWS in one.reason for one in result.properties):
+    if any(isinstance(part, Growth) for one in result.properties for part in parts_of(one.reason)):
         stops = set()
     if subject.is_cluster and undecided and stops != {StoppedBy.REFUTATION}:  # else an outage is known already
         yield from _with_a_drill(subject, asked)

@@ -31,6 +31,8 @@ class Answer:
     """An explanation for all findings with this rule."""
     change: str = ""
     """The change that solves the problem."""
+    change_has_place: bool = False
+    """Whether `change` begins with its own file and line."""
     story: tuple[str, ...] = ()
     """The course of events, line by line."""
     file: str = ""
@@ -92,8 +94,8 @@ class Alert:
 
     @property
     def text(self) -> str:
-        """The whole message, including the change."""
-        return self.what_happens + (f". Change: {self.first.change}" if self.first.change else "")
+        """The whole message, including the fix."""
+        return self.what_happens + (f". Fix: {self.first.change}" if self.first.change else "")
 
 
 def name_of(written: Any) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from textwrap import shorten
 
@@ -33,8 +32,7 @@ class Item:
 def item_of(label: str, alert: Alert) -> Item:
     """The item for findings with one cause."""
     first = alert.first
-    has_place = re.match(r"\S+:\d+: ", first.change)
-    place = f"{first.file}:{first.line}: " if first.file and not has_place else ""
+    place = f"{first.file}:{first.line}: " if first.file and not first.change_has_place else ""
     cause = "" if first.rule in ("outage", "never-answers") else f"{first.cause}: "
     return Item(label, cause + alert.what_happens, first.change and place + first.change)
 

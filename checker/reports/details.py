@@ -16,6 +16,7 @@ from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
+from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import statistics_rows
 from clusterproof.checker.results.trace import Trace
@@ -95,7 +96,7 @@ class _Details:
             yield ""
         for name, _, reason in left_out:
             objects = listed([one.object_name for one in groups[name, None, reason]], MAX_LEFT_OUT)
-            text = printable(f"{_why_not(reason)}: {objects}" if objects else _why_not(reason))
+            text = printable(f"{reason}: {objects}" if objects else reason)
             lines = self.terminal.row(f"{'not checked':<{VERDICT_COLUMN}}{printable(name)}", text, column)
             yield from (self.terminal.paint(line, "dim") for line in lines)
 
@@ -222,17 +223,18 @@ class _Details:
 
 def _why_not(reason: str) -> str:
     """Why a property was not checked, in words for people who do not write properties."""
-    words = {"made no claim": "nothing to check", "`given` was never true": "this never occurred"}
-    parts = dict.fromkeys(words.get(part, part) for part in reason.split("; "))
-    return "; ".join(parts)
+    words = {NO_CLAIM: "nothing to check", NEVER_GIVEN: "this never occurred"}
+    return joined_reasons(words.get(part, part) for part in parts_of(reason))
 
 
 def _explanation(one: PropertyResult) -> str:
     """The description of a PROVED property, or the reason for any other verdict."""
     if one.verdict is Verdict.PROVED:
         return one.doc
-    if one.verdict is Verdict.UNDETERMINED and one.reason.endswith(PROVES_NOTHING):
-        return one.reason.partition(" in ")[0]
+    if one.verdict is Verdict.UNDETERMINED and PROVES_NOTHING in parts_of(one.reason):
+        return "no counterexample"
+    if one.verdict is None and one.reason:
+        return _why_not(one.reason)
     if one.verdict is Verdict.REFUTED and one.traces:
         broken = dict.fromkeys(f"after {counted(len(trace.steps), 'step')}: {_claim(trace)}" for trace in one.traces)
         return f"false {'; '.join(broken)}"

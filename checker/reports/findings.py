@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.checker.render.escape import printable
@@ -25,8 +24,6 @@ MAX_LOG_LINES = 16
 MAX_INITIAL = 2
 MAX_REASONS = 4
 MAX_CHANGES = 3
-OWN_LABELS = re.compile(r"matchLabels: \{[^{}]*\}")
-"""The labels by which a change selects the pods of its object."""
 
 
 @frozen
@@ -39,34 +36,37 @@ class Finding:
     traces: tuple[Trace, ...]
 
     def lines(self, terminal: Terminal, *, with_steps: bool) -> Iterator[str]:
-        """The headline, the rows `expected`, `happened` and `change`, and optionally the steps."""
+        """The headline, the rows `expected`, `happened` and `fix`, and optionally the steps."""
         yield from headline(terminal, Verdict.REFUTED, self.property_name, self.objects)
         if not self.traces:
             yield from _row(terminal, "expected", [printable(self.says)])
             return
         first = self.traces[0]
         for heading, lines in reasons(first, brief=True):
-            if heading != "change":
+            if heading != "fix":
                 yield from _row(terminal, heading, _limited(lines, MAX_REASONS))
         changes = dict.fromkeys(line for trace in self.traces if trace.why for line in trace.why.change)
-        yield from _row(terminal, "change", _limited([*map(printable, _merged_changes(changes))], MAX_CHANGES))
+        yield from _row(terminal, "fix", _limited([*map(printable, _merged_changes(changes))], MAX_CHANGES))
         if with_steps:
             yield from _row(terminal, "steps", _steps(first, terminal.width - COLUMN))
 
 
 def _merged_changes(changes: Iterable[str]) -> Iterator[str]:
-    """The changes as lines. A change for several objects is one line, even if their labels differ."""
-    places: dict[str, list[tuple[str, str, str]]] = {}
+    """The fixes as lines. Those for one field of several objects are told once, even if their values differ."""
+    alike: dict[str, list[SuggestedChange]] = {}
     for change in map(SuggestedChange.of, changes):
-        place, name, text = change.place, change.object_name, change.text
-        places.setdefault(OWN_LABELS.sub("matchLabels: {...}", text), []).append((place, name, text))
-    for common, where in places.items():
-        place, name, text = where[0]
-        if len(where) > 1:
-            summary = text if len({each for _, _, each in where}) == 1 else common
-            yield f"{summary}: {listed((f'{name} ({place})' for place, name, _ in where), MAX_OBJECTS)}"
-        else:
-            yield f"{place}: {name}: {text}" if place else text
+        alike.setdefault((change.place and change.field) or change.text, []).append(change)
+
+    def named(found: Iterable[SuggestedChange]) -> str:
+        return listed((f"{each.object_name} ({each.place})" for each in found), MAX_OBJECTS)
+
+    for first, *others in alike.values():
+        if others and all(each.text == first.text for each in others):
+            yield f"{first.text}: {named([first, *others])}"
+            continue
+        yield from (each for each in (first, *others) if each.object_name == first.object_name)
+        if elsewhere := [each for each in others if each.object_name != first.object_name]:
+            yield f"also change {first.field} of {named(elsewhere)}"
 
 
 def findings(properties: Iterable[PropertyResult]) -> list[Finding]:

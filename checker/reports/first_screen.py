@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from clusterproof.assumption_kinds import SpecificAssumption
@@ -17,8 +16,9 @@ from clusterproof.checker.reports.proof_basis import audit_lines, limits_of_proo
 from clusterproof.checker.reports.report_data import ReportData, rows
 from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.coverage import PROVES_NOTHING
+from clusterproof.checker.results.reasons import StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.result import PropertyResult
-from clusterproof.checker.results.stop_reason import ALL_DECIDED
+from clusterproof.checker.results.stop_reason import ALL_DECIDED, BoundReached
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.wording import counted, listed
 
@@ -27,7 +27,6 @@ MAX_NAMES = 5
 MAX_ASSUMED = 3
 MAX_FREQUENCIES = 10
 MAX_NEXT_STEPS = 2
-_STATES_SEEN = re.compile(r"; [0-9,]+ states seen")
 
 
 def first_screen(outcome: ReportData) -> str:
@@ -52,8 +51,8 @@ def _by_reason(outcome: ReportData, verdict: Verdict | None) -> dict[str, list[P
     groups: dict[str, list[PropertyResult]] = {}
     for one in outcome.result.properties:
         if one.verdict is verdict:
-            parts = _STATES_SEEN.sub("", one.reason).split("; ")
-            groups.setdefault("; ".join(dict.fromkeys(parts)), []).append(one)
+            reason = joined_reasons(part for part in parts_of(one.reason) if not isinstance(part, StatesSeen))
+            groups.setdefault(reason, []).append(one)
     return groups
 
 
@@ -73,10 +72,10 @@ def _undetermined(outcome: ReportData) -> Iterator[list[str]]:
     for reason, found in _by_reason(outcome, Verdict.UNDETERMINED).items():
         names = [*dict.fromkeys(one.name for one in found if one.name not in already_shown)]
         already_shown.update(names)
-        if names and not reason.endswith(PROVES_NOTHING):
+        if names and PROVES_NOTHING not in parts_of(reason):
             groups.append((reason, names))
     for reason, names in groups[:MAX_GROUPS]:
-        stopped = "the search stopped at " if reason.startswith("the bound of ") else ""
+        stopped = "the search stopped at " if isinstance(next(iter(parts_of(reason)), ""), BoundReached) else ""
         yield _with_reason(outcome, Verdict.UNDETERMINED, listed(names, MAX_NAMES), f"{stopped}{reason}")
     if rest := [name for _, names in groups[MAX_GROUPS:] for name in names]:
         text = f"{len(rest)} more, with -v: {listed(rest, MAX_NAMES)}"

@@ -147,9 +147,9 @@ def _card(finding: Finding, stories: Mapping[int, Story]) -> Card:
     facts: Facts = (("Expected", (finding.says,)),)
     if finding.traces:
         rows = reasons(finding.traces[0], brief=True)
-        facts = tuple((heading.capitalize(), tuple(lines)) for heading, lines in rows if heading != "change")
+        facts = tuple((heading.capitalize(), tuple(lines)) for heading, lines in rows if heading != "fix")
         changes = dict.fromkeys(line for trace in finding.traces if trace.why for line in trace.why.change)
-        facts = (*facts, ("Change", tuple(changes))) if changes else facts
+        facts = (*facts, ("Fix", tuple(changes))) if changes else facts
     return Card(
         title=" · ".join(filter(None, [finding.property_name, listed(finding.objects, MAX_OBJECTS)])),
         facts=facts,

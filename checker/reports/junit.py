@@ -51,4 +51,4 @@ def _message(answer: Answer) -> str:
 
 def _lines(answer: Answer) -> list[str]:
     place = f"{answer.file}:{answer.line}: " if answer.file else ""
-    return [f"{place}{answer.text}", *answer.story, *([f"Change: {answer.change}"] if answer.change else [])]
+    return [f"{place}{answer.text}", *answer.story, *([f"Fix: {answer.change}"] if answer.change else [])]

@@ -37,39 +37,42 @@ class StopReason(str):
         return reason
 
 
+class BoundReached(StopReason):
+    """A reason that names one of the bounds of a search, with its value."""
+
+    __slots__ = ()
+
+
 INTERRUPTED = StopReason("interrupted", StoppedBy.USER)
 FIRST_REFUTATION = StopReason("stopped at the first refutation", StoppedBy.REFUTATION)
 ALL_DECIDED = StopReason("every property is decided", StoppedBy.DECISION)
 USER_ERROR = StopReason("an error", StoppedBy.ERROR)
-GROWS = "grows: if it never stops, limit it"
-"""Part of the reason if a field may grow without end; then more time does not help."""
-
 NO_TIME = StopReason("no time left", StoppedBy.SECONDS)
 
 
 def states_bound(states: int) -> StopReason:
     """The bound on states was reached."""
-    return StopReason(f"the bound of {states} states", StoppedBy.STATES)
+    return BoundReached(f"the bound of {states} states", StoppedBy.STATES)
 
 
 def calls_bound(calls: int) -> StopReason:
     """The functions of the specification were called too often for a small system."""
-    return StopReason(f"the bound of {calls} calls", StoppedBy.CALLS)
+    return BoundReached(f"the bound of {calls} calls", StoppedBy.CALLS)
 
 
 def depth_bound(depth: int) -> StopReason:
     """The bound on depth was reached."""
-    return StopReason(f"the bound of depth {depth}", StoppedBy.DEPTH)
+    return BoundReached(f"the bound of depth {depth}", StoppedBy.DEPTH)
 
 
 def seconds_bound(seconds: float) -> StopReason:
     """The bound on seconds was reached."""
-    return StopReason(f"the bound of {seconds:g} seconds", StoppedBy.SECONDS)
+    return BoundReached(f"the bound of {seconds:g} seconds", StoppedBy.SECONDS)
 
 
 def memory_bound(size: str) -> StopReason:
     """The bound on memory was reached."""
-    return StopReason(f"the bound of {size} of memory", StoppedBy.MEMORY)
+    return BoundReached(f"the bound of {size} of memory", StoppedBy.MEMORY)
 
 
 def more_seconds_over(seconds: float) -> StopReason:

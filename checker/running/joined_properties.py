@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
 import attrs
 
+from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, seconds_bound, stopped_by
+from clusterproof.checker.results.stop_reason import StopReason, seconds_bound
 from clusterproof.checker.results.verdict import combined
 
 
@@ -28,15 +29,11 @@ def _join(parts: Sequence[PropertyResult]) -> PropertyResult:
     return attrs.evolve(
         decisive[0],
         doc=parts[0].doc,
-        reason=_listed(one.reason for one in decisive),
-        needs=_listed(one.needs for one in decisive),
+        reason=joined_reasons(one.reason for one in decisive),
+        needs=joined_reasons(one.needs for one in decisive),
         traces=tuple(trace for one in parts for trace in one.traces),
         reductions=frozenset().union(*(one.reductions for one in parts)),
     )
-
-
-def _listed(texts: Iterable[str]) -> str:
-    return "; ".join(dict.fromkeys(text for text in texts if text))
 
 
 def with_whole_bound(result: CheckResult, seconds: float | None) -> CheckResult:
@@ -44,16 +41,21 @@ def with_whole_bound(result: CheckResult, seconds: float | None) -> CheckResult:
     if seconds is None:
         return result
 
+    def whole(reason: str) -> str:
+        return joined_reasons(with_bound(part, seconds) for part in parts_of(reason))
+
     return attrs.evolve(
         result,
-        properties=tuple(attrs.evolve(one, reason=str(with_bound(one.reason, seconds))) for one in result.properties),
+        properties=tuple(attrs.evolve(one, reason=whole(one.reason)) for one in result.properties),
         explorations=tuple(
             attrs.evolve(one, cut=one.cut and with_bound(one.cut, seconds)) for one in result.explorations
         ),
     )
 
 
-def with_bound(reason: str, seconds: float) -> StopReason:
+def with_bound(reason: str, seconds: float) -> str:
     """A reason with this time limit instead of another one."""
     text = re.sub(r"the bound of [0-9.e+-]+ seconds", seconds_bound(seconds), reason)
-    return StopReason(text, stopped_by(reason) or StoppedBy.OTHER)
+    if text == reason:
+        return reason
+    return type(reason)(text, reason.by) if isinstance(reason, StopReason) else text

@@ -16,6 +16,7 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.models.kubernetes.setup.workloads import bare_name
+from clusterproof.suggested_changes import SuggestedChange
 
 Accepted = Mapping[tuple[str, str], str]
 """By row and event, the outages that fail no run: `accepted`, `known` from a baseline, or `tolerated` for an excuse."""
@@ -89,6 +90,7 @@ class _Answers:
             cause="Never answers" if broken else fix.cause if fix else "Outage",
             help=what_to_do,
             change="; ".join(broken.change) if broken else whose + what_to_do,
+            change_has_place=any(SuggestedChange.of(each).place for each in (broken.change[:1] if broken else ())),
             story=tuple(f"{duration(each.seconds):>8}  {line_text(each)}" for each in fact.story),
             file=file,
             line=line,

@@ -8,6 +8,7 @@ from typing import Any, Protocol
 
 from attrs import evolve, field
 
+from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason
@@ -135,9 +136,11 @@ class EngineRun:
 
     def stopped_by(self, why: StopReason) -> EngineRun:
         """The same run with another reason for stopping, which also replaces the old one in its answers."""
-        before = self.cut or ""
-        answers = (evolve(each, reason=each.reason.replace(before, why)) for each in self.answers)
-        return evolve(self, cut=why, answers=tuple(answers) if before else self.answers)
+
+        def replaced(reason: str) -> str:
+            return joined_reasons(why if part == self.cut else part for part in parts_of(reason))
+
+        return evolve(self, cut=why, answers=tuple(evolve(each, reason=replaced(each.reason)) for each in self.answers))
 
 
 class Explored(Protocol):
@@ -258,8 +261,8 @@ def _answer(search: Explored, finding: Finding, loops: Sequence[Counterexample],
     if search.cut is not None:
         met = finding.kind == "reachable" and finding.claims and finding.claims == finding.locations.keys()
         more = MAY_CLAIM_MORE if met else ""
-        reasons = (*unfollowed, search.cut, f"{search.states:,} states seen", growing, more)
-        return answer(verdict=Verdict.UNDETERMINED, reason="; ".join(filter(None, reasons)))
+        reasons = (*unfollowed, search.cut, StatesSeen(f"{search.states:,} states seen"), growing, more)
+        return answer(verdict=Verdict.UNDETERMINED, reason=joined_reasons(reasons))
     if unfollowed:
         return answer(verdict=Verdict.UNDETERMINED, reason=str(unfollowed[0]))
     if search.exhausted:
@@ -269,7 +272,7 @@ def _answer(search: Explored, finding: Finding, loops: Sequence[Counterexample],
     if idle:
         return answer(verdict=None, reason=f"{idle} never fired", needs=idle)
     if finding.vacuous:
-        return answer(verdict=None, reason="`given` was never true" if finding.kind in RESPONSES else "made no claim")
+        return answer(verdict=None, reason=NEVER_GIVEN if finding.kind in RESPONSES else NO_CLAIM)
     if finding.kind == "reachable":
         missing = sorted(finding.claims - finding.locations.keys())
         if not missing:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from clusterproof.checker.results.stop_reason import GROWS
+from clusterproof.checker.results.reasons import Growth
 from clusterproof.runtime.compiled import Compiled
 
 MAX_NUMBERS, MAX_SIZES = 20, 8
@@ -18,7 +18,8 @@ def growing_field(compiled: Compiled) -> str:
     varied = (slot for slot, known in zip(schema.slots, schema.decode, strict=True) if len(known) > MAX_SIZES)
     values = {slot.path: _growth(schema.decode[slot.number]) for slot in varied if slot.role == "value"}
     path = max(values, key=values.__getitem__, default="")
-    return f"{path} {GROWS} with require(...), or write System(constraint=...)" if values.get(path) else ""
+    advice = "if it never stops, limit it with require(...), or write System(constraint=...)"
+    return Growth(f"{path} grows: {advice}") if values.get(path) else ""
 
 
 def _growth(values: Sequence[Any]) -> int:

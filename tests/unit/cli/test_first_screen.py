@@ -16,10 +16,12 @@ from clusterproof.checker.reports.evidence_files import Evidence
 from clusterproof.checker.reports.first_screen import first_screen
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.results.reasons import Growth, StatesSeen, joined_reasons
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
-from clusterproof.checker.results.stop_reason import GROWS, more_seconds_over, seconds_bound, states_bound
+from clusterproof.checker.results.stop_reason import more_seconds_over, seconds_bound, states_bound
 from clusterproof.checker.results.trace import Trace, TraceStep, Why, Witness
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.suggested_changes import SuggestedChange
 
 MAX_LINES, WIDTH = 40, 100
 EXPLORED = Exploration(states=9, transitions=9, stuttering=0, depth=9, seconds=1.0)
@@ -32,7 +34,7 @@ def trace(name: str, workload: str = "web", steps: int = 30, change: str = "set 
     why = Why(
         says=f"{name} holds",
         witnesses=tuple(Witness(text=f"{workload}-{number}", since_step=number) for number in range(steps)),
-        change=(f"k8s/{workload}.yaml:3: Deployment/{workload}: {change}",),
+        change=(SuggestedChange(change, "spec", f"Deployment/{workload}", f"k8s/{workload}.yaml:3"),),
     )
     return Trace(property_name=name, steps=(*(step,) * 9, fault, *(step,) * (steps - 10)), why=why)
 
@@ -80,7 +82,7 @@ def test_findings_come_first() -> None:
         "  expected  answers holds",
         "  happened  this is false after step 30",
     ]
-    assert "  change    k8s/web.yaml:3: Deployment/web: set spec.replicas to 2" in lines
+    assert "  fix       k8s/web.yaml:3: Deployment/web: set spec.replicas to 2" in lines
     assert "1 other property holds." in lines
     assert lines[-1] == "exit code 1: something is REFUTED"
 
@@ -117,11 +119,12 @@ def test_one_cause_is_told_once() -> None:
 
 
 def test_changes_that_differ_by_labels_are_told_once() -> None:
-    """The same change of several objects is one line, even if each selects its pods by its own labels."""
-    traces = [trace("answers", name, change=f"add {{matchLabels: {{app: {name}}}}}") for name in ("web", "cart")]
+    """A fix for one field of several objects is told once, even if each selects its pods by its own labels."""
+    traces = [trace("answers", name, change=f"add {{app: {name}}}") for name in ("web", "cart")]
     lines = screen(PropertyResult(name="answers", verdict=Verdict.REFUTED, traces=tuple(traces)))
 
-    assert "add {matchLabels: {...}}: Deployment/web (k8s/web.yaml:3), Deployment/cart" in " ".join(lines)
+    said = " ".join(" ".join(lines).split())
+    assert "Deployment/web: add {app: web} also change spec of Deployment/cart (k8s/cart.yaml:3)" in said
 
 
 def test_the_simplest_counterexample_comes_first() -> None:
@@ -156,7 +159,7 @@ def test_an_answer_fits_one_screen(count: int) -> None:
 
 def test_what_has_no_answer_says_what_to_do() -> None:
     """An UNDETERMINED property is shown with its reason and a command that continues."""
-    reasons = ("the bound of 5 seconds; 10 states seen", "the bound of 5 seconds; 99 states seen")
+    reasons = [joined_reasons([seconds_bound(5), StatesSeen(f"{count} states seen")]) for count in (10, 99)]
     open_ones = [PropertyResult(name="calm", verdict=Verdict.UNDETERMINED, reason=reason) for reason in reasons]
     lines = screen(*open_ones, cut=seconds_bound(5))
 
@@ -199,7 +202,7 @@ def test_what_a_refutation_left_open_says_what_to_do() -> None:
 
 def test_more_time_is_no_advice_where_a_field_grows() -> None:
     """A search that a counter keeps from ending is not to be repeated with more time."""
-    reason = f"the bound of 5 seconds; 10 states seen; n {GROWS} with require(...)"
+    reason = joined_reasons([seconds_bound(5), Growth("n grows")])
     lines = screen(PropertyResult(name="calm", verdict=Verdict.UNDETERMINED, reason=reason), cut=seconds_bound(5))
 
     assert any("n grows" in line for line in lines)

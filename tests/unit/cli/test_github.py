@@ -70,7 +70,7 @@ def test_a_finding_is_shown_on_its_line(repository: Path, capsys: pytest.Capture
     assert code == 1
     assert captured.err == (
         "::error file=k8s/cart.yaml,line=5,title=One pod::cart is down for 10s when a container crashes. "
-        "Change: run two pods\n"
+        "Fix: run two pods\n"
     )
     text = (repository / "summary.md").read_text()
     assert text.startswith("from another step\n### clusterproof drill: 1 finding\n")
@@ -112,7 +112,7 @@ def test_names_stay_text() -> None:
     strange = evolve(LOST, text="50%\n::error::x", cause="a,b:c", change="<img> | [x](y)")
     (line,) = annotation_lines(alerts([strange]), [])
 
-    assert line == ("::error file=k8s/a%2Cb.yaml,line=7,title=a%2Cb%3Ac::50%25\\n::error::x. Change: <img> | [x](y)")
+    assert line == ("::error file=k8s/a%2Cb.yaml,line=7,title=a%2Cb%3Ac::50%25\\n::error::x. Fix: <img> | [x](y)")
     assert "<img>" not in summary("drill", alerts([strange]), "")
 
 

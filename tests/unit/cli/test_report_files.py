@@ -98,7 +98,7 @@ def test_sarif_has_what_github_asks_for(tmp_path: Path) -> None:
     assert (data["$schema"], data["version"]) == (SCHEMA, "2.1.0")
     assert [rule["id"] for rule in run["tool"]["driver"]["rules"]] == ["second-pod", "outage"]
     assert (first["ruleId"], first["ruleIndex"], first["level"]) == ("second-pod", 0, "error")
-    assert first["message"]["text"] == f"One pod: {LOST.text}. Change: run two pods"
+    assert first["message"]["text"] == f"One pod: {LOST.text}. Fix: run two pods"
     assert first["locations"][0]["physicalLocation"] == {
         "artifactLocation": {"uri": "k8s/my%20web.yaml"},
         "region": {"startLine": 7, "startColumn": 3, "endLine": 7, "endColumn": 14},
@@ -140,7 +140,7 @@ def test_junit_has_a_case_for_each_answer() -> None:
     assert [suite.get(key) for key in ("tests", "failures", "errors", "skipped")] == ["5", "2", "1", "1"]
     assert [[part.tag for part in case] for case in suite] == [["failure"], ["skipped"], [], ["error"], ["failure"]]
     assert suite[0].get("name") == "worker-lost[Service/web]"
-    assert (suite[0][0].text or "").splitlines() == [f"k8s/my web.yaml:7: {LOST.text}", "Change: run two pods"]
+    assert (suite[0][0].text or "").splitlines() == [f"k8s/my web.yaml:7: {LOST.text}", "Fix: run two pods"]
     assert "\\x1b[31m\\x00 ]]> ::error::\\n" in (suite[4][0].text or "")
 
 

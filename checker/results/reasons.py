@@ -1,0 +1,53 @@
+"""The reason for a verdict: a text for people that keeps its parts, so that no report has to take it apart."""
+
+from collections.abc import Iterable
+from typing import Self
+
+NO_CLAIM = "made no claim"
+NEVER_GIVEN = "`given` was never true"
+
+
+class StatesSeen(str):
+    """The part with the number of states. Reasons that differ only in it are reported together."""
+
+    __slots__ = ()
+
+
+class Growth(str):
+    """The part that names a field which may grow without end. More time then does not help."""
+
+    __slots__ = ()
+
+
+class Hint(str):
+    """A part that says what to write. It stands on a line of its own, after the others."""
+
+    __slots__ = ()
+
+
+class _Joined(str):
+    __slots__ = ("parts",)
+    parts: tuple[str, ...]
+
+    def __new__(cls, text: str, parts: tuple[str, ...] = ()) -> Self:
+        made = super().__new__(cls, text)
+        made.parts = parts
+        return made
+
+
+def joined_reasons(reasons: Iterable[str]) -> str:
+    r"""One reason with the different parts of several.
+
+    >>> joined_reasons([joined_reasons(["too deep", Hint("write less")]), "", "too deep", "too wide"])
+    'too deep; too wide\n  write less'
+    """
+    parts = tuple(dict.fromkeys(part for each in reasons for part in parts_of(each)))
+    if len(parts) == 1:
+        return parts[0]
+    hints = "".join(f"\n  {each}" for each in parts if isinstance(each, Hint))
+    return _Joined("; ".join(each for each in parts if not isinstance(each, Hint)) + hints, parts) if parts else ""
+
+
+def parts_of(reason: str) -> tuple[str, ...]:
+    """The parts of a reason. A plain text, such as one from a file, is one part."""
+    return reason.parts if isinstance(reason, _Joined) else (reason,) if reason else ()
