@@ -17,7 +17,7 @@ from typing import Any
 
 from attrs import field
 
-from clusterproof.action_functions import require
+from clusterproof.action_functions import choose, require
 from clusterproof.data_classes import define, frozen
 from clusterproof.runtime.rewriting import compiled_like, definition, names_in, outer_names
 from clusterproof.runtime.user_code import user_functions
@@ -50,6 +50,8 @@ class Statement:
     branches: tuple[tuple[Point, tuple[str, ...]], ...]
     """For each branch: the next point, and the variables that may have changed and are live there."""
     yields: bool
+    chosen: str = ""
+    """The variable, if the statement is `variable = choose(...)`. Its runs for these options differ in nothing else."""
 
 
 @define(eq=False)
@@ -85,7 +87,14 @@ class CutFunction:
         cells = dict(zip(self.function.__code__.co_freevars, self.function.__closure__ or (), strict=True))
         closure = tuple(cells[name] for name in code.co_freevars)
         run = FunctionType(code, self.function.__globals__, self.function.__name__, (*extra.values(),), closure)
-        return Statement(run, inputs, branches, inspect.isgeneratorfunction(run))
+        chosen = "" if to_the_end else self._chosen_by(point[0])
+        return Statement(run, inputs, branches, inspect.isgeneratorfunction(run), chosen)
+
+    def _chosen_by(self, statement: ast.stmt) -> str:
+        match statement:
+            case ast.Assign([ast.Name(variable)], ast.Call(ast.Name(name))) if name not in self.variables:
+                return variable if outer_names(self.function).get(name) is choose else ""
+        return ""
 
     def live_at(self, point: Point) -> frozenset[str]:
         """The variables whose values the remaining statements may use."""

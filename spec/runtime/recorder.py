@@ -156,6 +156,8 @@ class Recorder:
     """The index of the option to take at each choice."""
     option_counts: list[int] = Factory(list)
     """The number of options at each choice of this run so far."""
+    options: tuple[Any, ...] = ()
+    """The options of the last choice."""
     exhausted: str = ""
     """The pool without a free id in this run."""
     needs_id: bool = False

@@ -116,6 +116,26 @@ def test_both_walkers_find_the_same(table: Table) -> None:
     assert findings(NativeWalks(context_of(system))) == findings(PythonWalks(context_of(system)))
 
 
+def test_every_option_is_taken() -> None:
+    """Walks take each option of nested choices, of choices among lists, and of a choice whose result is not used."""
+    player = Component("player")
+
+    @player.action
+    def play(n: Number) -> None:
+        pips = choose(range(choose((1, 3))))
+        pips = choose((pips, pips + 3))
+        cards = choose(([10], 20, [30, 10]))
+        require(pips != 1)
+        n.value = pips + (cards if cards == 20 else sum(cards))
+        _unused = choose("ab")
+
+    walks = NativeWalks(context := context_of(System(Number(), components=[player])))
+    reached = {walk.path().rows[-1] for walk in taken(walks, [FROM_START], 500, 1)}
+
+    assert reached == {step.row for step in true_steps(context.compiled, context.starts[0])}
+    assert len(reached) == 15
+
+
 # ---------------------------------------------------------------- schedules
 
 

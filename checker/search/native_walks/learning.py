@@ -5,7 +5,7 @@ from __future__ import annotations
 from array import array
 from codecs import utf_32_le_decode
 from collections.abc import Callable
-from contextlib import AbstractContextManager, nullcontext, suppress
+from contextlib import suppress
 from operator import is_
 
 import numpy as np
@@ -15,7 +15,7 @@ from numpy.typing import NDArray
 from clusterproof.checker.search.engines.learned.loops.kernel_pieces import WHOLE, PieceTrees, add_paths
 from clusterproof.checker.search.engines.learned.machine_code.machine_code import for_many_calls
 from clusterproof.checker.search.engines.learned.pieces.cache import PieceCache
-from clusterproof.checker.search.engines.learned.pieces.statements import Statements, can_be_cut
+from clusterproof.checker.search.engines.learned.pieces.statements import Statements
 from clusterproof.checker.search.engines.learned.trees.transitions import Transitions
 from clusterproof.checker.search.native_walks.arrays import Registers
 from clusterproof.checker.search.native_walks.layout import properties_of
@@ -24,7 +24,6 @@ from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.data_classes import define
 from clusterproof.errors import UserCodeError, impure
 from clusterproof.runtime.instances import Instance, PropertyInstance
-from clusterproof.runtime.recorder import recording
 
 TESTS_PER_DOUBLING = 12
 """Statements skip the tests for purity, so the whole function runs for the first misses, and then ever more seldom."""
@@ -54,7 +53,6 @@ class Learner:
     _functions: list[Instance | PropertyInstance] = field(init=False)
     _tests: list[_Tests | None] = field(init=False, factory=list)
     """For each function that is cut. The instances of an action or property share theirs."""
-    _recording: AbstractContextManager[None] = field(init=False)
     _registers: Registers = field(init=False)
     _values: memoryview = field(init=False)
     _paths: NDArray[np.int32] = field(init=False)
@@ -71,7 +69,6 @@ class Learner:
         self.cache = cache = PieceCache(len(compiled.schema.slots))
         self.statements = statements = Statements(compiled, cache, warns_once=False)
         self._functions = [*context.instances, *properties_of(context)]
-        self._recording = recording(compiled.evaluator.recorder) if can_be_cut(compiled) else nullcontext()
         self._paths = np.zeros(MIN_SPACE, np.int32)
         transitions, tests = Transitions(compiled, compiled.evaluate), dict[object, _Tests]()
         for each in self._functions:
@@ -101,7 +98,7 @@ class Learner:
     def learn(self, piece: int, function: int) -> None:
         """Learn a piece of a function for the registers, or empty a full cache. Either may replace `trees`.
 
-        Raises the exceptions of the function.
+        Call it inside `recording`. Raises the exceptions of the function.
         """
         cache, values, slots = self.cache, self._values, self.cache.slots
         if (tests := self._tests[function]) is not None:
@@ -110,8 +107,7 @@ class Learner:
                 tests.due = tests.misses + tests.misses // TESTS_PER_DOUBLING
                 self._test(self._functions[function])
         text = utf_32_le_decode(values[: 2 * slots], "surrogatepass")[0]
-        with self._recording:
-            reads, folds, leaf = cache.pieces[piece].learn(text[:slots], text[slots:], values)
+        reads, folds, leaf = cache.pieces[piece].learn(text[:slots], text[slots:], values)
         first = cache.leaves.size
         if folds is None:
             paths = [piece, 0, first, len(reads), *reads]

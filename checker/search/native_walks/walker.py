@@ -49,6 +49,7 @@ from clusterproof.checker.search.walks.swarm import STRATEGIES, SwarmConfig
 from clusterproof.checker.search.walks.value_hashes import ValueHashes
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.runtime.recorder import recording
 from clusterproof.runtime.schema import patch
 
 
@@ -104,7 +105,8 @@ class NativeWalks:
         at[arrays.SUFFIX_LENGTH] = suffix_length if self._open_endings else 0
         self._found, self._marks = [], []
         try:
-            self._run()
+            with recording(self.context.compiled.evaluator.recorder):
+                self._run()
             if self._open_endings:
                 self._judge_ending()
         except (UserCodeError, ImpureError) as error:

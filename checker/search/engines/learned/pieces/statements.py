@@ -196,6 +196,7 @@ class _Statement:
     _variables: Variables = field(init=False)
     _run: Callable[..., Any] = field(init=False)
     _yields: bool = field(init=False)
+    _chosen: str = field(init=False)
     _inputs: dict[int, Any] = field(init=False)
     """The registers of the variables that it uses, as its first reads."""
     _branches: list[tuple[Point, list[tuple[str, int, int]]]] = field(init=False)
@@ -207,6 +208,7 @@ class _Statement:
         function, statements = self.function, self.function.statements
         made = function.source.statement(self.point, to_the_end=self.to_the_end)
         self.name, self._run, self._yields = function.owner.name, made.run, made.yields
+        self._chosen = made.chosen
         self._evaluator, self._variables = statements.compiled.evaluator, statements.cache.variables
         self._inputs = dict.fromkeys(map(function.register, made.inputs))
         position = {name: index for index, name in enumerate(made.inputs)}
@@ -292,13 +294,30 @@ class _ActionStatement(_Statement):
             if not drafts.is_unused:
                 drafts.refuse_changed_sources()
             if branch is not None:
+                begin = len(leaf)
                 self._add_outcome(branch, result, inputs, registers, leaf)
+                if self._chosen and not recorder.picks[len(recorder.option_counts) - 1]:
+                    self._add_other_options(leaf[begin:], leaf)
             if recorder.language_errors or recorder.exhausted:  # also if the statement has caught it
                 raise _UnusualError
             if not (recorder.option_counts and recorder.next_branch()):
                 return
             drafts.reset()
             recorder.begin_branch()
+
+    def _add_other_options(self, first: list[int], leaf: list[int]) -> None:
+        """Add the other outcomes of `variable = choose(...)` from the first one, if the options are plain values."""
+        recorder, register = self._evaluator.recorder, self.function.register(self._chosen)
+        numbers = self._variables.of_plain(recorder.options[1:])
+        if numbers is None:
+            return
+        same = [each for pair in zip(first[2::2], first[3::2], strict=True) if pair[0] != register for each in pair]
+        same = [first[0], len(same) // 2 + 1, *same, register]
+        for number in numbers:
+            leaf += same
+            leaf.append(number)
+        leaf[0] += len(numbers)
+        recorder.picks[len(recorder.option_counts) - 1] = len(numbers)
 
     def _add_outcome(
         self, branch: int, result: Any, inputs: list[Any], registers: Sequence[int], leaf: list[int]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from operator import attrgetter
 from typing import Any
 
@@ -11,7 +11,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.runtime.cutting import UNBOUND
 from clusterproof.runtime.ordered_sets import OrderedSet
-from clusterproof.runtime.plain_values import plain_identity
+from clusterproof.runtime.plain_values import plain_identity, token_of
 from clusterproof.runtime.set_algebra import Combined
 from clusterproof.state_class import View, node_of
 
@@ -62,6 +62,18 @@ class Variables:
         elif isinstance(value, View):
             return self._number(node_of(value), node_of(value), _view_of)  # a view is replaced after it was hashed
         raise UnstorableError
+
+    def of_plain(self, values: Sequence[Any]) -> list[int] | None:
+        """The numbers of values that have mostly occurred before, as members of a set; None unless all are plain."""
+        numbers = []
+        for value in values:
+            token = token_of(value)
+            if token is None:
+                return None
+            if token not in self._numbers:
+                self._numbers[token] = self.number(value)
+            numbers.append(self._numbers[token])
+        return numbers
 
     def of_argument(self, value: Any) -> int:
         """The number of an argument of an instance, which may be any object."""
