@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from typing import TypeVar
 
 import attrs
 
@@ -11,6 +12,8 @@ from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import StopReason, seconds_bound
 from clusterproof.checker.results.verdict import combined
+
+_Reason = TypeVar("_Reason", bound=str)
 
 
 def joined(result: CheckResult) -> CheckResult:
@@ -53,9 +56,9 @@ def with_whole_bound(result: CheckResult, seconds: float | None) -> CheckResult:
     )
 
 
-def with_bound(reason: str, seconds: float) -> str:
+def with_bound(reason: _Reason, seconds: float) -> _Reason:
     """A reason with this time limit instead of another one."""
     text = re.sub(r"the bound of [0-9.e+-]+ seconds", seconds_bound(seconds), reason)
     if text == reason:
         return reason
-    return type(reason)(text, reason.by) if isinstance(reason, StopReason) else text
+    return type(reason)(text, reason.by) if isinstance(reason, StopReason) else type(reason)(text)

@@ -65,6 +65,16 @@ class Note:
         return self.severity in (Severity.ERROR, Severity.MISTAKE) and not self.accepted
 
 
-def note_on(subject: Any, *others: Ref, case: str = "", origin: Basis = Basis.READ, **data: Any) -> Note:
-    """A note on an object of the manifests, at its place."""
-    return Note(objects=(Ref.to(subject), *others), source=subject.source, data=data, case=case, origin=origin)
+def note_on(
+    subject: Any,
+    *others: Ref | str,
+    source: Source | None = None,
+    case: str = "",
+    origin: Basis = Basis.READ,
+    **data: Any,
+) -> Note:
+    """A note on an object of the manifests, at its place, or on what a reference or a full name stands for."""
+    if not isinstance(subject, Ref | str):
+        subject, source = Ref.to(subject), source or subject.source
+    objects = tuple(Ref.named(each) if isinstance(each, str) else each for each in (subject, *others))
+    return Note(objects=objects, source=source, data=data, case=case, origin=origin)

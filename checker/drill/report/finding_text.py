@@ -15,6 +15,7 @@ from clusterproof.checker.drill.report.values_to_set import values_to_set
 from clusterproof.checker.drill.report.words import duration, length, outage_text
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
 from clusterproof.checker.reports.accepted import FOR_GOOD
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.catalogue.target import Evidence, Twice
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 from clusterproof.models.kubernetes.setup.workloads import bare_name
@@ -78,7 +79,7 @@ class Wording:
         if isinstance(harm.cause, Reason):
             first = f"{title}: {'; '.join(diagnosis_of(harm.cause).happened).rstrip('.')}."
             return " ".join([first, *self._reach(harm)]) if harm.row.broken else first
-        is_same = harm.cause is not None and bare_name(shown) == bare_name(harm.workload)
+        is_same = harm.cause is not None and Ref.named(harm.row.name).name == Ref.named(harm.workload).name
         found = [
             *[f"{title}."] * bool(harm.cause),
             f"{outage_text('It' if is_same else shown, harm.event, harm.outcome)}.",
@@ -110,28 +111,36 @@ class Wording:
             parts += [f"{len(names)} {many}"] if len(names) > MAX_NAMED or len("".join(names[1:])) > 20 else names
         return series(parts)
 
-    def advice(self, harm: Harm) -> list[tuple[str, str]]:
-        """Headings with their texts: what to do."""
+    def advice(self, harm: Harm, *, with_template: bool = True) -> list[tuple[str, str, str]]:
+        """What to do: each with a heading, the place to edit, and a text."""
+        if isinstance(harm.cause, Reason):
+            fixes = [*map(SuggestedChange.of, diagnosis_of(harm.cause).change)]
+            whose = (f"{each.object_name}: " * (each.object_name not in ("", harm.row.name)) for each in fixes)
+            return [
+                ("Fix", each.place, f"{who}{each.text.rstrip('.')}.") for each, who in zip(fixes, whose, strict=True)
+            ]
+        heading, text = self._advice(harm)
+        return [(heading, self.place(harm, with_template=with_template), text)] if text else []
+
+    def _advice(self, harm: Harm) -> tuple[str, str]:
         twice = f"--twice {self.who(harm)}"
         match harm.cause:
             case ProposedFix() as fix if _asks_for_a_second_pod(fix):
-                return [("Question", f"may two pods run at once? If so, add a pod ({twice} tries it).")]
+                return "Question", f"may two pods run at once? If so, add a pod ({twice} tries it)."
             case ProposedFix() as fix if fix.question:
-                return [("Question", f"{fix.question} If so, {fix.what_to_do}.")]
+                return "Question", f"{fix.question} If so, {fix.what_to_do}."
             case ProposedFix() as fix:
-                return [("Fix", fix.what_to_do + (f". That is safe, because {fix.evidence}." if fix.evidence else "."))]
-            case Reason() as defect:
-                return [_repair(SuggestedChange.of(each), harm.row) for each in diagnosis_of(defect).change]
+                return "Fix", fix.what_to_do + (f". That is safe, because {fix.evidence}." if fix.evidence else ".")
             case Evidence(answer=answer, reason=reason, detail=detail):
                 more = f" If it keeps no data, pass {twice}." * bool(detail)
-                return [("No simple fix", reason + f" ({detail})" * bool(detail) + _NO_SECOND_POD[answer] + more)]
+                return "No simple fix", reason + f" ({detail})" * bool(detail) + _NO_SECOND_POD[answer] + more
         if harm.row.lacks is not None and harm.row.lacks.kind is Why.FAILING_NOW:
-            return [("Fix", "repair its pods that are not ready. --healthy shows what remains then.")]
+            return "Fix", "repair its pods that are not ready. --healthy shows what remains then."
         if self._result.only_nodes:  # fixes are searched only on request, because the answer has to be quick
-            return []
+            return "", ""
         if harm.event.release == "bad":
-            return [("No simple fix", _BAD_RELEASE)]
-        return [("No fix", "none was tried." if self._result.is_interrupted else "no known patch ends this.")]
+            return "No simple fix", _BAD_RELEASE
+        return "No fix", "none was tried." if self._result.is_interrupted else "no known patch ends this."
 
     def place(self, harm: Harm, *, with_template: bool = True) -> str:
         """The place to edit; empty for input from a program, and for a defect, whose advice names its own places."""
@@ -141,28 +150,20 @@ class Wording:
         template = f", for {field}" * (with_template and field.file != source.file)
         return f"{source.key} in {source}{template}" if source.key else str(source)
 
-    def others(self, finding: Finding) -> dict[str, str]:
-        """The other workloads with the same cause, each also with its place."""
-        places = {self.who(each): self.place(each) for each in finding if self.who(each) != self.who(finding[0])}
-        return {who: f"{who} ({place})" if place else who for who, place in places.items()}
+    def others(self, finding: Finding, *, with_places: bool) -> list[str]:
+        """The other workloads with the same cause."""
+        found = {who: each for each in finding if (who := self.who(each)) != self.who(finding[0])}
+        return [f"{who} ({at})" if with_places and (at := self.place(each)) else who for who, each in found.items()]
 
-    def tried(self, finding: Finding) -> str:
-        """The events for which the fixes help, and whether anything gets worse; empty without a fix."""
-        effects = [effect for harm in finding if harm.fix for effect in harm.fix.effects]
-        ended: dict[tuple[str, str], list[str]] = {}
-        changed, is_worse = list[str](), False
+    def tried(self, fix: ProposedFix) -> str:
+        """What a fix does in each event, and whether anything gets worse; empty if it works only with others."""
+        gains: dict[tuple[str, str], list[str]] = {}
         for event in self._result.events:
-            own, name = [effect for effect in effects if effect.event == event.name], " ".join(event.heading)
-            if left := [effect for effect in own if effect.after.badness[0]]:
-                worst = max(left, key=lambda effect: effect.after.badness)
-                is_worse |= worst.after.badness > worst.before.badness
-                verb = "worsens" if worst.after.badness > worst.before.badness else "shortens"
-                changed.append(f"it {verb} {length(worst.before)} to {length(worst.after)} ({name})")
-            elif own:
-                ended.setdefault(_ended(own), []).append(name)
-        parts = [*(f"{gain} ({', '.join(names)}){but}" for (gain, but), names in ended.items()), *changed]
-        is_complete = finding[0].fix is not None and not finding[0].fix.question and not is_worse
-        return f"{'; '.join(parts)}.{' Nothing gets worse.' * is_complete}" if parts else ""
+            if own := [effect for effect in fix.effects if effect.event == event.name]:
+                gains.setdefault(_gain(own), []).append(" ".join(event.heading))
+        parts = [f"{gain} ({', '.join(names)}){but}" for (gain, but), names in gains.items()]
+        is_complete = not fix.question and all(each.after.badness <= each.before.badness for each in fix.effects)
+        return f"it {'; '.join(parts)}.{' Nothing gets worse.' * is_complete}" if parts else ""
 
     def yaml(self, fix: ProposedFix) -> str:
         """The fix as YAML to paste: into the values of a chart if they can make it, else into the manifest."""
@@ -178,11 +179,6 @@ def _asks_for_a_second_pod(fix: ProposedFix) -> bool:
     return fix.rule == "second-pod" and not fix.evidence and bool(fix.question)
 
 
-def _repair(fix: SuggestedChange, row: ServiceResult) -> tuple[str, str]:
-    whose = f"{fix.object_name}: " if fix.object_name not in ("", row.name) else ""
-    return f"Fix ({fix.place})" if fix.place else "Fix", f"{whose}{fix.text.rstrip('.')}."
-
-
 def _evidence(edge: Dependency) -> str:
     who = bare_name(edge.workload)
     if edge.is_certain:
@@ -191,13 +187,17 @@ def _evidence(edge: Dependency) -> str:
     return words.get(edge.origin, f"{who}: {edge.evidence}")
 
 
-def _ended(effects: Sequence[Effect]) -> tuple[str, str]:
-    """The words for outages that a fix has ended, and for the needed Services that are still down."""
+def _gain(effects: Sequence[Effect]) -> tuple[str, str]:
+    """What a fix does in one event, and the words for the needed Services that are still down."""
+    worst = max(effects, key=lambda each: each.after.badness)
+    if worst.after.badness[0]:
+        verb = "worsens" if worst.after.badness > worst.before.badness else "shortens"
+        return f"{verb} {length(worst.before)} to {length(worst.after)}", ""
     if needed := some_names(bare_name(name) for each in effects if each.remains for name in each.remains.fails_with):
-        return "it ends its own outages", f", but it still fails with {needed}"
+        return "ends its own outages", f", but it still fails with {needed}"
     if guessed := some_names(bare_name(name) for each in effects for name in each.after.may_fail_with):
-        return "it ends its own outages", f", but it may still fail with {guessed}"
-    return "no pod stays missing" if all(each.before.lacks_pods for each in effects) else "it ends the outages", ""
+        return "ends its own outages", f", but it may still fail with {guessed}"
+    return "brings all pods back" if all(each.before.lacks_pods for each in effects) else "ends the outages", ""
 
 
 def acceptance(harm: Harm) -> str:

@@ -136,13 +136,14 @@ def _findings(ranking: Ranking, stories: Stories) -> Iterator[Card]:
     for number, finding in enumerate(findings_of(ranking.harms, by_advice=True), 1):
         harm = finding[0]
         story = stories.get((harm.row.name, harm.event.name))
-        texts = [("Why", wording.summary(harm)), *wording.advice(harm), ("Where", wording.place(harm))]
-        facts = [(heading, (text,)) for heading, text in (*texts, ("Tried", wording.tried(finding))) if text]
-        others = wording.others(finding)
+        advice = (each for heading, place, text in wording.advice(harm) for each in ((heading, text), ("Where", place)))
+        texts = [("Why", wording.summary(harm)), *advice, ("Tried", wording.tried(harm.fix) if harm.fix else "")]
+        facts = [(heading, (text,)) for heading, text in texts if text]
+        others = wording.others(finding, with_places=True)
         more = f" (and {len(others)} more)" * bool(others) + f" ({harm.expected})" * bool(harm.expected)
         yield Card(
             title=f"{number}. {wording.title(harm)}{more}",
-            facts=(*facts, *[("Also", tuple(others.values()))] * bool(others)),
+            facts=(*facts, *[("Also", tuple(others))] * bool(others)),
             grade="accepted" if harm.expected else "bad" if harm.outcome.badness[0] else "waiting",
             code=wording.yaml(harm.fix) if harm.fix else "",
             code_by_workload=_by_workload({each.workload: wording.yaml(each.fix) for each in finding if each.fix}),

@@ -196,18 +196,20 @@ class Screen:
 
     def _finding(self, number: int, finding: Finding) -> Iterator[str]:
         harm, wording, limits = finding[0], self._wording, self._limits
-        others, earlier = wording.others(finding), [each[0] for each in self._shown[: number - 1]]
+        others, earlier = (
+            wording.others(finding, with_places=self._is_full),
+            [each[0] for each in self._shown[: number - 1]],
+        )
         same = f" The same cause affects {some_names(others)}." if others and not self._is_full else ""
         yield from self._paragraph(wording.summary(harm) + same, f"{number}. ", INDENT)
         is_new = all(each.event != harm.event for each in earlier) or self._about
         for line in harm.outcome.story if is_new and number <= limits["stories"] and not harm.row.broken else ():
             yield from self._paragraph(line_text(line), f"{duration(line.seconds):>9}", 11)
-        for heading, text in wording.advice(harm)[: limits["advice"]]:
-            place = wording.place(harm, with_template=limits["fixes"] > 0)
+        for heading, place, text in wording.advice(harm, with_template=limits["fixes"] > 0)[: limits["advice"]]:
             yield from self._paragraph(f"{heading}{f' ({place})' * bool(place)}: {text}", indent=INDENT)
         if number <= limits["fixes"] and harm.fix is not None:
             yield from self._code(wording.yaml(harm.fix))
-            yield from self._paragraph((tried := wording.tried(finding)) and f"Tried: {tried}", indent=INDENT)
+            yield from self._paragraph((tried := wording.tried(harm.fix)) and f"Tried: {tried}", indent=INDENT)
         elif (
             number <= limits["fixes"]
             and harm.outcome.is_outage
@@ -220,7 +222,7 @@ class Screen:
         if is_wanted and (code := self._code("\n".join(commands_for(harm.row, self._result.only_nodes)))):
             yield from (*self._paragraph("To repeat it on staging:", indent=INDENT), *code)
         if others and self._is_full:
-            yield from self._paragraph(f"The same cause affects {series(others.values())}.", indent=INDENT)
+            yield from self._paragraph(f"The same cause affects {series(others)}.", indent=INDENT)
 
     def _code(self, yaml: str) -> list[str]:
         """YAML cannot be broken into lines, so the default report leaves it out if it is too wide."""

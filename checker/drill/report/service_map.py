@@ -7,9 +7,9 @@ import attrs
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
-from clusterproof.checker.drill.report.answers import Accepted, accepted_outages
+from clusterproof.checker.drill.report.findings import Ranking
 from clusterproof.checker.drill.report.legend import legend
-from clusterproof.checker.drill.report.names import short_names, some_names
+from clusterproof.checker.drill.report.names import some_names
 from clusterproof.checker.drill.report.needs import NEEDED_FOR, needs_of
 from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.words import cell, how_often
@@ -30,8 +30,8 @@ _ROLES: Mapping[str, Role] = {"address": "address", "Service": "service", "workl
 
 def service_map(result: DrillResult) -> ServiceMap:
     """A box for each row, with the events that can happen here."""
-    rows = result.all_rows
-    names, accepted = short_names(row.name for row in rows), accepted_outages(result)
+    rows, ranking = result.all_rows, Ranking(result)
+    names, ranks = ranking.names, {harm.row.name: rank for rank, harm in reversed([*enumerate(ranking.harms)])}
     possible = [e for e in result.events if any(row.outcomes[e.name].grade is not Grade.NOT_POSSIBLE for row in rows)]
     events = possible or result.events
     proxies = {name for row in result.entry_points for name in row.controllers}
@@ -41,8 +41,9 @@ def service_map(result: DrillResult) -> ServiceMap:
             label=names[row.name],
             role="proxy" if row.name in proxies else _ROLES[row.sort],
             pods="" if row.is_address else "on each node" if row.pods is None else counted(row.pods, "pod"),
-            statuses=tuple(_status(row, event.name, names, accepted) for event in events),
+            statuses=tuple(_status(row, event.name, ranking) for event in events),
             single_point=_single_point(row, events),
+            rank=ranks.get(row.name, len(ranking.harms)),
         )
         for row in rows
     )
@@ -56,8 +57,8 @@ def service_map(result: DrillResult) -> ServiceMap:
     )
 
 
-def _status(row: ServiceResult, event: str, names: Mapping[str, str], accepted: Accepted) -> Status:
-    outcome = row.outcomes[event]
+def _status(row: ServiceResult, event: str, ranking: Ranking) -> Status:
+    outcome, names = row.outcomes[event], ranking.names
     level, text = _LEVELS.get(outcome.grade, "ok"), cell(attrs.evolve(outcome, may_fail_with=()))
     seconds = outcome.partly_seconds if outcome.grade is Grade.SOME else outcome.seconds
     notes = [how_often(outcome.likelihood)] if outcome.likelihood else []
@@ -68,11 +69,12 @@ def _status(row: ServiceResult, event: str, names: Mapping[str, str], accepted: 
         level, text, seconds = "maybe", "may fail", 0
     elif outcome.is_blip:
         level = "ok"
-    if word := accepted.get((row.name, event)):
+    if word := ranking.accepted.get((row.name, event)):
         level, text = "accepted", f"{text}, {word}"
     for verb, others in (("fails", outcome.fails_with), ("may fail", outcome.may_fail_with)):
         notes += [f"{verb} with {some_names([names.get(name, name) for name in others])}"] if others else []
-    notes += filter(None, map(reason_text, (outcome.stuck and outcome.stuck.why, outcome.unknown, outcome.excuse)))
+    why_stuck = outcome.stuck.why if outcome.stuck else None
+    notes += filter(None, map(reason_text, (why_stuck, outcome.unknown, outcome.excuse)))
     return Status(
         event=event, level=level, text=text, seconds=None if seconds == inf else int(seconds), note="; ".join(notes)
     )

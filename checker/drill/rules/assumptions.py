@@ -1,4 +1,4 @@
-"""Rules that name the defaults and guesses on which the answers rely."""
+"""Rules that name the defaults and guesses on which the answers rely, and what they say nothing about."""
 
 from collections.abc import Iterator
 
@@ -6,13 +6,18 @@ from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.model.scripts.nodes import REBOOT_SECONDS
 from clusterproof.checker.drill.plan import quorums
 from clusterproof.checker.drill.plan.invented import missing_claims
-from clusterproof.checker.drill.rules.rule import Facts, assumption
+from clusterproof.checker.drill.plan.selecting import services_of_members, services_without_workload
+from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked
 from clusterproof.checker.drill.simulate.failover import SWITCHOVER_SECONDS
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.setup.workloads import full_name
+from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, waits_for_deletion, workloads_of
+
+PUBLIC_PORTS = {80, 443}
+"""Host ports by which clients from outside reach a cluster; others are for agents."""
 
 
 @assumption(
@@ -45,7 +50,7 @@ def node_labels(facts: Facts) -> Iterator[Note]:
 @assumption("A claim is in no manifest", "{0:kind} {0:exists|exist}, although no manifest has {0:it|them}.")
 def missing_claim(facts: Facts) -> Iterator[Note]:
     """The rule `access-mode` asks where more depends on it."""
-    return (Note(objects=(claim,), origin=Basis.ASSUMED) for claim in missing_claims(facts.manifests))
+    return (note_on(claim, origin=Basis.ASSUMED) for claim in missing_claims(facts.manifests))
 
 
 @assumption(
@@ -62,7 +67,7 @@ def missing_claim(facts: Facts) -> Iterator[Note]:
 def quorum(facts: Facts) -> Iterator[Note]:
     """The rows that need several pods, and the StatefulSets that have a budget but no other sign of a quorum."""
     for row in (row for row in facts.services if row.needed > 1):
-        yield Note(objects=(Ref.named(row.name),), data={"needed": row.needed})
+        yield note_on(row.name, needed=row.needed)
     for one in facts.applications:
         for each in one.as_written.stateful_sets:
             is_open = each.replicas > 2 and QUORUM not in each.metadata.annotations and one.quorum(each) == 1
@@ -77,7 +82,7 @@ def quorum(facts: Facts) -> Iterator[Note]:
 def operator_defaults(facts: Facts) -> Iterator[Note]:
     """The custom objects whose pods come from the table of operator kinds."""
     makers = (one.makers.get(full_name(each)) for one in facts.applications for each in one.workloads)
-    return (Note(objects=(each,)) for each in dict.fromkeys(Ref.to(each) for each in makers if each))
+    return (note_on(each) for each in dict.fromkeys(Ref.to(each) for each in makers if each))
 
 
 @assumption(
@@ -90,7 +95,7 @@ def failover(facts: Facts) -> Iterator[Note]:
     for one in facts.applications:
         for service in one.manifests.services:
             if (seconds := one.failover(service)) is not None:
-                yield Note(objects=(Ref.to(service),), data={"seconds": seconds})
+                yield note_on(Ref.to(service), seconds=seconds)
 
 
 @assumption(
@@ -108,3 +113,53 @@ def outside_service(facts: Facts) -> Iterator[Note]:
     for service, each in sorted({each.service: each for each in edges}.items()):
         about, case = (Ref.named(service), Ref.named(each.workload)), "" if each.is_certain else "guess"
         yield Note(objects=about, source=each.source, case=case, data={"evidence": each.evidence}, origin=Basis.ASSUMED)
+
+
+@unchecked(
+    "capacity (pass --nodes)",
+    "Capacity, because the size of the workers is unknown. Pass --nodes, or set node_cpu and node_memory.",
+)
+def capacity(facts: Facts) -> Iterator[Note]:
+    """Workers without a size have capacity for everything."""
+    if not facts.sizes_known:
+        yield Note(origin=Basis.ASSUMED)
+
+
+@unchecked("releases of Argo Rollouts", "New releases of {0}, because Argo Rollouts is not simulated.")
+def argo_rollout(facts: Facts) -> Iterator[Note]:
+    """Their pods are drilled in all other events."""
+    return (note_on(each) for each in facts.manifests.deployments if isinstance(each, api.Rollout))
+
+
+@unchecked(
+    "releases with OnDelete",
+    "New releases of {0}, because with the strategy OnDelete a pod gets one only when it is deleted, by hand or by "
+    "the next drain.",
+)
+def on_delete(facts: Facts) -> Iterator[Note]:
+    """Such a release replaces no pod."""
+    return map(note_on, filter(waits_for_deletion, workloads_of(facts.manifests)))
+
+
+@unchecked(
+    "Services without pods",
+    "{0}, because no workload in {0:its|their} namespace has the labels that {0:it selects|they select}.",
+)
+def service_without_pods(facts: Facts) -> Iterator[Note]:
+    """Something else may create the pods. A Service with a wrong selector has a row instead."""
+    names = services_without_workload(facts.manifests)
+    return (note_on(name) for name in names if name not in facts.rows)
+
+
+@unchecked("Services of single pods", "{0}, because each leads to one pod, and clients can use another one.")
+def member_service(facts: Facts) -> Iterator[Note]:
+    """Such as those of Kafka's brokers."""
+    return (note_on(name) for name in services_of_members(facts.manifests))
+
+
+@unchecked("host ports", "The host ports of {0}, which answer only on workers where a pod runs.")
+def host_port(facts: Facts) -> Iterator[Note]:
+    """Only the ports of HTTP and HTTPS."""
+    for workload in workloads_of(facts.manifests):
+        if any(port.host_port in PUBLIC_PORTS for each in template_of(workload).spec.containers for port in each.ports):
+            yield note_on(workload)

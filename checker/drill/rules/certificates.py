@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.rules.rule import Facts, assumption, error, unchecked, warning
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.status import Certificate
@@ -25,12 +25,15 @@ def _note(facts: Facts, address: Ref, secret: Ref, certificate: Certificate) -> 
     """A dump that is older than the renewal cannot tell whether it has happened."""
     present, renewal = facts.present, certificate.renewal_time
     is_stale = renewal is not None and not present.is_dated and present.status.pods and present.taken < renewal
-    return Note(
-        objects=(address, secret),
+    return note_on(
+        address,
+        secret,
         source=certificate.source,
-        data={"end": certificate.end_time, "renewal": renewal, "today": present.date},
         case="stale" if is_stale else "",
         origin=Basis.ASSUMED if is_stale else Basis.READ,
+        end=certificate.end_time,
+        renewal=renewal,
+        today=present.date,
     )
 
 
@@ -100,7 +103,7 @@ def certificates(facts: Facts) -> Iterator[Note]:
     hosts = {address.name for address, _, _ in served}
     addresses = (name for name, row in facts.rows.items() if row.is_address)
     others = (Ref(ADDRESS, name) for name in addresses if not _is_among(name, hosts))
-    return (Note(objects=(each,)) for each in (*(address for address, _, found in served if found is None), *others))
+    return (note_on(each) for each in (*(address for address, _, found in served if found is None), *others))
 
 
 def served_at(address: str, facts: Facts) -> list[tuple[Ref, Ref]]:

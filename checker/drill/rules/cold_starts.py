@@ -55,7 +55,7 @@ def registry_cycle(facts: Facts) -> Iterator[Note]:
         if cycle:
             last = cycle[-1]
             data = {"needed": tuple(Ref.named(each.service) for each in cycle[:-1]), "evidence": last.evidence}
-            yield Note(objects=(Ref.named(start), Ref.named(last.workload)), source=last.source, data=data)
+            yield note_on(start, last.workload, source=last.source, **data)
 
 
 def _blocks(dependency: Dependency) -> bool:
@@ -140,7 +140,7 @@ def blocking_webhook(facts: Facts) -> Iterator[Note]:
             kinds = ((group, name.removesuffix("/*")) for e in found for group in e.api_groups for name in e.resources)
             resources = tuple(f"{name}.{group}" if group.strip("*") else name for group, name in kinds)
             operations = tuple(each for one in found for each in one.operations)
-            yield Note(objects=(service,), data={"operations": operations, "resources": resources})
+            yield note_on(service, operations=operations, resources=resources)
 
 
 def _locked_out(webhook: Webhook, labels: Mapping[str, api.Labels]) -> tuple[str, str] | None:

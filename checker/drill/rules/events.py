@@ -5,7 +5,6 @@ from collections.abc import Iterator
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.rules.rule import Facts, assumption, warning
-from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 
 
@@ -17,7 +16,7 @@ def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:
         for row in facts.services:
             is_new = not any(row.outcomes[other].is_outage for other in event.compared_with)
             if is_new and not suspects.isdisjoint(row.workloads) and row.outcomes[name].is_outage:
-                yield Note(objects=(Ref.named(row.name),))
+                yield note_on(row.name)
 
 
 @warning(
@@ -64,7 +63,7 @@ def drain_pace(facts: Facts) -> Iterator[Note]:
     for row in facts.services:
         is_exposed = row.takes_requests and row.broken is None and unprotected.issuperset(row.workloads)
         if is_exposed and row.survives_with_several_pods("upgrade"):
-            yield Note(objects=(Ref.named(row.name),), origin=Basis.ASSUMED)
+            yield note_on(row.name, origin=Basis.ASSUMED)
 
 
 _REPLACED = (

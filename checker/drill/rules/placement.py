@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from math import ceil
 
-from clusterproof.checker.drill.model.notes import Basis, Note
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.rules.pods_left import max_left
 from clusterproof.checker.drill.rules.rule import Facts, assumption, question, warning
 from clusterproof.checker.inputs.clusters.capacity import shortage
@@ -33,7 +33,7 @@ def together_now(facts: Facts) -> Iterator[Note]:
             continue
         for case, places in (("node", set(on)), ("zone", {zone_of.get(node, "") for node in on})):
             if len(on) > 1 and len(places) == 1 and "" not in places:
-                yield Note(objects=(Ref.named(row.name),), case=case, data={"pods": len(on), "place": places.pop()})
+                yield note_on(row.name, case=case, pods=len(on), place=places.pop())
                 break
 
 
@@ -50,7 +50,7 @@ def no_capacity(facts: Facts) -> Iterator[Note]:
     if facts.sizes_known and (found := shortage(facts.manifests, facts.nodes)):
         names = tuple(map(Ref.named, found.pods))
         data = {"pods": sum(found.pods.values()), "lost": found.lost, "why": found.why, "peers": names * found.others}
-        yield from (Note(objects=(name,), case="lost" if found.lost else "", data=data) for name in names)
+        yield from (note_on(name, case="lost" if found.lost else "", **data) for name in names)
 
 
 @question(
@@ -66,7 +66,7 @@ def more_zones(facts: Facts) -> Iterator[Note]:
         if row.needed > 1 and row.pods and row.pods > row.needed and found and found.is_outage:
             zones = ceil(row.pods / (row.pods - row.needed))
             if 1 < there < zones <= most:
-                yield Note(objects=(Ref.named(row.name),), data={"zones": zones}, origin=Basis.ASSUMED)
+                yield note_on(row.name, origin=Basis.ASSUMED, zones=zones)
 
 
 @warning(
@@ -87,7 +87,7 @@ def scale_down_together(facts: Facts) -> Iterator[Note]:
             most = left.get(row.workloads[0], 0) if len(row.workloads) == 1 else 0
             if row.name not in reported and row.survives_with_several_pods(event) and (row.pods or 0) <= most:
                 reported.add(row.name)
-                yield Note(objects=(Ref.named(row.name),), case=key, data={"enough": are_known and most + 1})
+                yield note_on(row.name, case=key, enough=are_known and most + 1)
 
 
 @question(
@@ -103,7 +103,7 @@ def crowded_together(facts: Facts) -> Iterator[Note]:
     loose = {full_name(each) for each in workloads if _may_share_a_node(each, cluster.topology.nodes)}
     for row in facts.services:
         if loose.issuperset(row.workloads) and row.survives_with_several_pods("worker-lost"):
-            yield Note(objects=(Ref.named(row.name),))
+            yield note_on(row.name)
 
 
 def _may_share_a_node(workload: Workload, nodes: Sequence[api.NodeSpec]) -> bool:

@@ -32,7 +32,7 @@ def down_now(facts: Facts) -> Iterator[Note]:
     """The row of the Service fails the run."""
     for row, data in _lacking_pods(facts):
         if data["healthy"] < row.needed:
-            yield Note(objects=(Ref.named(row.name),), data=data)
+            yield note_on(row.name, **data)
 
 
 @warning(
@@ -164,7 +164,7 @@ def _of_containers(facts: Facts, counts: Callable[[PodStatus, ContainerStatus], 
                 "age": _age(facts.present, (each.exit_time for each in same)),
                 "limit": pod.resources[worst.name].memory_limit if worst.name in pod.resources else None,
             }
-            yield Note(objects=(Ref.named(name),), data=data)
+            yield note_on(name, **data)
 
 
 def _workloads(facts: Facts) -> Iterable[tuple[str, RealWorkload]]:
@@ -183,9 +183,7 @@ def evicted_pods(facts: Facts) -> Iterator[Note]:
         age = _age(facts.present, map(_last_time, pods))
         if len(pods) > 1 or (pods and age <= WEEK):
             last = max(pods, key=lambda each: _last_time(each) or 0)
-            yield Note(
-                objects=(Ref.named(name),), data={"pods": len(pods), "age": age, "message": _short(last.message)}
-            )
+            yield note_on(name, pods=len(pods), age=age, message=_short(last.message))
 
 
 def _last_time(pod: PodStatus) -> int | None:
@@ -233,7 +231,7 @@ def _blocking_budgets(facts: Facts) -> Iterator[tuple[Note, bool]]:
         counts = {"healthy": status.healthy, "expected": status.expected, "needed": status.needed}
         data = counts | {"failure": _short(status.failure), "nodes": tuple(sorted(filter(None, nodes)))}
         yield (
-            Note(objects=(Ref.to(budget),), case="failure" if status.failure else "", data=data),
+            note_on(Ref.to(budget), case="failure" if status.failure else "", **data),
             Ref.to(budget) in drilled,
         )
 
@@ -254,11 +252,11 @@ def rollout_now(facts: Facts) -> Iterator[Note]:
         counted = facts.present.status.workloads.get((subject.kind, subject.namespace, subject.name))
         why = _first_reason([each for each in pods if each.name not in real.healthy], facts.present)
         if real.cannot_start == "all":
-            yield Note(objects=(subject,), case="all", data={"why": why})
+            yield note_on(subject, case="all", why=why)
         elif real.cannot_start or (counted is not None and counted.is_past_deadline):
-            yield Note(objects=(subject,), case="stuck", data={"why": why})
+            yield note_on(subject, case="stuck", why=why)
         elif subject.kind == "Deployment" and len({each.revision for each in pods}) > 1:
-            yield Note(objects=(subject,), case="under way")
+            yield note_on(subject, case="under way")
 
 
 def _first_reason(pods: Sequence[PodStatus], present: Present) -> str:
@@ -297,7 +295,7 @@ def observed_startup(facts: Facts) -> Iterator[Note]:
     """Of pods that never restarted."""
     for name, real in _workloads(facts):
         if real.startup_seconds and real.spec.startup_seconds is None:
-            yield Note(objects=(Ref.named(name),), data={"seconds": real.startup_seconds})
+            yield note_on(name, seconds=real.startup_seconds)
 
 
 @unchecked(

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from difflib import get_close_matches
 
-from clusterproof.checker.drill.model.notes import Basis, Note
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
 from clusterproof.checker.drill.rules.rule import Facts, mistake, warning
 from clusterproof.checker.reports.accepted import unknown_objects
@@ -83,9 +83,7 @@ def idle_annotation(facts: Facts) -> Iterator[Note]:
             case = "pods"
         else:
             continue
-        yield Note(
-            objects=(Ref.to(written), Ref(PART, key)), source=written.place(f"{path}.{key}"), case=case, data=data
-        )
+        yield note_on(Ref.to(written), Ref(PART, key), source=written.place(f"{path}.{key}"), case=case, **data)
 
 
 @warning("A declared dependency has no effect", _QUOTED)
@@ -98,4 +96,4 @@ def idle_declaration(facts: Facts) -> Iterator[Note]:
 def idle_acceptance(facts: Facts) -> Iterator[Note]:
     """The object may have been renamed."""
     known = (*facts.rows, *(str(Ref.to(each)) for each in facts.manifests.written))
-    return (Note(objects=(Ref(PART, name),)) for name in unknown_objects(facts.accepted, known))
+    return (note_on(Ref(PART, name)) for name in unknown_objects(facts.accepted, known))

@@ -1,24 +1,34 @@
-"""Rules on what pods use while they run. The drill simulates only what they request."""
+"""Rules on the memory and the disks that pods use. A limit is never taken for the use, nor a sample for a peak."""
 
+import re
+from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress
+from math import ceil
 
-from clusterproof.checker.drill.model.notes import Note, note_on
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
+from clusterproof.checker.drill.plan.present import memory_use_of
 from clusterproof.checker.drill.plan.scalers import scalers
 from clusterproof.checker.drill.plan.selecting import selects
-from clusterproof.checker.drill.rules.rule import Facts, assumption, mistake
+from clusterproof.checker.drill.rules.rule import Facts, assumption, mistake, unchecked, warning
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import DNS_SERVICES
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.quantity import memory_bytes
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import at, items_of
+from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
+from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
+from clusterproof.models.kubernetes.explain.catalogue.resources import MEBIBYTE, request_for
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 DISK = "ephemeral-storage"
 MIN_LIMIT = 2**12
 """One page of memory or block of a disk, in bytes. A lower limit comes from a missing unit, or from m for Mi."""
 LARGE_VOLUME = 2**30
+_JAVA = re.compile(r"(?<![\w-])(?:-Xmx|-XX:MaxHeapSize=)(\d{1,15})([kmgt]?)\b", re.IGNORECASE)
+_NODE = re.compile(r"(?<![\w-])--max[-_]old[-_]space[-_]size[= ](\d{1,9})\b")
+_UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30, "t": 2**40}
 
 
 @mistake(
@@ -78,3 +88,120 @@ def preempting_scale_up(facts: Facts) -> Iterator[Note]:
         first, its = max(growing, key=lambda each: each[1].priority)
         if lower := tuple(Ref.to(each) for each, spec in specs.values() if spec.priority < its.priority):
             yield note_on(first, lower=lower)
+
+
+@warning(
+    "A worker runs out of memory after an event",
+    {
+        "": "When {event}, {node} runs out of memory and evicts {0}[[ {times:#time}]], whatever its budget says: "
+        "a pod uses {use:bytes} and requests {request:bytes}.",
+        "covered": "When {event}, {node} runs out of memory and evicts {0}, whatever its budget says: "
+        "other pods use more than they request.",
+    },
+    {"": "Request {enough:bytes}."},
+    comes_first=True,
+)
+def memory_eviction(facts: Facts) -> Iterator[Note]:
+    """For each workload, the first such event in the table."""
+    order = [each.name for each in facts.events]
+    first = {e.workload: e for e in sorted(facts.evictions, key=lambda each: (-order.index(each.event), each.times))}
+    for workload in facts.workloads:
+        found, spec = first.get(full_name(workload)), template_of(workload).spec
+        if found is not None:
+            use, request = memory_use_of(facts.present, workload) or 0, pod_requests(spec).get("memory", 0)
+            yield note_on(
+                workload,
+                case="" if use > request else "covered",
+                event=facts.events[order.index(found.event)],
+                node=found.node,
+                times=found.times > 1 and found.times,
+                use=use,
+                request=request,
+                enough=request_for(use, memory_limit(spec)),
+            )
+
+
+@mistake(
+    "A pod needs more memory than its limit",
+    "The pods of {0} need {use:bytes}, and are killed at their limit of {limit:bytes}.",
+    "Raise the limit.",
+    comes_first=True,
+)
+def use_above_limit(facts: Facts) -> Iterator[Note]:
+    """Only a setting can say so: a measured use is below the limit."""
+    for workload in facts.workloads:
+        spec = template_of(workload).spec
+        if spec.memory_use is not None and is_killed_at_limit(spec.memory_use.anywhere, memory_limit(spec)):
+            yield note_on(workload, origin=Basis.DECLARED, use=spec.memory_use.anywhere, limit=memory_limit(spec))
+
+
+@warning(
+    "A heap may grow to the limit of its container",
+    "{flag} lets the heap of {0} grow to {heap:bytes}, but its container is killed at {limit:bytes}.",
+    "Keep the heap below about three quarters of the limit.",
+)
+def heap_above_limit(facts: Facts) -> Iterator[Note]:
+    """Of Java and Node.js. The last flag counts, and the command comes after the environment."""
+    written = {each.source: each for each in facts.manifests.written if not each.made_by}
+    for workload in workloads_of(facts.manifests):
+        text = written.get(workload.source)
+        path = "spec.containers" if text and text.kind == "Pod" else "spec.template.spec.containers"
+        words = {at(each, "name"): each for each in items_of(text.value(path))} if text else {}
+        for container in template_of(workload).spec.containers:
+            command = (
+                str(word) for key in ("command", "args") for word in items_of(at(words.get(container.name), key))
+            )
+            heaps, limit = (
+                [*_heaps(" ".join((*container.environment.values(), *command)))],
+                container.limits.get("memory"),
+            )
+            if heaps and limit and heaps[-1][1] >= limit:
+                yield note_on(workload, flag=heaps[-1][0], heap=heaps[-1][1], limit=limit)
+
+
+def _heaps(text: str) -> Iterator[tuple[str, int]]:
+    yield from ((found[0], int(found[1]) * _UNITS[found[2].lower()]) for found in _JAVA.finditer(text))
+    yield from ((found[0], int(found[1]) * MEBIBYTE) for found in _NODE.finditer(text))
+
+
+@assumption(
+    "The use of memory is one sample",
+    "The use of memory is one sample, no peak[[; {node} is {full}% full]]"
+    "[[; {closest} is at {percent}% of its limit]].",
+)
+def memory_headroom(facts: Facts) -> Iterator[Note]:
+    """The fullest worker, and the container that is closest to its limit. The use includes caches."""
+    present, used = facts.present, Counter[str]()
+    if not (present.is_exact and present.status.memory):
+        return
+    for pod in present.status.pods:
+        used[pod.node] += sum(present.status.memory.get((pod.namespace, pod.name), {}).values())
+    nodes = facts.nodes if facts.sizes_known else ()
+    sizes = {node.name: size for node in nodes if (size := node.allocatable.get("memory"))}
+    full, node = max(((ceil(100 * used[name] / size), name) for name, size in sizes.items()), default=(0, ""))
+    shares = [
+        (ceil(100 * use / limit), Ref.named(name))
+        for name, real in present.workloads.items()
+        for pod in real.pods
+        for container, use in present.status.memory.get((pod.namespace, pod.name), {}).items()
+        if container in pod.resources and (limit := pod.resources[container].memory_limit)
+    ]
+    percent, closest = max(shares, default=(0, None))
+    yield Note(data={"node": node, "full": full, "closest": closest, "percent": percent})
+
+
+@unchecked(
+    "memory use",
+    "The use of memory[[ of {0}]]. Add PodMetrics to a dump, or set it as in --set deployment/web.memory=2Gi.",
+)
+def memory_use(facts: Facts) -> Iterator[Note]:
+    """The workloads are named only if the use of others is known."""
+    workloads = facts.workloads
+    unknown = [each for each in workloads if memory_use_of(facts.present, each) is None]
+    yield from [Note()] if len(unknown) == len(workloads) else (note_on(Ref.to(each)) for each in unknown)
+
+
+@unchecked("disk use", "How full disks and volumes are, which no object of Kubernetes says.")
+def disk_use(_: Facts) -> Iterator[Note]:
+    """A dump shows only the consequences: nodes under pressure, and evicted pods."""
+    yield Note()

@@ -10,9 +10,6 @@ from clusterproof.checker.drill.rules import (
     cold_starts,
     events,
     invented,
-    lost_data,
-    memory,
-    network_policies,
     placement,
     ports,
     present,
@@ -20,30 +17,25 @@ from clusterproof.checker.drill.rules import (
     resources,
     selectors,
     traffic,
-    unchecked,
 )
 from clusterproof.checker.drill.rules.rule import Facts, Rule
 
-_OF_CHANGES = (changes, lost_data)
 _MODULES = (
-    *_OF_CHANGES,
+    changes,
     present,
     certificates,
-    resources,
+    assumptions,
     selectors,
-    network_policies,
+    traffic,
     cold_starts,
     invented,
     ports,
     placement,
     events,
     reading,
-    unchecked,
-    memory,
-    traffic,
-    assumptions,
-    # Every rule that a module defines is in the table.
+    resources,
 )
+"""Every rule that one of them defines is in the table."""
 
 RULES: Mapping[str, Rule] = {
     each.name: each for module in _MODULES for each in vars(module).values() if isinstance(each, Rule)
@@ -59,5 +51,4 @@ def notes_of(facts: Facts) -> list[Note]:
 
 def notes_of_change(facts: Facts) -> list[Note]:
     """The notes of the rules that compare two versions."""
-    rules = (each for module in _OF_CHANGES for each in vars(module).values() if isinstance(each, Rule))
-    return [note for each in rules for note in each.notes(facts)]
+    return [note for each in vars(changes).values() if isinstance(each, Rule) for note in each.notes(facts)]

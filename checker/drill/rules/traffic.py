@@ -1,12 +1,21 @@
-"""Rules on the route of requests: the assumed delays, and the parts that were not drilled."""
+"""Rules on the route of requests: its delays, its parts that were not drilled, and the policies that block it.
+
+A certain block also changes the cells of its client.
+"""
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note
-from clusterproof.checker.drill.rules.rule import Facts, assumption, question, unchecked
+from clusterproof.checker.drill.model.notes import Basis, Note, note_on
+from clusterproof.checker.drill.plan.blocks import DNS, Block, Doubt, is_of_plugin
+from clusterproof.checker.drill.rules.rule import Facts, assumption, mistake, question, unchecked
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Backend
+from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+
+_PLUGIN = "Does a policy of the network plugin let {0} reach {server}? {1:kind} does not."
+_NO_OTHER = "no other policy in the manifests allows it."
+_ALLOW = "Allow {direction} port {ports} of the pods."
 
 
 def _backends(facts: Facts) -> list[Backend]:
@@ -23,7 +32,7 @@ def readiness_gate_unknown(facts: Facts) -> Iterator[Note]:
     for address, label in {
         each.address: each.gate_label for each in _backends(facts) if each.gate == "unknown"
     }.items():
-        yield Note(objects=(Ref(ADDRESS, address),), data={"label": label}, origin=Basis.ASSUMED)
+        yield note_on(Ref(ADDRESS, address), origin=Basis.ASSUMED, label=label)
 
 
 @unchecked("ingress or gateway pods", "The way to {0}, because no pods were found for {proxy}.")
@@ -34,7 +43,7 @@ def proxy(facts: Facts) -> Iterator[Note]:
         for each in _backends(facts)
         if each.missing_controller or (each.controller and f"Service/{each.controller}" not in facts.rows)
     )
-    return (Note(objects=(Ref(ADDRESS, address),), data={"proxy": proxy}) for address, proxy in dict.fromkeys(missing))
+    return (note_on(Ref(ADDRESS, address), proxy=proxy) for address, proxy in dict.fromkeys(missing))
 
 
 @assumption(
@@ -56,4 +65,67 @@ def delays(facts: Facts) -> Iterator[Note]:
         own |= {"registration": sender.registration, **({"delay": sender.delay} if follows_pods else {})}
         if sender.targets == "pods" or not follows_pods:
             own["health_check"] = sender.health_check
-    yield from (Note(objects=(Ref(PART, name),), data=own) for name, own in times.items())
+    yield from (note_on(Ref(PART, name), **own) for name, own in times.items())
+
+
+def _note(block: Block) -> Note:
+    need = block.dependency
+    return note_on(
+        block.client,
+        Ref.to(block.policy),
+        block.server,
+        source=block.policy.source,
+        case=block.doubt.value,
+        origin=Basis.READ if block.doubt is Doubt.NONE else Basis.ASSUMED,
+        server="DNS" if block.server == DNS else block.server,
+        ports=block.ports,
+        direction="egress to" if block.is_egress else "ingress on",
+        evidence=need and need.evidence,
+    )
+
+
+@mistake(
+    "No NetworkPolicy lets the proxy in",
+    {
+        "": "{1:kind} keeps the proxy or load balancer of {0} from reaching {server}, and " + _NO_OTHER,
+        "labels": "Does {1:kind} let the proxy or load balancer of {0} in? That depends on labels or addresses that "
+        "are not in the manifests.",
+        "plugin": _PLUGIN,
+    },
+    {"": _ALLOW},
+)
+def blocked_address(facts: Facts) -> Iterator[Note]:
+    """A proxy that is not in the manifests may be any pod in any namespace."""
+    return (_note(each) for each in facts.blocks if each.dependency is None)
+
+
+@mistake(
+    "No NetworkPolicy lets a pod reach what it needs",
+    {
+        "": "{1:kind} keeps {0} from reaching {server} ({evidence}), and " + _NO_OTHER,
+        "labels": "Does {1:kind} let {0} reach {server}? That depends on labels or addresses that are not in the "
+        "manifests.",
+        "guess": "Does {0} need {server} ({evidence})? {1:kind} is not known to allow that.",
+        "plugin": _PLUGIN,
+    },
+    {"": _ALLOW},
+)
+def blocked_dependency(facts: Facts) -> Iterator[Note]:
+    """One note for each workload and server, the certain ones first."""
+    blocks = sorted((each for each in facts.blocks if each.dependency), key=lambda each: each.doubt is Doubt.NONE)
+    return map(_note, {(each.client, each.server): each for each in blocks}.values())
+
+
+@assumption(
+    "The NetworkPolicies in the manifests are all",
+    "There are no NetworkPolicies besides {0}, and the network plugin enforces them.",
+)
+def network_policy(facts: Facts) -> Iterator[Note]:
+    """Another policy could allow what these block, or block what they leave open."""
+    return (note_on(each) for each in facts.manifests.written if each.key[:2] == NETWORK_POLICY)
+
+
+@unchecked("the policies of the network plugin", "{0:kind}, assumed to block nothing.")
+def plugin_policy(facts: Facts) -> Iterator[Note]:
+    """Such as those of Cilium and Calico."""
+    return map(note_on, filter(is_of_plugin, facts.manifests.written))

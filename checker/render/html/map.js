@@ -250,10 +250,10 @@ class MapView {
     return [count(/^fails/, true), count(/^may fail/, true), count(/^fails/, false), count(/^may fail/, false)];
   }
 
-  /** The boxes in the order of the findings: by the addresses and then the Services that they take down. A guess counts half. */
+  /** The boxes in the order of their findings, and the others by the addresses and then the Services that they take down. */
   byReach() {
     const weights = this.boxes.map((box) => this.reach(box)).map(([a, maybeA, s, maybeS]) => [a + maybeA / 2, s + maybeS / 2]);
-    return [...this.boxes.keys()].sort((a, b) => weights[b][0] - weights[a][0] || weights[b][1] - weights[a][1]);
+    return [...this.boxes.keys()].sort((a, b) => this.boxes[a].rank - this.boxes[b].rank || weights[b][0] - weights[a][0] || weights[b][1] - weights[a][1]);
   }
 
   reachText(box) {

@@ -57,6 +57,8 @@ class Box:
     """One for each event of the map."""
     single_point: str = ""
     """Why it is a single point of failure; empty if it is none."""
+    rank: int = 0
+    """The place of its worst finding in the report, from 0; larger than all if it has none."""
 
     @property
     def worst(self) -> Status:

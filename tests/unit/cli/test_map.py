@@ -96,6 +96,7 @@ def test_the_map_follows_a_request(shop: DrillResult) -> None:
         ("Service/cart", "Service/prices"): False,
     }
     assert {box.label for box in drawn.boxes if box.single_point} == {"cart", "prices", "mail"}
+    assert min(drawn.boxes, key=lambda box: box.rank).label in drill_document(shop).cards[0].title
     fates = drawn.fates()
     for row in (*shop.entry_points, *shop.rows):
         outcome = row.outcomes["bad-release"]
