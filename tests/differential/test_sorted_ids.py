@@ -81,7 +81,7 @@ class Ids:
         return Orbits(
             first=np.arange(len(cells)) * VALUES,
             cell=np.repeat(np.arange(len(cells), dtype=np.int32), VALUES),
-            zobrist=np.concatenate([known[cell] for cell in cells]).reshape(1, 1, -1),
+            zobrist=np.concatenate([known[cell] for cell in cells]).reshape(1, -1, 1),
             constant=rest,
             width=width,
             cells=np.zeros_like(rest),

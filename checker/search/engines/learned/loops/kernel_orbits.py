@@ -33,7 +33,7 @@ class Orbits(NamedTuple):
     cell: NDArray[np.int32]
     """[entries]: the cell to which each value contributes."""
     zobrist: NDArray[np.uint64]
-    """[words, renamings, entries]: the key of each value."""
+    """[words, entries, renamings]: the key of each value."""
     constant: NDArray[np.uint64]
     """[words, renamings, cells]: the content of each cell that does not depend on the row."""
     width: int
@@ -89,12 +89,12 @@ def begin_orbit(rows: NDArray[np.uint8], r: int, orbits: Orbits) -> None:
     """Compute the cells of a row."""
     for word in range(orbits.cells.shape[0]):
         for renaming in range(orbits.cells.shape[1]):
-            cells, zobrist = orbits.cells[word, renaming], orbits.zobrist[word, renaming]
+            cells = orbits.cells[word, renaming]
             for cell in range(orbits.constant.shape[2]):
                 cells[cell] = orbits.constant[word, renaming, cell]
             for column in range(rows.shape[1]):
                 entry = orbits.first[column] + rows[r, column]
-                cells[orbits.cell[entry]] ^= zobrist[entry]
+                cells[orbits.cell[entry]] ^= orbits.zobrist[word, entry, renaming]
             total = np.uint64(0)
             for cell in range(orbits.constant.shape[2]):
                 orbits.before[word, renaming, cell] = cells[cell]
@@ -111,8 +111,8 @@ def toggle_writes(rows: NDArray[np.uint8], r: int, effect: int, effects: EffectA
         old_cell, new_cell = orbits.cell[old], orbits.cell[new]
         for word in range(orbits.cells.shape[0]):
             for renaming in range(orbits.cells.shape[1]):
-                orbits.cells[word, renaming, old_cell] ^= orbits.zobrist[word, renaming, old]
-                orbits.cells[word, renaming, new_cell] ^= orbits.zobrist[word, renaming, new]
+                orbits.cells[word, renaming, old_cell] ^= orbits.zobrist[word, old, renaming]
+                orbits.cells[word, renaming, new_cell] ^= orbits.zobrist[word, new, renaming]
 
 
 @subroutine

@@ -5,7 +5,7 @@ it finds of each orbit, so every kept state is reachable. See docs/adr/symmetry.
 
 - `classes.py` finds the interchangeable ids, and `property_families.py` the ids that a property must distinguish.
 - `merging.py` chooses how a fingerprint ignores the names of a class: as a multiset, by sorting, or by permuting.
-- `keys.py` computes the fingerprints, and `arrays.py` arranges their keys by column for the compiled loops.
+- `keys.py` computes the fingerprints from `value_hashes.py`, and `arrays.py` arranges their keys for compiled loops.
 - `symmetry_check.py` tests on each evaluation that functions commute with renamings (`commuting.py`, `folded.py`). It
   tries `sample_renamings.py` and `relevant_renamings.py`, and caches results in `representatives.py`. `constants.py`
   finds functions that name an id, and `plain_folds.py` the folds that cannot reveal names.

@@ -65,6 +65,5 @@ class OrbitArrays:
         constant = [slot for slot, column in enumerate(columns.column_of) if column < 0]
         entries = keys.first[constant] + values_of([columns.first_row])[0, constant]
         for word, each in enumerate(self.keys):
-            for renaming, zobrist in enumerate(each.zobrist):
-                np.bitwise_xor.at(constants[word, renaming], keys.cell[entries], zobrist[entries])
+            np.bitwise_xor.at(constants[word].T, keys.cell[entries], each.zobrist[entries])
         return orbits_of(self.keys, columns.slots, constants)

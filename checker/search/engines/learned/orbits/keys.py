@@ -9,7 +9,7 @@ because each is hashed as if it were the first. For one row:
     C or L = first cell of the line + sum of mixed(other cell ^ salt), with a salt for each rank of a sorted id
 
 So unordered ids have no order, and the order of sorted ids does not depend on their names: see loops/kernel_sorting.py.
-If other classes are permuted, each permutation has its own keys, and
+If other classes are permuted, each permutation has its own keys (see `value_hashes`), and
 
     fingerprint = mixed(sum of the fingerprints of the renamed rows)
 """
@@ -27,19 +27,12 @@ from numpy.typing import NDArray
 from clusterproof.checker.search.engines.learned.loops.kernel_orbits import Orbits, orbits_of_rows
 from clusterproof.checker.search.engines.learned.orbits.classes import IdClass
 from clusterproof.checker.search.engines.learned.orbits.merging import ClassId, Merging, ids_in_paths, ids_in_slot
-from clusterproof.checker.search.symmetry.renaming import Renamer, Renaming
+from clusterproof.checker.search.engines.learned.orbits.value_hashes import ValueHashes
+from clusterproof.checker.search.engines.learned.trees.columns import scrambled
+from clusterproof.checker.search.symmetry.id_types import alternatives
+from clusterproof.checker.search.symmetry.renaming import Renamer, id_types_of_values
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
-
-_SALT = 0x9E3779B97F4A7C15
-_WIDTH = 32  # the bits for the value when a (slot, value) is packed into one integer
-
-
-def mixed(bits: NDArray[np.uint64]) -> NDArray[np.uint64]:
-    """A bijective hash of 64-bit numbers: the finaliser of splitmix64."""
-    bits = (bits ^ (bits >> np.uint64(30))) * np.uint64(0xBF58476D1CE4E5B9)
-    bits = (bits ^ (bits >> np.uint64(27))) * np.uint64(0x94D049BB133111EB)
-    return bits ^ (bits >> np.uint64(31))
 
 
 @define(eq=False)
@@ -59,7 +52,7 @@ class OrbitKeys:
     cell: NDArray[np.int32] = field(init=False)
     """The cell of each entry, which is the same under every renaming."""
     zobrist: NDArray[np.uint64] = field(init=False)
-    """[renamings, entries]: the key under each renaming; 0 for an unused entry."""
+    """[entries, renamings]: the key under each renaming; 0 for an unused entry."""
     _known: list[int] = field(init=False)
     """For each slot, the number of values that have keys."""
     _capacity: list[int] = field(init=False)
@@ -74,15 +67,15 @@ class OrbitKeys:
     """For each of their ids but the first of a class, the exchange with that first id."""
     _in_path: list[tuple[ClassId, ...]] = field(init=False)
     """Their ids in the path of each slot."""
-    _compositions: list[NDArray[np.int64]] = field(init=False)
-    """See the function `_compositions`."""
-    _images: dict[tuple[int, int], tuple[int, NDArray[np.uint64], int]] = field(init=False, factory=dict)
+    _hashes: ValueHashes = field(init=False)
+    _places: dict[int, NDArray[np.uint64]] = field(init=False, factory=dict)
+    """The key of the slot as which each slot is hashed, under each renaming."""
 
     def __attrs_post_init__(self) -> None:
         compiled, merging = self.compiled, self.merging
         self._renamers = [Renamer(compiled, each) if i else None for i, each in enumerate(merging.renamings)]
-        self._compositions = _compositions(merging.renamings)
         self._classes = *merging.unordered, *merging.ordered
+        self._hashes = ValueHashes(merging.renamings, self._classes, self.seed)
         self._assign_cells()
         self._to_first = {
             (number, identity): Renamer(compiled, each.exchange(each.ids[0], identity))
@@ -94,7 +87,7 @@ class OrbitKeys:
         self._capacity = [0] * len(self._in_path)
         self.first = np.zeros(len(self._in_path), np.int64)
         self.cell = np.zeros(0, np.int32)
-        self.zobrist = np.zeros((len(self._renamers), 0), np.uint64)
+        self.zobrist = np.zeros((0, len(self._renamers)), np.uint64)
 
     def _assign_cells(self) -> None:
         """Give each unordered id a line of cells, and each sorted id a column."""
@@ -114,59 +107,45 @@ class OrbitKeys:
 
     # ---------------------------------------------------------------- growing
     def update(self, pause: Callable[[], None] = lambda: None) -> None:
-        """Add keys for the values that have appeared. Their images under renaming become values too.
+        """Add keys for the values that have appeared.
 
         pause: is called before each value. If it raises an exception, the next call continues with that value.
         """
-        keys: list[tuple[int, int, int, NDArray[np.uint64]]] = []
+        new: list[tuple[int, int, int, NDArray[np.uint64]]] = []
         decode = self.compiled.schema.decode
         try:
-            while [*map(len, decode)] != self._known:  # the images of a value may be new values of other slots
-                for slot in compress(count(), map(ne, map(len, decode), self._known)):
-                    for value in range(self._known[slot], len(decode[slot])):
-                        pause()
-                        keys.append((slot, value, *self._keys(slot, value)))
-                        self._known[slot] += 1
+            for slot in compress(count(), map(ne, map(len, decode), self._known)):
+                for value in range(self._known[slot], len(decode[slot])):
+                    pause()
+                    new.append((slot, value, self._cell(slot, value), self._place(slot) + self._hashed(slot, value)))
+                    self._known[slot] += 1
         finally:
-            self._store(keys)
+            if any(map(gt, self._known, self._capacity)):
+                self._make_room()
+            if new:
+                slots, values, cells, keys = zip(*new, strict=True)
+                entries = self.first[list(slots)] + values
+                self.cell[entries], self.zobrist[entries] = cells, scrambled(np.array(keys))
 
-    def _store(self, keys: Sequence[tuple[int, int, int, NDArray[np.uint64]]]) -> None:
-        """Store the cells and keys of some (slot, value)."""
-        if any(map(gt, self._known, self._capacity)):
-            self._make_room()
-        if keys:
-            entries = [self.first[slot] + value for slot, value, _, _ in keys]
-            salt = np.uint64((self.seed + 1) * _SALT % 2**64)
-            self.cell[entries] = [cell for _, _, cell, _ in keys]
-            self.zobrist[:, entries] = mixed(mixed(np.array([each for *_, each in keys], np.uint64)) + salt).T
+    def _cell(self, slot: int, value: int) -> int:
+        """The cell of a (slot, value), from the unordered and sorted ids that it mentions."""
+        held = ids_in_slot(self.compiled, slot, value, self._classes) if self._classes else ()
+        return sum(self._cell_of[each] for each in {*self._in_path[slot], *held})
 
-    def _keys(self, slot: int, value: int) -> tuple[int, NDArray[np.uint64]]:
-        """The cell of a (slot, value), and the packed (slot, value) as which it is hashed under each renaming.
+    def _place(self, slot: int) -> NDArray[np.uint64]:
+        if slot not in self._places:
+            places = [slot if renamer is None else renamer.moved[slot] for renamer in self._renamers]
+            for first in filter(None, map(self._to_first.get, self._in_path[slot])):
+                places = [first.moved[each] for each in places]
+            self._places[slot] = scrambled(np.array(places, np.uint64) + np.uint64((1 + self.seed) << 56))
+        return self._places[slot]
 
-        The renamings form a group, so the images of a value get the same results in another order.
-        """
-        known = self._images.pop((slot, value), None)
-        if known is not None:
-            cell, keys, renaming = known
-            return cell, keys[self._compositions[renaming]]
-        named = dict.fromkeys((*self._in_path[slot], *ids_in_slot(self.compiled, slot, value, self._classes)))
-        cell = sum(self._cell_of[each] for each in named)
-        to_first = [self._to_first[each] for each in named if each in self._to_first]
-        found: list[int] = []
-        images: dict[tuple[int, int], int] = {}
-        for number, renamer in enumerate(self._renamers):
-            there, character = slot, chr(value)
-            if renamer is not None:
-                there, character = renamer.moved[there], renamer.character(there, character)
-                images.setdefault((there, ord(character)), number)
-            for first in to_first:
-                there, character = first.moved[there], first.character(there, character)
-            found.append(there << _WIDTH | ord(character))
-        keys = np.array(found, np.uint64)
-        for (there, image), number in images.items():
-            if image >= self._known[there] and (there, image) != (slot, value):  # it comes later
-                self._images[there, image] = cell, keys, number
-        return cell, keys
+    def _hashed(self, slot: int, code: int) -> NDArray[np.uint64] | np.uint64:
+        """The hash of a value of a slot, under each renaming."""
+        schema = self.compiled.schema
+        if id_types_of_values(self.compiled, slot):
+            return self._hashes.of(schema.decode[slot][code], alternatives(schema.slots[slot].hint))
+        return np.uint64(self._hashes.without_ids(schema.decode[slot][code]))
 
     def _make_room(self) -> None:
         """Reallocate the arrays, with a power of two of entries for each slot."""
@@ -177,9 +156,9 @@ class OrbitKeys:
         ends = np.cumsum(self._capacity, dtype=np.int64)
         self.first = ends - np.array(self._capacity, np.int64)
         self.cell = np.zeros(sum(self._capacity), np.int32)
-        self.zobrist = np.zeros((len(self._renamers), sum(self._capacity)), np.uint64)
+        self.zobrist = np.zeros((sum(self._capacity), len(self._renamers)), np.uint64)
         moved = np.arange(len(cell)) + np.repeat(self.first - first, old)
-        self.cell[moved], self.zobrist[:, moved] = cell, zobrist
+        self.cell[moved], self.zobrist[moved] = cell, zobrist
 
 
 def orbits_of(key_sets: Sequence[OrbitKeys], slots: Sequence[int] | slice, constants: NDArray[np.uint64]) -> Orbits:
@@ -188,7 +167,7 @@ def orbits_of(key_sets: Sequence[OrbitKeys], slots: Sequence[int] | slice, const
     return Orbits(
         first=np.ascontiguousarray(first.first[slots]),
         cell=first.cell,
-        zobrist=np.stack([each.zobrist for each in key_sets]),
+        zobrist=np.stack([each.zobrist for each in key_sets]) if key_sets[1:] else first.zobrist[np.newaxis],
         constant=constants,
         width=width,
         cells=np.zeros_like(constants),
@@ -210,18 +189,7 @@ def fingerprints(key_sets: Sequence[OrbitKeys], rows: Sequence[str]) -> NDArray[
 
 def constants_of(key_sets: Sequence[OrbitKeys]) -> NDArray[np.uint64]:
     """The initial content of the cells, [words, renamings, cells]."""
-    return np.stack([np.tile(each.constants, (len(each.zobrist), 1)) for each in key_sets])
-
-
-def _compositions(renamings: Sequence[Renaming]) -> list[NDArray[np.int64]]:
-    """The multiplication table: entry [a][b] is the number of renaming a followed by renaming b."""
-    ids = [(hint, identity) for hint, to in renamings[0].items() for identity in to]
-    positions = {named: index for index, named in enumerate(ids)}
-    moves = np.array(
-        [[positions[hint, each[hint][identity]] for hint, identity in ids] for each in renamings], np.int64
-    )
-    numbers = {move.tobytes(): number for number, move in enumerate(moves)}
-    return [np.array([numbers[move.tobytes()] for move in moves[:, first]], np.int64) for first in moves]
+    return np.stack([np.tile(each.constants, (len(each.merging.renamings), 1)) for each in key_sets])
 
 
 def _room(known: int) -> int:
