@@ -106,7 +106,7 @@ def choose(options: Iterable[T], /, *, label: str = "") -> T:
         recorder.part_is_empty = recorder.part is not None and recorder.divided
         raise Disabled
     picked = listed[recorder.pick(len(listed))]
-    if not recorder.has_labels:
+    if recorder.in_statement:
         return picked
     recorder.prints_paths = True  # a label must not count as reading the option
     try:

@@ -63,7 +63,7 @@ def answers_are_safe(service: Service, client: ClientId) -> Claims:
 
 
 def system(clients: int = 2, requests: int = 2, in_flight: int = 4) -> System[Service]:
-    """Return clients that each append this many entries. They and the primary send only if few messages are in flight."""
+    """Return clients that each append this many entries. They and the primary wait if many messages are in flight."""
     client, primary, network = Component("client", each=ClientId), Component("primary"), Component("network")
 
     @client.action

@@ -19,8 +19,6 @@ class FunctionStatistics:
     """The number of paths in its decision tree."""
     in_statements: bool = False
     """Whether these are the calls of its single statements, with any arguments."""
-    chooses_at: str = ""
-    """The file and line of `choose`, if the action is slow."""
 
 
 def joined_statistics(parts: Iterable[FunctionStatistics]) -> tuple[FunctionStatistics, ...]:
@@ -35,7 +33,6 @@ def joined_statistics(parts: Iterable[FunctionStatistics]) -> tuple[FunctionStat
                 part,
                 calls=part.calls + before.calls,
                 ways_to_read=max(part.ways_to_read, before.ways_to_read),
-                chooses_at=part.chooses_at or before.chooses_at,
             )
         )
     return tuple(sorted(known.values(), key=lambda one: -one.calls))
@@ -43,13 +40,12 @@ def joined_statistics(parts: Iterable[FunctionStatistics]) -> tuple[FunctionStat
 
 def statistics_rows(statistics: Sequence[FunctionStatistics], limit: int = 12) -> list[str]:
     """The functions with the most calls."""
-    shown = statistics[:limit]
-    rows = [f"{one.calls:,} calls of {one.name}, {one.ways_to_read:,} ways to read" for one in shown]
-    for number, one in enumerate(shown):
-        if one.in_statements:
-            rows[number] = f"{one.calls:,} calls of single statements of {one.name}"
-        if one.chooses_at:
-            rows[number] += f"; faster: take what it chooses as a parameter, or choose from a SetOf ({one.chooses_at})"
+    rows = [
+        f"{one.calls:,} calls of single statements of {one.name}"
+        if one.in_statements
+        else f"{one.calls:,} calls of {one.name}, {one.ways_to_read:,} ways to read"
+        for one in statistics[:limit]
+    ]
     rest = statistics[limit:]
     if rest:
         rows.append(f"{sum(one.calls for one in rest):,} calls of {len(rest):,} others")

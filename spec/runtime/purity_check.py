@@ -17,7 +17,7 @@ from clusterproof.linearizability import answered, called, linearizable
 from clusterproof.runtime.external_inputs import external_inputs_of, is_built_in
 from clusterproof.runtime.source_lines import at
 from clusterproof.runtime.user_code import running
-from clusterproof.runtime.variations import Variation, variations_of
+from clusterproof.runtime.variations import Variation, is_varied, variations_of
 from clusterproof.state_class import evolve
 
 T = TypeVar("T")
@@ -70,6 +70,11 @@ class PurityCheck:
             if other is not None and summary(other) != summary(found):
                 raise varying(who, f"depends on {variation.cause}") if variation.cause else impure(who)
         return found
+
+    def has_finished(self, function: Function) -> bool:
+        """Whether further evaluations of a function would not be repeated."""
+        count = self._evaluated.get(function, 0)
+        return not self.is_needed or count >= MAX_VARIED or (count >= MAX_REPEATED and not is_varied(function))
 
     def _varied(self, variation: Variation, who: str, evaluate: Callable[[], T]) -> T | None:
         """The result in a variation; None after an error, which the instrumentation may have caused."""

@@ -150,8 +150,8 @@ class Recorder:
     marks: list[str] = Factory(list)
     labels: list[str] = Factory(list)
     """The texts of this run's choices and result."""
-    has_labels: bool = True
-    """Whether `labels` is needed."""
+    in_statement: bool = False
+    """Whether a single statement is running, which needs no labels and has no parts; see `cutting`."""
     picks: list[int] = Factory(list)
     """The index of the option to take at each choice."""
     option_counts: list[int] = Factory(list)
@@ -200,7 +200,7 @@ class Recorder:
     def begin(self, who: str, *, may_write: bool) -> None:
         """Forget the previous evaluation."""
         self.who = who
-        self.may_write, self.has_labels = may_write, True
+        self.may_write, self.in_statement = may_write, False
         self.reads = {}
         self.needs_id = self.indivisible = False
         self.picks = []
@@ -211,11 +211,11 @@ class Recorder:
         self.begin_action()
 
     def begin_statement(self, reads: dict[int, str | None]) -> None:
-        """Begin a single statement of a function, which has no labels and names no lines; see `cutting`."""
-        if self.has_labels or self.may_write or self.folds_begun or self.marks or self.language_errors:
+        """Begin a single statement of a function. It names no lines in messages."""
+        if not self.in_statement or self.may_write or self.folds_begun or self.marks or self.language_errors:
             self.begin("a statement", may_write=False)  # a statement of a property leaves nothing else to forget
-        self.reads = reads
-        self.may_write = self.tracks_lines = self.has_labels = False
+        self.reads, self.in_statement = reads, True
+        self.may_write = self.tracks_lines = False
 
     def begin_action(self) -> None:
         """Begin the function itself, once its component is known to run."""
@@ -237,7 +237,7 @@ class Recorder:
 
     def list_options(self, options: Iterable[T]) -> tuple[T, ...]:
         """List the options of a choice. The first choice among the members of a set lists only those of this part."""
-        members = None if self.divided else member_iterator_of(options)
+        members = None if self.divided or self.in_statement else member_iterator_of(options)
         if members is None:
             return tuple(options)
         self.divided, self.max_universe = True, max(self.max_universe, len(members.ids))

@@ -136,6 +136,11 @@ def variations_of(function: Callable[..., Any]) -> Iterator[tuple[Variation, dic
             return
 
 
+def is_varied(function: Callable[..., Any]) -> bool:
+    """Whether any variation may make a difference to a function."""
+    return bool(_instrumented(function))
+
+
 @cache
 def _instrumented(function: Callable[..., Any]) -> list[tuple[Variation, dict[FunctionType, CodeType]]]:
     reached, functions = reached_from(function), user_functions([function])

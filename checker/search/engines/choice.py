@@ -48,8 +48,8 @@ LARGE_IF_LAST = 10_000
 UNMERGED_STATES = 300_000
 """Up to this number of states, a search without merging is faster than one that tries every renaming."""
 
-UNMERGED_CALLS = 200_000
-"""The same for calls of functions."""
+UNMERGED_CALLS = 50_000
+"""The same for calls of functions and of their statements."""
 
 MIN_ADDRESS_BYTES = 400 * 10**6
 """The address space that `ulimit -v` must allow for numpy and compiled code."""
@@ -193,14 +193,15 @@ def run_learned(compiled: Compiled, properties: Sequence[PropertyInstance], opti
 
 
 def _run_split(compiled: Compiled, properties: Sequence[PropertyInstance], options: Options) -> EngineRun | None:
-    """Search with the learned engine and split sets; None if that is not possible."""
+    """Search with the learned engine and split sets; None if that is not possible, or merging would save more."""
     if not _may_learn(properties, options):
         return None
     from clusterproof.checker.search.engines.learned.machine_code.code_store import CompilerMissingError  # noqa: PLC0415
+    from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little  # noqa: PLC0415
     from clusterproof.checker.search.engines.learned.splitting import run_split  # noqa: PLC0415  (numpy is slow to import)
 
     with suppress(CompilerMissingError):
-        return run_split(compiled, properties, options)
+        return run_split(compiled, properties, options) if merging_saves_little(compiled) else None
     return None
 
 

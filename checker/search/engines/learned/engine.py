@@ -23,7 +23,6 @@ from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPT
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.learned.exploration import Explored, explore
 from clusterproof.checker.search.engines.learned.family_findings import answer_renamed
-from clusterproof.checker.search.engines.learned.learning.division import is_faster_in_parts
 from clusterproof.checker.search.engines.learned.orbits import (
     Classes,
     SymmetryLost,
@@ -55,12 +54,12 @@ def run(compiled: Compiled, properties: Instances, options: Options) -> EngineRu
     unmerged = needs_every_state(compiled, properties) or not (options.symmetry and options.reductions)
     if options.merge_at_once and compiled.system.symmetric and not unmerged:
         return _Rounds(compiled, tuple(properties), options).run()
-    # Merging renames each new set in all ways, which takes longer than searching the states that it would save.
-    if unmerged or merging_saves_little(compiled) or compiled.system.symmetric:
+    # Split sets cannot be merged, and save more calls than a few renamings save states.
+    if unmerged or merging_saves_little(compiled):
         run = run_split(compiled, properties, options)
         if run is not None:
             return run
-    if unmerged or is_faster_in_parts(compiled, options):
+    if unmerged:
         return explore(compiled, properties, options).run
     return _Rounds(compiled, tuple(properties), options).run()
 

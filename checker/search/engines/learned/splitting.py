@@ -12,15 +12,16 @@ import attrs
 
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.search.engines.learned.exploration import explore
-from clusterproof.checker.search.engines.learned.learning.division import allows_partial_evaluations
-from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, RunningSearch
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.rows import ListedRows
 from clusterproof.checker.search.symmetry.declared import sampled_rows
+from clusterproof.data_classes import define
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.runtime.evaluation import Evaluation
+from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.runtime.member_sets import NotSplitError
 from clusterproof.runtime.schema import Schema
 from clusterproof.runtime.split_sets import NewMembers
@@ -29,11 +30,15 @@ from clusterproof.runtime.split_system import SplitSystem
 SAMPLED = 100
 """The number of states in which members are collected before the search."""
 
-MANY_IDS = 8
+MANY_IDS = 16
 """A `SetOf` with this many ids is worth reading member by member."""
 
-MANY_SETS, MAX_MEMBERS = 32, 1000
-"""A field that has had more different sets is split, unless all such fields together have too many members."""
+MANY_SETS, LARGE_SET, MAX_MEMBERS = 32, 8, 1000
+"""A field is split if it has had more different sets, and one as large as this, unless all such fields together have
+too many members. Small sets recur, so statements learn them whole."""
+
+MAX_CALLS, STATES_PER_CALL = 20_000, 16
+"""Splitting is given up after this many calls of actions, and one more for every so many states."""
 
 MAX_CACHED = 1 << 15
 """The number of cached evaluations of the original functions: a restarted search meets the same states."""
@@ -42,14 +47,16 @@ MAX_CACHED = 1 << 15
 def run_split(compiled: Compiled, properties: Sequence[PropertyInstance], options: Options) -> EngineRun | None:
     """Search with split sets, and check the properties.
 
-    None if there is no large set, or if a function needs one as a whole.
+    None if there is no large set, if a function needs one as a whole, or if the trees grow with the states anyway.
     """
-    if not (options.splits and allows_partial_evaluations(compiled, options)):
+    is_shared = any(other is not None for other in (compiled.observe, compiled.shared_cache, options.checkpoints))
+    if is_shared or compiled.system.recomputes or not (options.splits and options.reductions and compiled.divisible):
         return None
     members = _members(compiled, options.until)
     if not members and max(len(shape.members) for shape in compiled.schema.root.walk()) < MANY_IDS:
         return None
-    started, original = time.monotonic(), lru_cache(MAX_CACHED)(compiled.evaluate)
+    started, budget = time.monotonic(), _Budget(compiled, options)
+    original, options = lru_cache(MAX_CACHED)(budget.evaluate), attrs.evolve(options, between_levels=budget.note_level)
     while sum(map(len, members.values())) <= MAX_MEMBERS:
         try:
             system = SplitSystem(compiled.system, compiled, members, original)
@@ -61,6 +68,28 @@ def run_split(compiled: Compiled, properties: Sequence[PropertyInstance], option
         else:
             return _unsplit(run, system.schema, compiled)
     return None
+
+
+@define(eq=False)
+class _Budget:
+    """Counts the calls of the original actions, in all searches with split sets."""
+
+    compiled: Compiled
+    options: Options
+    calls: int = 0
+    states: int = 0
+
+    def evaluate(self, row: str, instance: Instance) -> Evaluation:
+        """Evaluate an instance. Raises NotSplitError after too many calls."""
+        self.calls += 1
+        if self.calls > MAX_CALLS + self.states // STATES_PER_CALL:
+            raise NotSplitError
+        return self.compiled.evaluate(row, instance)
+
+    def note_level(self, search: RunningSearch) -> None:
+        """Record the states of a search so far."""
+        self.states = max(self.states, search.states)
+        self.options.between_levels(search)
 
 
 def _members(compiled: Compiled, until: float) -> dict[int, set[Any]]:
@@ -82,7 +111,8 @@ def _members(compiled: Compiled, until: float) -> dict[int, set[Any]]:
 
 
 def _is_large(values: Sequence[Any]) -> bool:
-    return len(values) > MANY_SETS and all(isinstance(value, frozenset) for value in values)
+    are_sets = all(isinstance(value, frozenset) for value in values)
+    return are_sets and len(values) > MANY_SETS and max(map(len, values)) >= LARGE_SET
 
 
 def _unsplit(run: EngineRun, schema: Schema, whole: Compiled) -> EngineRun:

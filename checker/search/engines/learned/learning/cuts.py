@@ -26,14 +26,14 @@ from clusterproof.checker.search.engines.learned.pieces.statements import Statem
 from clusterproof.checker.search.engines.learned.trees.effects import PassingEffects
 from clusterproof.checker.search.engines.learned.trees.forest import Forest
 from clusterproof.checker.search.shared.monitor import Finding
-from clusterproof.claims import Claim, Whenever
+from clusterproof.claims import Claim, Property, Whenever
+from clusterproof.components import Action
 from clusterproof.data_classes import define
 from clusterproof.errors import impure
 from clusterproof.runtime.evaluation import Judgement, numbered
-from clusterproof.runtime.purity_check import MAX_VARIED
 from clusterproof.runtime.recorder import recording
 
-CALLS, CALLS_PER_INSTANCE, STATES_PER_CALL = MAX_VARIED, 8, 128
+CALLS, CALLS_PER_INSTANCE, STATES_PER_CALL = 128, 8, 128
 """The calls that a function may spend on its own trees: some at first, some for each instance, and one for so many
 states. A call takes as long as following the pieces of a function in several hundred states."""
 
@@ -97,7 +97,7 @@ class Cuts:
             self.cut_property(learner.findings.index(finding))
         return finding in self.findings
 
-    def _is_due(self, function: object, forest: Forest, root: int, states: int) -> bool:
+    def _is_due(self, function: Action[Any] | Property[Any] | None, forest: Forest, root: int, states: int) -> bool:
         """Whether a tree costs too much. Raises SymmetryLost if a search without merging would be faster."""
         learner, compiled = self.learner, self.learner.compiled
         gives_up_merging = bool(self._undeclared) and can_be_cut(compiled) and merging_saves_little(compiled)
@@ -108,7 +108,8 @@ class Cuts:
         allowed = first + (CALLS_PER_INSTANCE * learner.roots_of[function] + states // STATES_PER_CALL) // (
             1 + self.renamings
         )
-        if learner.calls_of[function] <= allowed and root not in forest.too_wide:
+        is_tested = function is None or compiled.evaluator.purity.has_finished(function.function)
+        if not (root in forest.too_wide or (learner.calls_of[function] > allowed and is_tested)):
             return False
         if gives_up_merging and learner.options.reductions:
             raise SymmetryLost(self._undeclared, "testing it takes longer than searching all states")

@@ -1,14 +1,12 @@
-"""Divides actions that choose among the members of a set into parts that are learned separately: see spec/parts.py."""
+"""Divides actions that choose among the members of a set into parts that are learned separately: see `action_parts`."""
 
 from __future__ import annotations
 
 import random
-from pathlib import Path
 
 import attrs
 from attrs import field
 
-from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.symmetry.declared import sampled_rows
 from clusterproof.data_classes import frozen
@@ -16,7 +14,6 @@ from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.runtime.action_parts import ActionPart, IndivisibleError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluation
-from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import Instance
 
 SAMPLED, MIN_IDS = 24, 3
@@ -32,14 +29,14 @@ class Division:
     _parts: dict[Instance, list[Instance]] = field(factory=dict)
 
     @classmethod
-    def of(cls, compiled: Compiled, options: Options, *, merging: bool) -> Division:
-        """Divide the instances that choose among many members, unless evaluations have to be complete."""
+    def of(cls, compiled: Compiled, options: Options) -> Division:
+        """Divide the instances that choose among many members, if the sets of the system are split."""
         divided = cls()
         choosing = [instance for instance in compiled.instances if _chooses(instance)]
         sets = [*compiled.schema.split.values(), *(shape.members for shape in compiled.schema.root.walk())]
         has_sets = any(len(members) >= MIN_IDS for members in sets)
         timed = any(instance.deadline_slot >= 0 for instance in compiled.instances)
-        if choosing and has_sets and allows_partial_evaluations(compiled, options) and not (merging or timed):
+        if choosing and has_sets and compiled.evaluator.pushdown and compiled.divisible and not timed:
             for instance, ids in _widths(compiled, choosing, options.until).items():
                 for number in range(ids if ids >= MIN_IDS else 0):
                     part = attrs.evolve(instance, part=ActionPart(number, ids))
@@ -50,18 +47,6 @@ class Division:
     def parts(self, instance: Instance) -> list[Instance]:
         """The parts of an instance, or the instance itself."""
         return self._parts.get(instance, [instance])
-
-
-def allows_partial_evaluations(compiled: Compiled, options: Options) -> bool:
-    """Whether only this search uses its evaluations, so that they may be divided."""
-    consumers = compiled.observe, compiled.shared_cache, options.checkpoints
-    shared = any(other is not None for other in consumers)
-    return options.reductions and compiled.divisible and not (compiled.system.recomputes or shared)
-
-
-def is_faster_in_parts(compiled: Compiled, options: Options) -> bool:
-    """Whether to give up symmetry reduction, so that actions can be divided."""
-    return merging_saves_little(compiled) and bool(Division.of(compiled, options, merging=False).whole)
 
 
 def _widths(compiled: Compiled, instances: list[Instance], until: float) -> dict[Instance, int]:
@@ -87,14 +72,6 @@ def _widths(compiled: Compiled, instances: list[Instance], until: float) -> dict
     finally:
         compiled.evaluate_with = evaluate
     return found
-
-
-def chooses_at(instance: Instance) -> str:
-    """The file and line of an action of the user that calls `choose`; "" for others."""
-    if instance.action is None or not _chooses(instance) or is_built_in(instance.action.function):
-        return ""
-    code = instance.action.function.__code__
-    return f"{Path(code.co_filename).name}:{code.co_firstlineno}"
 
 
 def _chooses(instance: Instance) -> bool:

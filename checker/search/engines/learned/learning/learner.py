@@ -11,7 +11,7 @@ from attrs import evolve, field
 
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.search.engines.learned.learning import journal
-from clusterproof.checker.search.engines.learned.learning.division import Division, chooses_at
+from clusterproof.checker.search.engines.learned.learning.division import Division
 from clusterproof.checker.search.engines.learned.learning.journal import Journal
 from clusterproof.checker.search.engines.learned.orbits import Classes, SymmetryCheck
 from clusterproof.checker.search.engines.learned.orbits.merging import equivalent_slots
@@ -31,9 +31,6 @@ from clusterproof.runtime.compiled import Compiled, priority
 from clusterproof.runtime.evaluation import Judgement
 from clusterproof.runtime.instances import Instance
 from clusterproof.runtime.split_sets import NewMembers
-
-MANY_PATHS = 1000
-"""An action with more paths is slow."""
 
 
 @define(eq=False)
@@ -94,7 +91,7 @@ class Learner:
             max_renamings = 6 if compiled.system.recomputes else 24  # functions of clusters are many, and slow
             self.symmetry_check = SymmetryCheck(compiled, self.classes, max_renamings, thorough=6)
             evaluate = self.symmetry_check.checked(evaluate)
-        divided = Division.of(compiled, self.options, merging=self.classes is not None)
+        divided = Division.of(compiled, self.options)
         self._transitions = Transitions(compiled, evaluate)
         acting = sorted((each for each in compiled.instances if not each.fault), key=priority)
         self.instances = [part for instance in acting for part in divided.parts(instance)]
@@ -266,14 +263,8 @@ class Learner:
         for forest in (self.actions, self.states, self.steps):
             for name, paths in zip(forest.names, forest.paths, strict=True):
                 known[name] = known.get(name, 0) + paths
-        chooses = {str(instance): chooses_at(instance) for instance in self.instances}
         return [
-            FunctionStatistics(
-                name=name,
-                calls=calls,
-                ways_to_read=known.get(name, 0),
-                chooses_at=chooses.get(name, "") if known.get(name, 0) > MANY_PATHS else "",
-            )
+            FunctionStatistics(name=name, calls=calls, ways_to_read=known.get(name, 0))
             for name, calls in self.calls.items()
         ]
 
