@@ -75,7 +75,9 @@ class World:
 
 def system_of(source: str, actions: tuple[str, ...], *properties: Any) -> System[World]:
     """The program as a specification. Its source can be found, so that the checker can rewrite it."""
-    names = {name: getattr(clusterproof, name) for name in ("Map", "SetOf", "Table", "evolve", "require", "choose")}
+    names = {
+        name: getattr(clusterproof, name) for name in ("Map", "SetOf", "Table", "evolve", "require", "choose", "claim")
+    }
     names |= {"Coin": Coin, "Purse": Purse, "Letter": Letter, "World": World, "copy": copy, "__name__": "program"}
     linecache.cache["<program>"] = len(source), None, source.splitlines(keepends=True), "<program>"
     exec(compile(source, "<program>", "exec"), names)
@@ -117,6 +119,7 @@ def test_most_programs_run_and_agree():
 def test_every_engine_finds_the_states_of_python(monkeypatch, data):
     """Each engine counts the states of the oracle and proves that there is no other, also with split sets."""
     monkeypatch.setattr(splitting, "MANY_SETS", 0)
+    monkeypatch.setattr(splitting, "LARGE_SET", 0)
     source = program(lambda options: data.draw(st.sampled_from(options)), ACTIONS)
     assume(agrees(source))
     expected = PlainPython(source, ACTIONS).states()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import tempfile
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, suppress
 from pathlib import Path
 from typing import Any
@@ -14,6 +14,7 @@ import attrs
 import pytest
 from hypothesis import Phase, given
 from hypothesis import strategies as st
+from support.harness.cuts import cutting_early
 from support.harness.effort import only_if_thorough, repeated
 from support.harness.resuming import Death, cut_short, dying, facts
 from support.strategies.hotel_properties import FAIR_TO_IDS, UNFAIR_TO_IDS
@@ -23,7 +24,7 @@ from support.strategies.table_systems import properties_of, system_of, tables
 from clusterproof import Bounds, System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.search.engines.learned.learning import journal, learner
+from clusterproof.checker.search.engines.learned.learning import journal
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 from clusterproof.checker.search.shared.checkpoints import Checkpoints
 
@@ -75,19 +76,18 @@ def compare(make: Callable[[], System[Any]], lives: list[tuple[str, int]], seen:
 
 
 @pytest.fixture
-def seen(monkeypatch: pytest.MonkeyPatch) -> Counter[str]:
-    """Count what happens, such as calls of functions without a decision tree; learning gives up early here."""
+def seen(monkeypatch: pytest.MonkeyPatch) -> Iterator[Counter[str]]:
+    """Count what happens, such as calls of pieces; functions are cut early here."""
     seen: Counter[str] = Counter()
     note = journal.Journal.record
 
     def noted(self: journal.Journal, kind: int, *rest: Any, **more: Any) -> None:
-        seen["without a tree"] += kind in (journal.DIRECT_ACTION, journal.DIRECT_STATE)
+        seen["without a tree"] += kind == journal.MISSES
         note(self, kind, *rest, **more)
 
     monkeypatch.setattr(journal.Journal, "record", noted)
-    monkeypatch.setattr(learner, "ABANDON_MIN_STATES", 4)
-    monkeypatch.setattr(learner, "ABANDON_SHARE", 0.2)
-    return seen
+    with cutting_early(8, compared_every=5):
+        yield seen
 
 
 @pytest.mark.parametrize("declared", [False, *only_if_thorough(True)])

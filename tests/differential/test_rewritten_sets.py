@@ -79,6 +79,7 @@ def is_split(result: CheckResult) -> bool:
 @pytest.fixture(autouse=True)
 def _small_sets_are_split(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(splitting, "MANY_SETS", 0)
+    monkeypatch.setattr(splitting, "LARGE_SET", 0)
 
 
 @pytest.mark.parametrize(

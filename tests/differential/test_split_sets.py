@@ -255,6 +255,7 @@ def refuse_wrong_paths(compiled: Compiled, run: Any) -> None:
 def compare(monkeypatch: pytest.MonkeyPatch, chosen: list[Any], *, constrained: bool = False) -> bool:
     """Search a system with split sets and without; returns whether its sets could be split."""
     monkeypatch.setattr(splitting, "MANY_SETS", 0)
+    monkeypatch.setattr(splitting, "LARGE_SET", 0)
     monkeypatch.setattr(splitting, "SAMPLED", 3)
     system = System(
         Desk(),
@@ -313,6 +314,7 @@ class Letters:
 def test_networks_read_single_messages(monkeypatch, kind, faults):
     """A network delivers the same messages if its set is split."""
     monkeypatch.setattr(splitting, "MANY_SETS", 0)
+    monkeypatch.setattr(splitting, "LARGE_SET", 0)
     network = Network(kind, kind, **{f"{name}s": True for name in faults})
     people = Component("people", each=Letter)
 
@@ -384,6 +386,7 @@ def send_two(s: Mail, number: Letter) -> None:
 def test_decorators_keep_their_effect(monkeypatch):
     """The source of a decorated function says only a part of what it does."""
     monkeypatch.setattr(splitting, "MANY_SETS", 0)
+    monkeypatch.setattr(splitting, "LARGE_SET", 0)
     compiled = Compiled(System(Mail(), components=[doubled], domains={Letter: range(7)}))
     found = splitting.run_split(compiled, [], Options())
 

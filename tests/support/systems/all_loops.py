@@ -9,11 +9,13 @@ from typing import Any, NewType
 from unittest import mock
 
 import numpy as np
+from support.harness.cuts import cutting_early
 
 from clusterproof import Claims, Component, Map, Property, System, always, always_eventually, claim, state, step, strong
 from clusterproof.checker.check import check_system
 from clusterproof.checker.explore import explore_system
 from clusterproof.checker.search.engines.learned.graphs import compiled_loops
+from clusterproof.checker.search.engines.learned.pieces import cache
 from clusterproof.checker.search.engines.learned.search.kept_rows import KeptRows
 from clusterproof.checker.search.engines.learned.trees.columns import Columns
 
@@ -66,6 +68,8 @@ def run_all_loops() -> None:
     many = hotel(5, days_are_short)  # the table of states grows
     check_system(many, engine="learned", symmetry=False)
     explore_system(many, seed=1, examples=2)  # and that of the walks
+    with cutting_early(), mock.patch.object(cache, "FIRST_BUCKETS", 2):
+        check_system(hotel(2, days_are_short), engine="learned", symmetry=False)
     for width in (np.uint8, np.uint16, np.uint32):
         # Small systems need neither large values nor many ways back in a loop.
         with mock.patch.object(Columns, "kind", width), mock.patch.object(compiled_loops, "FORWARD_CLOSINGS", 0):

@@ -87,7 +87,7 @@ def test_made_anew_when_needed():
     forest = forest_of(reads)
     bundles = Bundles(forest, 0, ROOTS)
     arrays = []
-    for step in (None, (0, (0, 0, 0, 0)), None, (1, (1, 0, 0, 0)), forest.rebuild):
+    for step in (None, (0, (0, 0, 0, 0)), None, (1, (1, 0, 0, 0)), lambda: forest.forget(())):
         if callable(step):
             step()
         elif step is not None:

@@ -6,7 +6,7 @@ import json
 import os
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -14,6 +14,7 @@ from typing import Any
 import attrs
 import numpy as np
 import pytest
+from support.harness.cuts import cutting_early
 from support.harness.effort import scaled
 from support.harness.resuming import Death, dying, facts
 from support.strategies.hotel_properties import marks_stay, never_closes, opens_again, the_marked_hold
@@ -44,7 +45,6 @@ from clusterproof import Bounds, Property, System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.search.engines.learned import engine
-from clusterproof.checker.search.engines.learned.learning import learner as learning
 from clusterproof.checker.search.engines.learned.search.archive import Archive, read_archive, write_archive
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 from clusterproof.checker.search.engines.learned.search.checkpoint import Checkpointer
@@ -78,14 +78,19 @@ def checked(system: System[Any], depth: int | None = None, **options: Any) -> Ch
     return check_system(system, bounds=Bounds(depth=depth), engine="learned", symmetry=False, **options)
 
 
+@pytest.fixture
+def in_pieces() -> Iterator[None]:
+    with cutting_early(2, compared_every=5):
+        yield
+
+
 @pytest.mark.parametrize("name", SYSTEMS)
-@pytest.mark.parametrize("direct", [False, True], ids=["learned", "direct"])
+@pytest.mark.parametrize("direct", [False, True], ids=["whole", "in-pieces"])
 @pytest.mark.slow
-def test_a_resumed_search_is_the_same(name: str, direct: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_resumed_search_is_the_same(name: str, direct: bool, tmp_path: Path, request: pytest.FixtureRequest) -> None:
     """A search that resumes from the checkpoint of any level has the same counts, verdicts and traces."""
-    if direct:  # give up every tree that can be given up
-        monkeypatch.setattr(learning, "ABANDON_MIN_STATES", 4)
-        monkeypatch.setattr(learning, "ABANDON_SHARE", 0.0)
+    if direct:
+        request.getfixturevalue("in_pieces")
     last = 9 if name == "error" else 40
     whole = checked(SYSTEMS[name](), last)
     expected = facts(whole)
@@ -246,7 +251,7 @@ def test_parts_that_do_not_fit_are_refused(name: str, change: Any, says: str, di
         ({"ended": {"cut": None, "needs_more_bits": False}, "first": [0]}, "its levels do not fit together"),
         ({"learned": "0" * 64}, "does not fit this model: its functions do something else than when it was written"),
         ({"buckets": []}, "its levels do not fit together"),
-        ({"looked_at": "often"}, "does not fit this model: ValueError"),
+        ({"chunk": "often"}, "does not fit this model: ValueError"),
     ],
 )
 def test_an_end_that_does_not_fit_is_refused(header: dict[str, Any], says: str, directory: Path) -> None:

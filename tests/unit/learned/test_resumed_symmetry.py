@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NewType
 
 import pytest
+from support.harness.cuts import cutting_early
 from support.harness.resuming import facts
 
 from clusterproof import Claims, Component, SetOf, System, always, claim, require, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.search.engines.learned.learning import journal
-from clusterproof.checker.search.engines.learned.learning import learner as learning
-from clusterproof.checker.search.engines.learned.orbits.relevant_renamings import RelevantRenamings
 from clusterproof.checker.search.shared.checkpoints import CheckpointError, Checkpoints
 
 Guest = NewType("Guest", str)
@@ -70,11 +70,10 @@ def merged(checkpoints: Checkpoints | None = None) -> CheckResult:
 
 
 @pytest.fixture
-def checkpoints(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Checkpoints:
-    """Return checkpoints of a check that gives up as many decision trees as possible."""
-    monkeypatch.setattr(learning, "ABANDON_MIN_STATES", 4)
-    monkeypatch.setattr(learning, "ABANDON_SHARE", 0.0)
-    return Checkpoints(directory=tmp_path / "kept", every_seconds=0)
+def checkpoints(tmp_path: Path) -> Iterator[Checkpoints]:
+    """Yield checkpoints of a check that cuts its functions at once."""
+    with cutting_early():
+        yield Checkpoints(directory=tmp_path / "kept", every_seconds=0)
 
 
 def resumed(checkpoints: Checkpoints) -> Checkpoints:
@@ -93,8 +92,8 @@ def forget(monkeypatch: pytest.MonkeyPatch, forgotten: int) -> None:
     monkeypatch.setattr(journal.Journal, "record", noted)
 
 
-def test_images_are_made_in_their_order(checkpoints: Checkpoints) -> None:
-    """Values that exist only in renamed states get the same numbers again, so that merged states are found."""
+def test_keys_are_made_in_their_order(checkpoints: Checkpoints) -> None:
+    """Values get the same keys for symmetry again, so that merged states are found."""
     expected = facts(merged())
 
     assert facts(merged(checkpoints)) == expected
@@ -103,10 +102,8 @@ def test_images_are_made_in_their_order(checkpoints: Checkpoints) -> None:
 
 
 def test_numbers_would_differ_otherwise(checkpoints: Checkpoints, monkeypatch: pytest.MonkeyPatch) -> None:
-    """If renamed states were not recorded, numbers would stand for other values, which is refused."""
+    """If the making of keys were not recorded, fingerprints would stand for other states, which is refused."""
     forget(monkeypatch, journal.RENAME)
-    # Otherwise the first call makes all images at once.
-    monkeypatch.setattr(RelevantRenamings, "failing", lambda *_, **__: None)
     merged(checkpoints)
 
     with pytest.raises(CheckpointError, match="does not fit this model"):

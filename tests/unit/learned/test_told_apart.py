@@ -57,10 +57,9 @@ def test_what_was_learned_before_is_forgotten():
 
     def learn_at(hour: int) -> int:
         row = compiled.schema.row(evolve(first, excited=one_excited, hour=hour))
-        if learner.columns.fit(enumerate(row)):
-            learner.states.rebuild()
+        learner.make_room(enumerate(row))
         learner.learn_state(0, row)
-        return len(learner.states.slots_read(0))
+        return len({slot for segment in learner.states.segments for slot in segment.slots})
 
     looked_at_alike = learn_at(1)
     assert not learner.distinguished

@@ -87,8 +87,13 @@ class Checkpointer:
 
     def _write(self, path: Path, ended: dict[str, Any] | None) -> None:
         identity = {"check": self.directory.check, "exploration": self.exploration, "ended": ended}
-        learned = digest_of(self.search.learner)
+        learned = self._digest()
         write_archive(path, {**identity, "learned": learned, **header_of(self.search)}, arrays_of(self.search))
+
+    def _digest(self) -> str:
+        """A hash of the meaning of all numbers in the search's arrays."""
+        keys = () if self.search.orbits is None else self.search.orbits.keys
+        return digest([digest_of(self.search.learner), *(each.zobrist.tobytes() for each in keys)])
 
     def _bounds(self) -> dict[str, int | None]:
         """The bounds that end a search at the same point on every machine."""
@@ -141,13 +146,12 @@ class Checkpointer:
             raise archive.error(f"does not fit this model: {type(error).__name__}: {error}") from None
 
     def _repeat_calls(self, archive: Archive) -> None:
-        learner = self.search.learner
         calls, differences = archive.array("calls", [np.int64], 4, -1), archive.array("differences", [np.uint32], 2, -1)
         try:
             replay(self.search.cuts, calls, differences, archive.array("misses", [np.int32], -1), self._rename)
         except (SpecError, UserCodeError) as error:
             raise archive.error(f"does not fit this model: {' '.join(str(error).split())}") from None
-        if digest_of(learner) != archive.header["learned"]:
+        if self._digest() != archive.header["learned"]:
             raise archive.error("does not fit this model: its functions do something else than when it was written")
 
     def _rename(self) -> None:
