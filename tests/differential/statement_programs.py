@@ -106,7 +106,8 @@ def program(seed: int) -> str:
     """The source of `start()`, the actions `one` and `other`, and the property `holds`."""
     draw, total = random.Random(seed), "(a + b + coin.x + sum(items) + len(other) + len(team))"
     actions = [
-        Writer(draw, ACTING).function(f"def {name}(s: World):", f"s.steps = (s.steps + 1 + {total} % 3) % 4") for name in ("one", "other")
+        Writer(draw, ACTING).function(f"def {name}(s: World):", f"s.steps = (s.steps + 1 + {total} % 3) % 4")
+        for name in ("one", "other")
     ]
     holds = Writer(draw, CLAIMING).function("def holds(s: World):", f"yield claim({total} % 7 != 3, 'last')")
     return "\n".join([PRELUDE, *actions, holds])

@@ -14,7 +14,7 @@ from clusterproof.checker.search.engines.learned.orbits import (
     merging_of,
     values_of,
 )
-from clusterproof.checker.search.engines.learned.orbits.keys import mixed
+from clusterproof.checker.search.engines.learned.trees.columns import scrambled
 from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.models import mini_cluster, philosophers, two_phase_commit
 from clusterproof.runtime.compiled import Compiled
@@ -94,7 +94,7 @@ def test_arrays_keep_their_numbers_while_they_grow():
     assert (numbers.zobrist[:, numbers.first] == before).all()
     values = values_of(rows)
     expected = np.bitwise_xor.reduce(numbers.zobrist[0][numbers.first + values], axis=1)
-    assert (fingerprints([numbers], rows)[:, 0] == mixed(expected)).all()
+    assert (fingerprints([numbers], rows)[:, 0] == scrambled(expected)).all()
     assert len(np.unique(expected)) == len(rows)
 
 
@@ -103,7 +103,7 @@ def test_mixing_is_one_to_one_and_known():
 
     Source: https://prng.di.unimi.it/splitmix64.c, its first output for state 0.
     """
-    assert int(mixed(np.array([0x9E3779B97F4A7C15], np.uint64))[0]) == 0xE220A8397B1DCDAF
+    assert int(scrambled(np.array([0x9E3779B97F4A7C15], np.uint64))[0]) == 0xE220A8397B1DCDAF
 
 
 def test_more_values_than_a_byte_have_numbers():
