@@ -35,6 +35,7 @@ _NO_DIFFERENCE = {
     "annotations",
     "image",
     "path",
+    "liveness_probe",  # it fails only with a need or a slow start, which `DrilledCluster.shape` adds
     "node_port",
     "revision_history_limit",
     "replicas_given",

@@ -111,8 +111,9 @@ class DrilledCluster:
         real = [self.present.workloads.get(name) for name in names]
         state = [each and (each.missing, each.cannot_start, each.startup_seconds) for each in real]
         failing = [cut.why for cut in self.all_cuts if cut.client in names]
+        needs = [[(each.effect, each.pods) for each in self.needs.get(name, ())] for name in names]
         blocked = [each in self.present.blocked_budgets for each in application.manifests.pod_disruption_budgets]
-        return shape_of(application, has_sizes=has_sizes), repr((state, failing, blocked))
+        return shape_of(application, has_sizes=has_sizes), repr((state, failing, needs, blocked))
 
     @cached_property
     def has_ample_capacity(self) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from support.kubernetes.builder import RECREATE, app, budget, env, ingress, init, postgres, probe, said, thing
+from support.kubernetes.builder import RECREATE, app, budget, env, ingress, init, postgres, probe, said, thing, webhook
 from support.kubernetes.drills import drill, drill_cells, workers
 
 DB = app("db", kind="StatefulSet")
@@ -180,3 +180,12 @@ def test_a_block_passes_to_callers_and_addresses() -> None:
     found = drill_cells("rollout", app("web", needs="api"), app("api", needs="db"), app("db"), ingress(), policy)
 
     assert [name for name, row in found.rows.items() if not row["broken"]] == ["db"]
+
+
+@pytest.mark.parametrize(("operator", "causes"), [("Exists", ["Service/hook"]), ("DoesNotExist", [])])
+def test_a_webhook_sees_the_hash_of_a_template(operator: str, causes: list[str]) -> None:
+    """The Deployment controller adds that label, so a webhook for bare pods holds up no rollout."""
+    selector = {"matchExpressions": [{"key": "pod-template-hash", "operator": operator}]}
+    objects = app("web", strategy=RECREATE), app("hook", kind="StatefulSet"), webhook("hook", objectSelector=selector)
+
+    assert drill_cells("rollout", *objects).cell("web")["fails_with"] == causes
