@@ -103,7 +103,7 @@ def _shown(value: Any, form: str) -> str:
     if "|" in form:
         return form.split("|")[(len(value) if isinstance(value, tuple) else value) != 1]
     if isinstance(value, tuple):
-        return some_names([*dict.fromkeys(_shown(each, form) for each in value)])
+        return some_names(_shown(each, form) for each in value)
     if isinstance(value, Ref):
         return f"{value.kind}/{value.name}" if form == "kind" and value.kind != ADDRESS else value.name
     if isinstance(value, Event):

@@ -41,23 +41,15 @@ LEAST = {"rows": 2} | dict.fromkeys(
 )
 """The limits with which any report fits: for the lines of a paragraph, and for the items of each list; else 0."""
 WISHES = (
-    *(("lines", 2), ("lines", 3), ("lines", 6)),  # only a text that quotes a long message needs more
-    *(
-        ("findings", 2),
-        ("rows", 3),
-        ("findings", 3),
-        ("rows", 4),
-        ("now", 3),
-        ("refused", 3),
-        ("read", 2),
-        ("general", 2),
-    ),
-    *(("mistakes", 2), ("rows", 6), ("advice", 3), ("now", 6), ("mistakes", 4), ("warnings", 1), ("read", 4)),
-    *(("accepted", 4), ("warnings", 2), ("remarks", 1), ("read", 9), ("rows", 8), ("warnings", 3), ("harmless", 1)),
-    ("remarks", 4),
+    *({"lines": each} for each in (2, 3, 6)),
+    {"findings": 2, "rows": 3},
+    {"findings": 3, "rows": 4, "now": 3, "refused": 3, "read": 2, "general": 2, "lines": MAX_LINES, "mistakes": 2},
+    {"rows": 6, "advice": 3, "now": 6, "mistakes": 4, "warnings": 1, "read": 4, "accepted": 4, "remarks": 1},
+    {"warnings": 2, "read": 9, "rows": 8},
+    {"warnings": 3, "harmless": 1, "remarks": 4},
 )
 """Higher limits, the most important first. Each is granted if the report still fits."""
-FOR_SMALL_INPUTS = (("fixes", 1), ("stories", 1), ("fixes", 3), ("stories", 3))
+FOR_SMALL_INPUTS = ({"fixes": 1, "stories": 1}, {"fixes": 3, "stories": 3})
 
 
 class Screen:
@@ -76,10 +68,8 @@ class Screen:
         self._rows = [row for row in result.all_rows if row.broken is None and (not about or row.name in about)]
         self._width = terminal.width if self._is_full else min(terminal.width, PLAIN_WIDTH)
         self._limits = defaultdict(lambda: sys.maxsize) if self._is_full else defaultdict(int, LEAST)
-        harms = (
-            h for h in ranking.harms if not about or any(row.name in about for row in (h.row, *h.down, *h.guessed))
-        )
-        found = findings_of(harms, by_advice=self._is_full)
+        explained = (h for h in ranking.harms if any(row.name in about for row in (h.row, *h.down, *h.guessed)))
+        found = findings_of(explained if about else ranking.harms, by_advice=self._is_full)
         self._findings = [each for each in found if self._is_full or not (each[0].is_general or each[0].expected)]
         told = [each[0] for each in self._findings[:3]]
         self._table = cache(lambda rows: table_of(self._rows, result.events, ranking.names, rows, told))
@@ -87,7 +77,8 @@ class Screen:
     def text(self) -> str:
         """The whole report. A narrow terminal gets the same contents in more lines."""
         width, self._width = self._width, PLAIN_WIDTH
-        for key, limit in () if self._is_full else WISHES + FOR_SMALL_INPUTS * (len(self._result.rows) <= SMALL):
+        wishes = () if self._is_full else WISHES + FOR_SMALL_INPUTS * (len(self._result.rows) <= SMALL)
+        for key, limit in (wish for each in wishes for wish in each.items()):
             before, self._limits[key] = self._limits[key], limit
             if len(self._report().splitlines()) > MAX_LINES:
                 self._limits[key] = before
@@ -96,7 +87,7 @@ class Screen:
 
     def preview(self) -> list[str]:
         """The first sentence and the table, for the time in which fixes are searched."""
-        self._limits.update(WISHES)
+        self._limits.update(wish for each in WISHES for wish in each.items())
         return [*self._paragraph(self._headline), "", *self._table(self._limits["rows"]).lines, ""]
 
     def _report(self) -> str:
@@ -196,10 +187,8 @@ class Screen:
 
     def _finding(self, number: int, finding: Finding) -> Iterator[str]:
         harm, wording, limits = finding[0], self._wording, self._limits
-        others, earlier = (
-            wording.others(finding, with_places=self._is_full),
-            [each[0] for each in self._shown[: number - 1]],
-        )
+        others = wording.others(finding, with_places=self._is_full)
+        earlier = [each[0] for each in self._shown[: number - 1]]
         same = f" The same cause affects {some_names(others)}." if others and not self._is_full else ""
         yield from self._paragraph(wording.summary(harm) + same, f"{number}. ", INDENT)
         is_new = all(each.event != harm.event for each in earlier) or self._about
@@ -207,14 +196,11 @@ class Screen:
             yield from self._paragraph(line_text(line), f"{duration(line.seconds):>9}", 11)
         for heading, place, text in wording.advice(harm, with_template=limits["fixes"] > 0)[: limits["advice"]]:
             yield from self._paragraph(f"{heading}{f' ({place})' * bool(place)}: {text}", indent=INDENT)
+        may_be_fine = harm.outcome.is_outage and not (harm.expected or harm.row.broken or harm.row.lacks)
         if number <= limits["fixes"] and harm.fix is not None:
             yield from self._code(wording.yaml(harm.fix))
             yield from self._paragraph((tried := wording.tried(harm.fix)) and f"Tried: {tried}", indent=INDENT)
-        elif (
-            number <= limits["fixes"]
-            and harm.outcome.is_outage
-            and not (harm.expected or harm.row.broken or harm.row.lacks)
-        ):
+        elif number <= limits["fixes"] and may_be_fine:
             yield from self._paragraph(f"If this is fine, pass {acceptance(harm)}.", indent=INDENT)
         # The default report says how to repeat a rollout or a drain only for a real cluster.
         is_real = any(note.rule == "date" for note in self._result.notes) and number <= limits["stories"]

@@ -101,10 +101,8 @@ def _fitting(rows: Sequence[ServiceResult], events: Sequence[Event], first: Sequ
         return event in first, max(found)[0], sum(level > 0 for level, _, _ in found), max(found)[1]
 
     label = min(MIN_LABEL, len(rows[0].name)) if len(rows) == 1 else MIN_LABEL
-    left, kept = (
-        WIDTH - label - GAP - len("1/node" if any(row.pods is None for row in rows) else "pods"),
-        set[str](),
-    )
+    pods = "1/node" if any(row.pods is None for row in rows) else "pods"
+    left, kept = WIDTH - label - GAP - len(pods), set[str]()
     for event in sorted(events, key=harm, reverse=True):
         left -= GAP + max(map(len, (*event.heading, *(cell(row.outcomes[event.name]) for row in rows))))
         kept |= {event.name} if left >= 0 else set()
@@ -117,12 +115,11 @@ def _groups(rows: Group, events: Sequence[Event], limit: int | None, first: Sequ
     Equal rows share a line. If that is not enough, rows share one whose outages differ only in their length. If that
     is not enough either, the last line takes those that show no new kind of outage, and then the mildest.
     """
+    ordered = sorted(rows, key=lambda row: sorted(row.outcomes[e.name].badness for e in events)[::-1], reverse=True)
 
     def grouped(key: Callable[[ServiceResult], object]) -> list[Group]:
         alike: dict[object, list[ServiceResult]] = {}
-        for row in sorted(
-            rows, key=lambda row: sorted(row.outcomes[e.name].badness for e in events)[::-1], reverse=True
-        ):
+        for row in ordered:
             alike.setdefault(key(row), []).append(row)
         return [sorted(each, key=lambda row: (*first, row.name).index(row.name)) for each in alike.values()]
 

@@ -37,7 +37,7 @@ def test_the_default_report_fits_one_screen(folders: int) -> None:
     assert len(text.splitlines()) <= 40
     assert max(map(len, text.splitlines())) <= 100
     assert "\n1. dead-" in text
-    assert folders or " ..." not in text  # only a paragraph of more than six lines is cut
+    assert folders or " ..." not in text  # only paragraphs that would fill the screen are cut
 
 
 def test_findings_are_ranked_by_what_they_take_down() -> None:

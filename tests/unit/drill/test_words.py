@@ -6,6 +6,9 @@ from collections.abc import Mapping
 
 import attrs
 import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+from support.harness.effort import scaled
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
@@ -128,3 +131,17 @@ def test_no_kind_of_outage_hides_in_a_summed_line() -> None:
         ["blocker", "1"],
     ]
     assert sum(", at worst" in line for line in lines) == 1
+
+
+CELLS = [FINE, SIX_MINUTES, FOR_GOOD, STUCK, attrs.evolve(UNLUCKY, stuck=STUCK.stuck), Outcome(feared=FOR_GOOD)]
+NAMES = st.builds(str.__mul__, st.sampled_from("abc"), st.sampled_from([1, 2, 20, 35, 63, 253]))
+
+
+@settings(max_examples=scaled(20), deadline=None)
+@given(st.dictionaries(NAMES, st.fixed_dictionaries({e.name: st.sampled_from(CELLS) for e in EVENTS}), min_size=1))
+def test_any_table_fits_one_screen(cells: dict[str, dict[str, Outcome]]) -> None:
+    """Whatever the names and the cells are, the report has at most 40 lines of 100 columns, and denies no outage."""
+    lines = screen(cells).splitlines()
+
+    assert (len(lines) <= 40, max(map(len, lines)) <= 100) == (True, True)
+    assert lines[0].startswith("No ") != any(each.is_outage for own in cells.values() for each in own.values())
