@@ -30,13 +30,15 @@ def assumptions_of_the_start(loader: Loader) -> Iterator[str]:
     yield from (SpecificAssumption(f"{_INTENDED}its start logs {each}") for each in dict.fromkeys(loader.logged))
     if loader.without:
         yield SpecificAssumption(f"these handlers are left out: {', '.join(loader.without)}")
+    if loader.unfinished_main:
+        yield SpecificAssumption(f"the main program is run only until {loader.unfinished_main}")
     if loader.left_out:
         yield SpecificAssumption(
             f"these threads of libraries are left out: {', '.join(dict.fromkeys(loader.left_out))}"
         )
     if stateless := [name for name in loader.outside if name not in services]:
-        yield SpecificAssumption(f"these have no effect, and answer as `outside` says: {', '.join(stateless)}")
-    for name in setup.definitions.made_up.values():
+        yield SpecificAssumption(f"these have no effect, and always answer alike: {', '.join(stateless)}")
+    for name in dict.fromkeys(setup.definitions.made_up.values()):
         yield f"{name} has a made-up CRD with a status subresource; give the real one in crds="
     if setup.requests:
         yield "what the operator reads while it is imported does not change"
@@ -73,6 +75,8 @@ def assumptions_of(m: Model, run: FaultFreeRun) -> Iterator[str]:
     yield "the operator keeps nothing in files or inside libraries; its sets and coroutines have one order"
     yield "events and ready workloads come only where the operator can notice them, which changes no end"
     yield "it has all permissions, and there are no webhooks and no other operators"
+    if constant := sorted(map(m.field_title, m.constant_fields)):
+        yield SpecificAssumption(f"these keep their first value, and decide nothing: {', '.join(constant)}")
     if m.ignored:
         yield f"ignored: {', '.join(m.ignored)}"
     yield from (each[0].lower() + each[1:].rstrip(".") for each in m.server.assumptions)

@@ -10,10 +10,12 @@ from attrs import evolve
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.definitions import Definitions
 from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.oracle.comparable_state import is_ignored
 from clusterproof.models.operators.oracle.ends import Ends
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.steps.environment import RefusedStepError, command_title
 from clusterproof.models.operators.steps.workloads import CLAIMS, PODS, holds_back_pods
+from clusterproof.models.operators.world import Field
 
 
 def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | None) -> Model:
@@ -23,7 +25,7 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
         message = "the operator watches none of the user's objects.\n"
         raise SpecError(message + "  compare their kinds with crds= and the handlers")
     run = _first_run(m)
-    while any(definitions.make_up_for(each.request) for move in run.moves if move.call for each in move.exchanges):
+    while _defines_kinds(definitions, run):
         m.runner.forget()
         if kopf:
             kopf.find_resources()
@@ -31,6 +33,9 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
         run = _first_run(m)
     if not m.makes_pods and _needs_pods(m, run):
         m.makes_pods = True
+        run = _first_run(m)
+    while counters := {each for each in run.counters() if _is_ignored(m, each)} - m.constant_fields:
+        m.constant_fields |= counters
         run = _first_run(m)
     m.writes_globals = any(move.world.memory or (move.call and move.call.writes_globals) for move in run.moves)
     is_serial = (
@@ -45,6 +50,18 @@ def _first_run(m: Model) -> FaultFreeRun:
     run = Ends(m).reference_run
     run.rest_after(len(m.script))
     return run
+
+
+def _defines_kinds(definitions: Definitions, run: FaultFreeRun) -> bool:
+    """Make up a kind that the operator creates or, if it has errors without that kind, lists."""
+    requests = [each.request for move in run.moves if move.call for each in move.exchanges]
+    has_errors = any(move.ended and (move.ended.error or move.ended.mishaps) for move in run.moves)
+    return any(map(definitions.make_up_for, requests)) or (has_errors and any(map(definitions.make_up_list, requests)))
+
+
+def _is_ignored(m: Model, field: Field) -> bool:
+    parents = (field._replace(path=field.path[:length]) for length in range(len(field.path) + 1))
+    return any(is_ignored(m.field_title(each), m.ignored) for each in parents)
 
 
 def _needs_pods(m: Model, run: FaultFreeRun) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import Any
@@ -15,6 +16,7 @@ from clusterproof.models.kubernetes.api.rest.values import Body
 from clusterproof.models.operators.api_server import ApiServer, CrdError, Request, Response
 
 DEFINITION = "CustomResourceDefinition"
+_LIST = re.compile(r"/apis/(?P<version>[^/]+/[^/]+)(/namespaces/[^/]+)?/(?P<plural>[a-z0-9]+)/?")
 
 
 @define(eq=False)
@@ -54,6 +56,14 @@ class Definitions:
             return False
         is_namespaced = parts[3] == "namespaces" and len(parts) > 5
         return self._make_up(body, parts[5 if is_namespaced else 3], is_namespaced=is_namespaced)
+
+    def make_up_list(self, request: Request) -> bool:
+        """Make up a definition if a request lists an unknown resource. A later creation corrects its kind."""
+        found = _LIST.fullmatch(request.path)
+        if found is None or request.method != "GET" or self.server.target(request).kind is not None:
+            return False
+        body = {"apiVersion": found["version"], "kind": found["plural"].capitalize()}
+        return self._make_up(body, found["plural"], is_namespaced=True)
 
     def _is_known(self, key: tuple[str, str]) -> bool:
         return any((each.group, each.kind) == key for each in self.server.kinds)

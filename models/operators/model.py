@@ -15,7 +15,7 @@ from clusterproof.models.operators.running.operator import Operator
 from clusterproof.models.operators.running.outside import Service
 from clusterproof.models.operators.running.rerun import Runner
 from clusterproof.models.operators.running.variations import Variations
-from clusterproof.models.operators.world import World
+from clusterproof.models.operators.world import Field, World
 
 
 class UserCommand(NamedTuple):
@@ -64,6 +64,8 @@ class Model:
     """The global variables that get random values when the operator is imported."""
     handler_ids: Mapping[str, set[str]] = field(factory=dict)
     """For the id of each kopf handler, the reasons for which it is called."""
+    constant_fields: frozenset[Field] = frozenset()
+    """The ignored fields that would change without end. They keep their first value."""
     workers: int = 1
     writes_globals: bool = True
     """Whether the operator changes global variables."""
@@ -104,6 +106,10 @@ class Model:
     def kind_of(self, key: Key) -> Kind:
         """The kind of an object."""
         return self._kinds[key[0]]
+
+    def field_title(self, field: Field) -> str:
+        """A field as `ignore` names it."""
+        return ".".join([self.title(field.key), *field.path])
 
     def title(self, key: Key) -> str:
         """An object as users write it, without its namespace if that is the one of the first step.

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Generator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager, nullcontext
 from pathlib import Path
 from traceback import walk_tb
+from types import ModuleType
 from typing import Any
 
 from attrs import field
@@ -15,6 +16,8 @@ from clusterproof.data_classes import define
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.models.operators.api_server import Kind, Request, Response
 from clusterproof.models.operators.building import Setup, kind_named
+from clusterproof.models.operators.running.container import Container
+from clusterproof.models.operators.running.kopf_start import KopfStart
 from clusterproof.models.operators.running.kopf_versions import kopf_version
 from clusterproof.models.operators.running.loading import Program
 from clusterproof.models.operators.running.memory import Memory
@@ -28,7 +31,7 @@ from clusterproof.models.operators.transports import NetworkError, intercepted
 from clusterproof.models.operators.world import BEGINNING, ServiceCall
 
 _MAX_SLEEPS = 20
-_STARTUP = "a startup handler"
+_STARTUP, _MAIN = "a startup handler", "it"
 
 
 @define(eq=False)
@@ -36,7 +39,7 @@ class Loader:
     """Loads one operator."""
 
     setup: Setup
-    here: Path
+    container: Container
     outside: Mapping[str, Callable[..., object]]
     without: Sequence[str]
     program: Program = field(factory=Program)
@@ -49,28 +52,50 @@ class Loader:
     """The exceptions that the operator has caught and logged."""
     left_out: list[str] = field(factory=list)
     """The threads of libraries, which are not run."""
+    unfinished_main: str = ""
+    """What has stopped the block `if __name__ == "__main__"` before it started kopf."""
+    _kopf_start: KopfStart = field(factory=KopfStart)
     _tasks: dict[str, Callable[[], object]] = field(factory=dict)
     _replacer: Replacer = field(init=False)
 
     def __attrs_post_init__(self) -> None:
         self._replacer = Replacer(self.program)
         self.runner = Runner(self.setup.server, self.program, Memory(self.program.is_own), services=self.setup.services)
+        self.runner.container = self.container
         self.runner.answer_at_import, self.runner.programs = self._answer, self._replacer.programs
         self._replacer.read(self.outside, self.setup.services, self.runner.send)
 
     def load(self, source: object) -> None:
         """Import the code. Raises SpecError or UserCodeError."""
         is_new = isinstance(source, str | Path) and source not in sys.modules
-        with self._starting(str(source)) as sandbox, _own_kopf_registry(is_new) as registry:
-            sandbox.on_draw = lambda: self.random_variables.extend(filter(None, [self.program.variable_being_drawn()]))
-            self._replacer.replace_in_libraries()
-            self.program.load(source, self.here)
-            self.registry = None if self.program.function else registry()
+        may_use_kopf = isinstance(source, ModuleType) or (isinstance(source, str | Path) and ":" not in str(source))
+        with ExitStack() as stack:
+            with self._starting(str(source)) as sandbox:
+                stack.enter_context(self._kopf_start.intercepted() if may_use_kopf else nullcontext())
+                registry = stack.enter_context(_own_kopf_registry(is_new))
+                sandbox.on_draw = self._note_random_variable
+                self._replacer.replace_in_libraries()
+                self.program.load(source, self.container.here)
+            if may_use_kopf and is_new:
+                self._run_main()
+            self.registry = None if self.program.function else self._kopf_start.arguments.get("registry") or registry()
         if self.registry is None and self.program.function is None:
             self.program.function = getattr(self.program.main, "reconcile", None)
             if self.program.function is None:
                 message = f"{source} has no kopf handlers and no function reconcile.\n"
                 raise SpecError(message + '  name the function that reconciles one object: "FILE.py:FUNCTION"')
+
+    def _note_random_variable(self) -> None:
+        self.random_variables.extend(filter(None, [self.program.variable_being_drawn()]))
+
+    def _run_main(self) -> None:
+        """Run what the operator does before it starts kopf. That is optional, because `kopf run` skips it."""
+        assert self.program.main is not None
+        try:
+            with self.program.importable(), self._starting(_MAIN):
+                self._kopf_start.run_main(self.program.main)
+        except (SpecError, UserCodeError) as error:
+            self.unfinished_main = " ".join(str(error).split())
 
     def use_function(self, kind: Kind, owned: Sequence[str], watched: Sequence[str]) -> None:
         """Use the reconcile function as the operator."""
@@ -95,7 +120,8 @@ class Loader:
 
         setup, memory = self.setup, self.runner.memory
         registry = kopf_handlers.leave_out(self.registry, self.without)
-        operator = self.runner.operator = kopf_handlers.KopfHandlers(self.runner, registry)
+        given = {name: each for name, each in self._kopf_start.arguments.items() if name in ("settings", "memo")}
+        operator = self.runner.operator = kopf_handlers.KopfHandlers(self.runner, registry, **given)
         self._track_variables(operator.roots, ())
         objects, before = setup.objects, len(setup.requests)
         with self.program.importable(), self._starting(_STARTUP, lambda: operator.startup_error) as sandbox:
@@ -172,6 +198,7 @@ class Loader:
             refusals.append(SpecError(self.runner.explain(what, advice)))
 
         sandbox.on_sleep, sandbox.on_refusal, sandbox.on_background = stop_polling, refused, self._note_task
+        arguments, sys.argv = sys.argv, ["operator"]
         try:
             with intercepted(self._answer, self._answer, self.runner.explain), sandbox.entered():
                 yield sandbox
@@ -179,6 +206,8 @@ class Loader:
             refusals.append(error if isinstance(error, SpecError) else SpecError(str(error)))
         except (Exception, SystemExit) as error:  # noqa: BLE001
             refusals.append(self._raised(who, retried() or error))
+        finally:
+            sys.argv = arguments
         if refusals:  # also if the code has caught the exception
             raise refusals[0] from None
         self.logged += self.runner.logged(sandbox)
@@ -187,9 +216,9 @@ class Loader:
         modules = [frame.f_globals.get("__name__", "") for frame, _ in walk_tb(error.__traceback__)]
         if "kopf" in modules:  # it may be too old to be imported
             kopf_version()
-        is_variable = isinstance(error, KeyError) and modules[-1:] == ["os"]
-        advice = f'\n  write os.environ["{error.args[0]}"] = "..." before operator_system' if is_variable else ""
-        if who == _STARTUP:
+        lack = self.container.advice_for(f"{error!r} {error} {'None' * isinstance(error, SystemExit)}")
+        advice = f"\n  write {lack}" * bool(lack)
+        if who in (_STARTUP, _MAIN):
             return SpecError(f"{who} raises {error_text(error, self.program)}{advice}")
         return UserCodeError(place_of_error(error, self.program) or who, error, advice)
 

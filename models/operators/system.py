@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import sys
 import weakref
 from collections.abc import Callable, Mapping, Sequence
@@ -28,12 +29,14 @@ from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.narration import objects_shown, worth_showing
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.oracle import Oracle
-from clusterproof.models.operators.running.replacing import services_in
+from clusterproof.models.operators.running.container import Container
+from clusterproof.models.operators.running.loading import existing_path
+from clusterproof.models.operators.running.replacing import functions_in, services_in
 from clusterproof.models.operators.scenario import Apply, GivenManifests, UserStep, objects_in
 from clusterproof.models.operators.starting import Loader
 from clusterproof.models.operators.steps.faults import start_process
 from clusterproof.models.operators.steps.reconciling import canonical
-from clusterproof.models.operators.world import CannotFollowError, World
+from clusterproof.models.operators.world import CannotFollowError, World, without_times
 from clusterproof.system import Narration
 
 USUAL_FAULTS = {"crash": 1, "lose-request": 1, "lose-reply": 1}
@@ -55,7 +58,8 @@ def operator_system(
     watches: Sequence[str] = (),
     cached: bool | int = False,
     workers: int | None = None,
-    outside: Mapping[str, Callable[..., object]] | None = None,
+    outside: Mapping[str, Callable[..., object] | str] | None = None,
+    files: Mapping[str, str | Path] | None = None,
     faults: Mapping[str, int] | None = None,
     invariants: Sequence[Invariant] = (),
     ignore: Sequence[str] = (),
@@ -68,11 +72,13 @@ def operator_system(
     here = Path(sys._getframe(1).f_globals.get("__file__") or "-").resolve().parent  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
     steps, present, invariants = checked_steps(user), [*objects_in(existing, here)], tuple(invariants)
     applied = [body for each in steps if isinstance(each, Apply) for body in objects_in(each.manifests, here)]
-    definitions, outside = Definitions(), outside or {}
+    definitions, stand_ins = Definitions(), functions_in(outside or {})
     definitions.read([*objects_in(crds, here)], [*present, *applied])
-    server, setup = definitions.server, Setup(definitions, services_in(outside))
+    server, setup = definitions.server, Setup(definitions, services_in(stand_ins))
     setup.create(present, tuple(script_of(server, steps, here)))
-    loader = Loader(setup, here, outside, _as_tuple(without))
+    mounts = {inside: existing_path(local, here).resolve() for inside, local in (files or {}).items()}
+    loader = Loader(setup, Container(here, mounts), stand_ins, _as_tuple(without))
+    loader.runner.undescribed = [name for name, each in (outside or {}).items() if isinstance(each, str)]
     loader.load(operator)
     kopf = None if loader.registry is None else loader.use_kopf()
     script = tuple(script_of(server, steps, here))  # the operator may have defined kinds
@@ -164,23 +170,31 @@ def _first_world(m: Model) -> World:
         return start_process(m, m.start)
 
 
+def _content(w: World) -> object:
+    return tuple(without_times(each.text) for each in w.objects), w.outside
+
+
 def _restrict_to_run(stepper: Stepper, first: World, run: FaultFreeRun) -> World | None:
     """Restrict the search to the start of an endless fault-free run, because the state space may be infinite.
 
-    Return the last world of that start, or None if only global variables keep changing.
+    Return the last world of that start, or None if only counters or global variables keep changing.
     """
     last = run.world.done
     ends = [at for at, move in enumerate(run.moves) if move.world.done == last and move.ended]
     worlds = [first, *(move.world for move in run.moves[: ends[SHOWN_TASKS] + 1])]
     stepper.allowed_steps = dict(reversed([*pairwise(worlds)]))
     stepper.restriction_reason = "the operator goes on working even without faults; mend that first"
+    if (counters := sorted(map(stepper.model.field_title, run.counters()))) and not run.loop_length():
+        advice = f"ignore={json.dumps(counters)} if they decide nothing"
+        stepper.restriction_reason = f"periodic work keeps changing some fields\n  write {advice}"
+        return None
     second_half = run.moves[ends[len(ends) // 2] :]
     if (
         any(move.ended and move.ended.error for move in second_half)
-        or len({move.world[:2] for move in second_half}) > 1
+        or len({_content(move.world) for move in second_half}) > 1
     ):
         return worlds[-1]
-    stepper.restriction_reason = (
-        "the operator keeps changing its global variables; name those that do not matter in ignore="
-    )
+    names = stepper.model.runner.memory.names_that_differ([move.world.memory for move in second_half])
+    advice = f"ignore={json.dumps(names)} if they do not matter" if names else "those that do not matter into ignore="
+    stepper.restriction_reason = f"the operator keeps changing its variables\n  write {advice}"
     return None

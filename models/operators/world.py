@@ -193,6 +193,13 @@ class Loss(NamedTuple):
     overwritten: bool
 
 
+class Field(NamedTuple):
+    """A field of an object."""
+
+    key: Key
+    path: tuple[str, ...]
+
+
 class World(NamedTuple):
     """The state of the operator, the cluster and the user."""
 

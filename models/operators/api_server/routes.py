@@ -13,7 +13,7 @@ from clusterproof.models.kubernetes.api.rest.errors import NotModelledError
 from clusterproof.models.kubernetes.api.rest.kinds import Kind
 from clusterproof.models.operators.api_server.messages import APPLY_PATCH, Request
 
-_DISCOVERY = re.compile(r"version|api(/[^/]+)?|apis(/[^/]+){0,2}")
+_DISCOVERY = re.compile(r"version(/.+)?|api(/[^/]+)?|apis(/[^/]+){0,2}")
 _RESOURCE = re.compile(
     r"(?:api/(?P<core>[^/]+)|apis/(?P<named>[^/]+/[^/]+))"
     r"(?:/namespaces/(?P<namespace>[^/]+)(?!/(?:status|finalize)$))?"

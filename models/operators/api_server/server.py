@@ -35,10 +35,10 @@ class ApiServer:
     def define(self, crd: Body) -> None:
         """Add a definition, in place of any other for its kind. Only for use before a search. Raises CrdError."""
 
-        def kind_of(each: Body) -> object:
-            return value_at(each, "spec.group"), value_at(each, "spec.names.kind")
+        def names(each: Body) -> set[object]:
+            return {(value_at(each, "spec.group"), value_at(each, f"spec.names.{name}")) for name in ("kind", "plural")}
 
-        self._serve((*(each for each in self.crds if kind_of(each) != kind_of(crd)), crd))
+        self._serve((*(each for each in self.crds if names(each).isdisjoint(names(crd))), crd))
 
     def _serve(self, crds: tuple[Body, ...]) -> None:
         self.crds = crds
@@ -170,18 +170,14 @@ def _get(x: Exchange) -> Handled:
 
 def _selected(x: Exchange) -> list[Body]:
     selects = selection_of(x.kind, x.request.parameter("labelSelector"), x.request.parameter("fieldSelector"))
-    found = [body for each in find_all(x.objects, x.kind.resource, x.namespace) if selects(body := x.read(each))]
-    limit = x.request.parameter("limit")
-    if limit.isdigit() and 0 < int(limit) < len(found):
-        raise NotModelledError("a list in several pages is not modelled")
-    return found
+    return [body for each in find_all(x.objects, x.kind.resource, x.namespace) if selects(body := x.read(each))]
 
 
-def _listed(x: Exchange, items: list[Body]) -> Response:
+def _listed(x: Exchange, items: list[Body], *, has_more: bool = False) -> Response:
     """A list response. The items of a built-in list have no kind and no apiVersion."""
     if not x.kind.is_custom:
         items = [{name: each[name] for name in each.keys() - {"apiVersion", "kind"}} for each in items]
-    metadata = {"resourceVersion": "1"} | ({"continue": ""} if x.kind.is_custom else {})
+    metadata = {"resourceVersion": "1"} | ({"continue": "more" * has_more} if x.kind.is_custom or has_more else {})
     kind = f"{x.kind.kind}List"
     return Response(
         200, text_of({"apiVersion": x.kind.api_version, "kind": kind, "metadata": metadata, "items": items})
@@ -189,10 +185,15 @@ def _listed(x: Exchange, items: list[Body]) -> Response:
 
 
 def _list(x: Exchange) -> Handled:
-    return x.objects, _listed(x, _selected(x))
+    """The first page of a list. A request for the next one is not modelled."""
+    found, limit = _selected(x), x.request.parameter("limit")
+    page = found[: int(limit) or None] if limit.isdigit() else found
+    return x.objects, _listed(x, page, has_more=len(page) < len(found))
 
 
 def _delete_collection(x: Exchange) -> Handled:
+    if x.request.parameter("limit") not in ("", "0"):
+        raise NotModelledError("a deletion with a limit is not modelled")
     objects, selected = x.objects, _selected(x)
     for each in selected:
         objects, _ = deletion.delete(evolve(x, objects=objects, name=each["metadata"]["name"]))

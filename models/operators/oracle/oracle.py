@@ -47,16 +47,20 @@ class Oracle:
 
     @cached_property
     def awaited(self) -> dict[Key, str]:
-        """For the objects whose tasks wait in the reference run for something that the scenario lacks, what that is."""
-        run, found = self.reference_run, dict[Key, str]()
+        """For each object whose task fails in the reference run because the scenario lacks something, what it lacks."""
+        runner, run, found = self.model.runner, self.reference_run, dict[Key, str]()
         run.rest_after(len(self.model.script))
         for at, move in enumerate(run.moves):
-            is_last = at + 1 == len(run.moves) and run.is_endless
+            for error in (move.ended.error, *move.ended.mishaps) if move.ended else ():
+                if move.task and (advice := runner.container.advice_for(error)):
+                    found.setdefault(move.task.key, f"{error}\n  write {advice}")
             is_rest = run.rests.get(move.world.done) is move.world
-            failing = [e for e in move.world.delayed if is_last] or (self._failing(move.world) if is_rest else [])
-            for task in (each.task for each in failing if each.task.key not in found):
-                if reason := what_is_awaited(self.model, run.moves[: at + 1], task):
-                    found[task.key] = reason
+            is_last = run.is_endless and move is run.moves[-1]
+            for each in self._failing(move.world) if is_rest else move.world.delayed * is_last:
+                reason = what_is_awaited(self.model, run.moves[: at + 1], each.task)
+                if not reason and each.error and runner.undescribed:
+                    reason = runner.after_an_empty_answer(runner.undescribed[0], each.error)
+                found |= {each.task.key: reason} if reason and each.task.key not in found else {}
         return found
 
     def _failing(self, w: World) -> list[DelayedTask]:

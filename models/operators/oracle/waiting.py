@@ -45,13 +45,13 @@ def _lack(m: Model, moves: Sequence[Move], request: Request, reply: Response, *,
     """is_patient: whether the operator asks for a retry or polls, and does not stumble over what it has read."""
     target, body = m.target(request), reply.body()
     kind, name, namespace = target.kind, target.name, target.namespace
+    ever = {each.key for w in (m.start, *(move.world for move in moves)) for each in w.objects}
     if kind is None:
         return f"needs {request.path}, for which the cluster has no CRD\n  write it into crds="
     if target.verb == "create" and reply.code == 404:
         kind, name, namespace = m.server.kind("Namespace", "v1"), namespace, ""
-    elif request.method != "GET":
-        return ""
-    ever = {each.key for w in (m.start, *(move.world for move in moves)) for each in w.objects}
+    elif request.method != "GET" and (reply.code != 404 or any(key[0] == kind.resource for key in ever)):
+        return ""  # probably it fails to write a child of its own
     namesakes = [key for key in ever if key[0] == kind.resource and name in ("", key[2]) and namespace in ("", key[1])]
     if (reply.code == 404 or body.get("items") == []) and not namesakes:
         metadata = {"name": name or "a"} | ({"namespace": namespace} if namespace else {})

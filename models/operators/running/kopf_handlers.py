@@ -176,7 +176,7 @@ class KopfHandlers:
 
     # ---------------------------------------------------------------- running
     def start_up(self, settings: Any) -> None:
-        """Run the startup handlers, inside a sandbox."""
+        """Run the startup and login handlers, inside a sandbox."""
         posting.settings_var.set(settings)
         arguments = {"registry": self.registry, "indices": self.indexers.indices, "memo": self.memo}
         startup = causes.Activity.STARTUP
@@ -187,12 +187,28 @@ class KopfHandlers:
             self.startup_error = outcome.exception or self.startup_error
             return outcome
 
+        async def log_in() -> None:
+            """Login handlers often configure the operator's client, too. The model needs no credentials from them."""
+            cause = causes.ActivityCause(
+                logger=activities.logger,
+                activity=causes.Activity.AUTHENTICATION,
+                settings=settings,
+                indices=self.indexers.indices,
+                memo=self.memo,
+            )
+            logins = [each for each in self.registry._activities.get_handlers(cause.activity) if not each._fallback]
+            state = progression.State.from_scratch().with_handlers(logins)
+            await execution.execute_handlers_once(
+                lifecycle=lifecycles.all_at_once, settings=settings, handlers=logins, cause=cause, state=state
+            )
+
         with _replacing([(execution, "execute_handler_once", execute)]):
             run_to_completion(
                 activities.run_activity(
                     lifecycle=lifecycles.all_at_once, settings=settings, activity=startup, **arguments
                 )
             )
+        run_to_completion(log_in())
 
     def run(self, start: RunInput) -> RunResult:
         """Do a task, inside a sandbox."""
@@ -215,9 +231,12 @@ class KopfHandlers:
         body = json.loads(task.body)
         uid = body["metadata"]["uid"]
         memo = self.memos.get(uid) or copy.copy(self.memo)
+        entries = memo if isinstance(memo, dict) else {}
+        constant = {name: copy.deepcopy(entries[name]) for name in self.runner.memory.ignored_names & {*entries}}
         with self._replaced(start, handling):
             work = self._run_timer if task.timer else self._process_event
             ended = run_to_completion(work(start, body, memo, handling))
+        entries.update(constant)
         keep_memo(self.memos, uid, self.memo if task.reason == "DELETED" else memo, self.memo)
         is_bookkeeping = not (handling.handlers or any(each.when for each in self._handlers_for(task)))
         return ended._replace(mishaps=tuple(handling.mishaps), is_bookkeeping=is_bookkeeping)

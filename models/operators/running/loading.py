@@ -63,8 +63,11 @@ class Program:
             frame = frame.f_back
         return frames
 
-    def caller(self) -> tuple[str, str]:
-        """The operator's line that has led to the running code, and the advice that replaces the function there."""
+    def caller(self, *, by_a_client: bool = False) -> tuple[str, str]:
+        """The operator's line that has led to the running code, and the advice that replaces the function there.
+
+        by_a_client: whether to replace the library's function or class, so that one stand-in serves all its uses.
+        """
         here = sys._getframe()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
         frames = self.own_frames(here) or self._waiting_frames()
         if not frames:
@@ -72,7 +75,9 @@ class Program:
         called = next((each for each, _ in walk_stack(here) if each.f_back is frames[0]), None)
         is_importing = any(each.f_code.co_name == "<module>" for each in frames)
         candidates = [frames[0]] * (len(frames) > 1 and not is_importing) + [called] * (called is not None)
-        names = (_function_name(each) for each in candidates if each is not None)
+        names = [_function_name(each) for each in candidates if each is not None]
+        if by_a_client and called is not None:
+            names.insert(0, _client_name(called))
         name = next((each for each in names if "<" not in each and not each.startswith("clusterproof.")), "")
         return place_of(frames[0]), name and stand_in_advice(name)
 
@@ -202,6 +207,12 @@ def _function_name(frame: FrameType) -> str:
     if module.startswith("clusterproof.") and callable(real := frame.f_locals.get("original")):
         module, name = getattr(real, "__module__", "<"), getattr(real, "__qualname__", "<")
     return f"{module.removeprefix(FILE_PREFIX)}.{name}"
+
+
+def _client_name(frame: FrameType) -> str:
+    """The name of the class whose method runs in a frame, or else that of the function."""
+    cls = type(frame.f_locals.get("self"))
+    return _function_name(frame) if cls is type(None) else f"{cls.__module__}.{cls.__qualname__}"
 
 
 def _swap(owner: dict[str, object] | type, name: str, value: object) -> object:

@@ -15,6 +15,7 @@ import sys
 import threading
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, MutableMapping, MutableSequence, MutableSet
+from datetime import datetime
 from functools import partial
 from types import CellType, FunctionType, MappingProxyType, MethodType, ModuleType, SimpleNamespace
 from typing import Any
@@ -23,7 +24,7 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.models.operators.running.locks import LOCKS, arguments_of
-from clusterproof.models.operators.world import CannotFollowError
+from clusterproof.models.operators.world import TIME, CannotFollowError
 
 _ATOMS = (str, bytes, int, float, bool, type(None))
 _HOLDERS = (MutableMapping, MutableSequence, MutableSet, SimpleNamespace, queue.Queue, threading.Event)
@@ -52,6 +53,7 @@ class Memory:
     """Modules and classes with the internal names that their content lacks, for a quick comparison."""
     _stateless: dict[str, object] = field(factory=dict)
     _ignored: set[int] = field(factory=set)
+    _timeless: dict[bytes, bytes] = field(factory=dict)
     _restored_locks: list[object] = field(factory=list)
 
     def track(self, roots: Iterable[object]) -> None:
@@ -109,10 +111,8 @@ class Memory:
     def ignore(self, names: Iterable[str]) -> None:
         """Ignore changes to these global variables and their contents, such as counters for metrics."""
         self.ignored_names = {*names}
-        inside = Memory(lambda _module: False)
-        values = [each[name] for each in self.modules() for name in self.ignored_names if name in each]
-        inside.track([*values, *(vars(each) for each in values if self.is_own(type(each).__module__))])
-        self._ignored = {number for key, number in self._number_of.items() if key in inside._number_of}
+        inside = self._inside([each[name] for each in self.modules() for name in self.ignored_names if name in each])
+        self._ignored = {number for key, number in self._number_of.items() if key in inside._number_of}  # noqa: SLF001
 
     def adopt_changes(self) -> None:
         """Accept changes made between runs as the new snapshot. They come from other code, such as a test module."""
@@ -155,6 +155,45 @@ class Memory:
         inside = Memory(lambda _module: False)
         inside.track(roots)
         return all(inside.is_tracked(self._known[number]) for number in (self.unpickled(saved) if saved else ()))
+
+    def without_times(self, saved: bytes) -> bytes:
+        """Saved changes in a form that is equal for those that differ only in readings of the clock."""
+        if saved and saved not in self._timeless:
+            self._timeless[saved] = self.pickled(self.unpickled(saved), _is_time)
+        return self._timeless.get(saved, b"")
+
+    def names_that_differ(self, memories: Iterable[bytes]) -> list[str]:
+        """The global variables that hold what differs among some saved changes, or else its keys, as in a memo."""
+        distinct = {self.without_times(each): each for each in memories}.values()
+        changes = [self.unpickled(each) if each else {} for each in distinct]
+        variables = [entry for each in self.modules() for entry in each.items() if not _is_internal_name(entry[0])]
+        names: set[str] = set()
+        for number in {number for each in changes for number in each}:
+            container, versions = self._known[number], [each.get(number, {}) for each in changes]
+            if self._differ(versions):
+                holders = {name for name, value in variables if self._inside([value]).is_tracked(container)}
+                is_module = any(container is each for each in self.modules())
+                names |= holders or {*self._keys_that_differ(versions, is_deep=not is_module)}
+        return sorted(names)
+
+    def _keys_that_differ(self, versions: list[Any], *, is_deep: bool) -> Iterator[str]:
+        tables = [each for each in versions if isinstance(each, dict)]
+        for key in {key for each in tables for key in each}:
+            values = [each.get(key) for each in tables]
+            if is_deep and all(isinstance(each, dict) for each in values):
+                yield from self._keys_that_differ(values, is_deep=False)
+            elif self._differ(values):
+                yield str(key)
+
+    def _differ(self, values: list[object]) -> bool:
+        return len({self.pickled(each, _is_time) for each in values}) > 1
+
+    def _inside(self, values: list[object]) -> Memory:
+        """The containers that some values hold, without following the operator's functions and modules."""
+        inside = Memory(lambda _module: False)
+        fields = (getattr(each, "__dict__", None) for each in values if self.is_own(type(each).__module__))
+        inside.track([*values, *fields])
+        return inside
 
     def restore(self, saved: bytes) -> None:
         """Apply saved changes to containers that are as after the import."""
@@ -324,6 +363,11 @@ class _Unpickler(pickle.Unpickler):
 def _is_internal_name(name: str) -> bool:
     """Whether Python or pytest has put a name into a module."""
     return name.startswith(("__", "@"))
+
+
+def _is_time(value: object) -> bool:
+    found = TIME.match(str(value)) if isinstance(value, str | int | float | datetime) else None
+    return found is not None and found.string[found.end() :] in ("", "Z", "+00:00")
 
 
 def _is_index(value: object) -> bool:

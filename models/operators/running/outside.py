@@ -16,6 +16,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Request, Response
+from clusterproof.models.operators.running.anything import ANYTHING, OPEN_DOCUMENT
 from clusterproof.models.operators.running.programs import PROGRAM
 from clusterproof.models.operators.running.sandbox import Sandbox, stand_in_advice
 from clusterproof.models.operators.world import BEGINNING, ServiceCall
@@ -151,7 +152,7 @@ class Service:
         try:
             result = method(**{name: offered[name] for name in inspect.signature(method).parameters if name in offered})
             code, body = result if isinstance(result, tuple) else (result, {}) if type(result) is int else (200, result)
-            return Response(int(code), json.dumps(body))
+            return Response(int(code), OPEN_DOCUMENT if body is ANYTHING else json.dumps(body))
         except Exception as error:  # noqa: BLE001
             message = f"{cls} failed to answer {request.method} {request.path}: {type(error).__name__}: {error}\n"
             advice = "  its parameters can be method, path, body, query and headers; always return (status, body)"
@@ -182,7 +183,7 @@ def service_for(services: Sequence[Service], request: Request | ServiceCall) -> 
             return service
     origin = "/".join(request.path.split("/")[:3])
     message = f"{request.method} {request.path} goes to a service outside the cluster.\n"
-    raise SpecError(f"{message}  write {stand_in_advice(origin, 'lambda method, path: (200, {})')}")
+    raise SpecError(f"{message}  write {stand_in_advice(origin)}")
 
 
 def _run_coroutine(coroutine: Any) -> object:

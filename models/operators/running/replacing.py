@@ -18,6 +18,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Response
+from clusterproof.models.operators.running.anything import ANYTHING, OPEN_DOCUMENT, stand_in_for_anything
 from clusterproof.models.operators.running.loading import FILE_PREFIX, Program, is_installed
 from clusterproof.models.operators.running.outside import Service, StandIn
 from clusterproof.models.operators.running.programs import PROGRAM
@@ -26,15 +27,23 @@ from clusterproof.models.operators.world import ServiceCall
 
 Function = Callable[..., object]
 
-_EMPTY_ANSWERS: tuple[object, ...] = (None, {}, (0, ""), (0, "{}"))
+_EMPTY_ANSWERS: tuple[object, ...] = (None, {}, (0, ""), (0, "{}"), (0, OPEN_DOCUMENT), ANYTHING)
 """The answers of the stand-ins that the checker proposes."""
 
 
-def services_in(outside: Mapping[str, Function]) -> tuple[Service, ...]:
-    """The entries of `outside` whose calls are steps: classes, and everything behind a URL. Raises SpecError."""
+def functions_in(outside: Mapping[str, Function | str]) -> dict[str, Function]:
+    """The argument `outside`, with a function for each "anything". Raises SpecError."""
     for name, value in outside.items():
-        if not callable(value):
-            raise SpecError(f"outside: {name} is {value!r}.\n  write a class, or a function")
+        if not callable(value) and value != ANYTHING:
+            raise SpecError(f'outside: {name} is {value!r}.\n  write a class, a function, or "anything"')
+    return {
+        name: stand_in_for_anything(name, is_program=name.startswith(PROGRAM)) if isinstance(value, str) else value
+        for name, value in outside.items()
+    }
+
+
+def services_in(outside: Mapping[str, Function]) -> tuple[Service, ...]:
+    """The entries of `outside` whose calls are steps: classes, and everything behind a URL."""
     return tuple(
         Service(name, value)
         if _makes_a_service(value)
@@ -84,7 +93,7 @@ class Replacer:
                 real = pkgutil.resolve_name(name) if is_library else None
             except (ImportError, AttributeError, ValueError):
                 continue
-            if inspect.isroutine(real):
+            if inspect.isroutine(real) or (inspect.isclass(real) and not isinstance(stand_in, StandIn)):
                 modules = [
                     vars(each)
                     for key, each in [*sys.modules.items()]
@@ -152,6 +161,9 @@ def _like(real: object, stand_in: Function) -> Function:
 
 
 def _only_for_the_operator(real: Any, stand_in: Function, owner: object) -> Function:
+    """A replacement that leaves a function as it is for libraries. A class stays one, and is replaced for all."""
+    if inspect.isclass(real):
+        return type(real.__name__, (), {"__new__": lambda _cls, *arguments, **named: stand_in(*arguments, **named)})
     is_method = isinstance(owner, type) and inspect.isfunction(inspect.getattr_static(owner, real.__name__, None))
 
     @wraps(real)

@@ -15,14 +15,15 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, SpecError
 from clusterproof.models.operators.api_server import ApiServer, Fresh, NotModelledError, Request, Response
+from clusterproof.models.operators.running.anything import OPEN_DOCUMENT
 from clusterproof.models.operators.running.caches import Caches
+from clusterproof.models.operators.running.container import Container
 from clusterproof.models.operators.running.daemons import Daemon, Round, can_suspend, live_variables, suspension_at
 from clusterproof.models.operators.running.loading import Program
 from clusterproof.models.operators.running.locks import HeldLocks
 from clusterproof.models.operators.running.memory import Memory
 from clusterproof.models.operators.running.operator import Operator, error_text
 from clusterproof.models.operators.running.outside import Service
-from clusterproof.models.operators.running.programs import PROGRAM
 from clusterproof.models.operators.running.sandbox import FREE_SLEEPS, Sandbox, Unwind, stand_in_advice
 from clusterproof.models.operators.transports import NetworkError, intercepted
 from clusterproof.models.operators.world import (
@@ -85,6 +86,9 @@ class Runner:
     programs: Mapping[str, Callable[..., object]] = field(factory=dict)
     """The stand-ins for programs, by name."""
     services: Sequence[Service] = ()
+    undescribed: Sequence[str] = ()
+    """The names that `outside` replaces with "anything"."""
+    container: Container = field(factory=Container)
     _progress: dict[tuple[RunInput, Replies], Progress] = field(factory=dict)
     _failed: dict[tuple[RunInput, Replies], Exception] = field(factory=dict)
     _constant: dict[Request, Response | None] = field(factory=dict)
@@ -171,20 +175,20 @@ class Runner:
 
     def sandbox(self, seed: int, now: int) -> Sandbox:
         """A sandbox for the operator's code."""
-        return Sandbox(seed, now, is_own=self.program.is_own, programs=self.programs)
+        return Sandbox(seed, now, is_own=self.program.is_own, programs=self.programs, container=self.container)
 
     def logged(self, sandbox: Sandbox) -> list[str]:
         """The exceptions that the operator's own code has caught and logged as errors."""
         return [error_text(error, self.program) for module, error in sandbox.logged if self.program.is_own(module)]
 
-    def explain(self, what: str, advice: str = "") -> str:
+    def explain(self, what: str, advice: str = "", *, by_a_client: bool = False) -> str:
         """The message about something that the running code does, with its line and what to write in the scenario."""
-        place, general = self._caller()
+        place, general = self._caller(by_a_client=by_a_client)
         return f"{place or 'the operator'} {what}" + f"\n  write {advice or general}" * bool(advice or general)
 
-    def _caller(self) -> tuple[str, str]:
+    def _caller(self, *, by_a_client: bool = False) -> tuple[str, str]:
         """The line of the running code, and the ways to keep that code from running."""
-        place, replacement = self.program.caller()
+        place, replacement = self.program.caller(by_a_client=by_a_client)
         name = self._attempt.start.task.timer if self._attempt else ""
         return place, ", or ".join(filter(None, [replacement, name and f'without=["{name}"]']))
 
@@ -197,7 +201,7 @@ class Runner:
         logged = (f"it logs {each}" for each in self.logged(sandbox) if each not in result.error)
         mishaps = (*result.mishaps, *logged)
         if sandbox.empty_answer and (result.error or mishaps):
-            raise CannotFollowError(_after_an_empty_answer(sandbox.empty_answer, result.error or mishaps[-1]))
+            raise CannotFollowError(self.after_an_empty_answer(sandbox.empty_answer, result.error or mishaps[-1]))
         attempt.ended = result._replace(
             memory=self.memory.saved(),
             mishaps=mishaps,
@@ -205,6 +209,11 @@ class Runner:
             read_clock=sandbox.read_clock,
             locks=locks,
         )
+
+    def after_an_empty_answer(self, name: str, error: str) -> str:
+        """The line that the checker has proposed for a stand-in may be the cause of an error, so that is no finding."""
+        advice = "a stand-in that answers as the real one does" if name in self.undescribed else stand_in_advice(name)
+        return f"{error}, after the empty answer of the stand-in for {name}\n  write {advice}"
 
     def _run_after_import(self, start: RunInput, replies: Replies, known: int) -> tuple[_Attempt, RunResult | None]:
         """The run may have changed the variables of the new modules already, so they are imported again."""
@@ -268,12 +277,13 @@ class Runner:
             if reply is None:
                 self._unwind(attempt)
             attempt.replies.append(reply)
-        if not (isinstance(request, Request) and request.agent == "kopf"):
+        is_invalid = attempt.replies[number].code in (400, 422)  # it may contain the empty answer
+        if not (isinstance(request, Request) and (request.agent == "kopf" or is_invalid)):
             attempt.sandbox.empty_answer = self._empty_service(request, attempt.replies[number])
         return attempt.replies[number]
 
     def _empty_service(self, request: Request | ServiceCall | Sleep, reply: Response) -> str:
-        is_empty = isinstance(request, Request) and reply == Response(200, "{}")
+        is_empty = isinstance(request, Request) and reply.code == 200 and reply.text in ("{}", OPEN_DOCUMENT)
         stateless = (each for each in self.services if not each.has_state)
         return next((each.name for each in stateless if is_empty and each.serves(getattr(request, "path", ""))), "")
 
@@ -358,16 +368,6 @@ class Runner:
             for frame in self.program.own_frames(sys._getframe()):  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
                 frame.f_trace = _raise_at_next_line
         raise Unwind
-
-
-def _after_an_empty_answer(name: str, error: str) -> str:
-    """The line that the checker has proposed for a stand-in may be the cause of an error, so that is no finding."""
-    advice = "a stand-in that answers as the real one does"
-    if name.startswith(PROGRAM) and "JSON" in error:
-        advice = stand_in_advice(name, 'lambda args: (0, "{}")')
-    elif "NoneType" in error:
-        advice = f"{stand_in_advice(name, 'lambda *args, **kwargs: {}')}, or {advice}"
-    return f"{error}, after the empty answer of the stand-in for {name}\n  write {advice}"
 
 
 def _raise_at_next_line(_frame: FrameType, event: str, _argument: object) -> Any:

@@ -13,6 +13,7 @@ import os
 import platform
 import random
 import signal
+import socketserver
 import ssl
 import subprocess
 import sys
@@ -23,13 +24,14 @@ from collections import OrderedDict
 from collections.abc import Callable, Coroutine, Generator, Mapping
 from contextlib import contextmanager
 from functools import partial, wraps
-from types import ModuleType
+from types import ModuleType, SimpleNamespace
 from typing import Any, NoReturn, TypeVar
 
 import time_machine
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.models.operators.running.container import Container
 
 T = TypeVar("T")
 
@@ -74,6 +76,7 @@ class Sandbox:
     """Gets the work of each thread and task that the code leaves running. None refuses them."""
     on_lock: Callable[[object, str], None] = lambda _lock, _event: None
     is_own: Callable[[str], bool] = lambda _module: False
+    container: Container = field(factory=Container)
     empty_answer: str = ""
     """The name of a stand-in that has given an empty answer since the last request."""
     programs: Mapping[str, Callable[..., object]] = field(factory=dict)
@@ -200,6 +203,10 @@ class VirtualLoop(asyncio.BaseEventLoop):
     def add_signal_handler(self, sig: int, callback: Callable[..., object], *args: Any) -> None:  # type: ignore[override]
         """No signal ever comes."""
 
+    async def create_server(self, *_arguments: Any, **_options: Any) -> Any:
+        """A server, such as one for health checks, to which no request ever comes."""
+        return SimpleNamespace(sockets=(), close=lambda: None, wait_closed=partial(_REAL_SLEEP, 0))
+
     def time(self) -> float:
         """The seconds that the run has slept."""
         return self._sandbox.slept
@@ -304,7 +311,7 @@ def run_to_completion(coroutine: Coroutine[Any, Any, T]) -> T:
     return result
 
 
-def stand_in_advice(name: str, function: str = "lambda *args, **kwargs: None") -> str:
+def stand_in_advice(name: str, function: str = '"anything"') -> str:
     """The argument of `operator_system` that replaces a function, a program or a service."""
     return f'outside={{"{name}": {function}}}'
 
@@ -317,9 +324,8 @@ _STAND_INS: list[tuple[object, str, object]] = []
 STAND_IN_FOR: dict[int, object] = {}
 """The stand-ins by the id of the real function, for modules that imported that function before the check."""
 
-_ACCOUNT = "/run/secrets/kubernetes.io/serviceaccount"
-_ACCOUNT_FILES = {f"{_ACCOUNT}/namespace": "default", f"{_ACCOUNT}/token": "none", f"{_ACCOUNT}/ca.crt": ""}
-_REAL_SLEEP, _REAL_OPEN, _REAL_STAT = asyncio.sleep, open, os.stat
+_ENVIRONMENT: Any = type(os.environ)
+_REAL_SLEEP, _REAL_VARIABLE = asyncio.sleep, _ENVIRONMENT.__getitem__
 
 
 def stand_in(owner: object, name: str, inside: Callable[..., object]) -> None:
@@ -405,21 +411,42 @@ def _start_thread(sandbox: Sandbox, thread: Any) -> None:
     _in_the_background(sandbox, partial(target, *thread._args, **thread._kwargs) if target else partial(thread.run))  # noqa: SLF001
 
 
-def _in_the_pod(path: object) -> str:
-    return str(path).removeprefix("/var").rstrip("/") if isinstance(path, str | os.PathLike) else ""
+def _reading(real: Callable[..., object]) -> Callable[..., object]:
+    """A stand-in for a function whose first argument is a path in the container."""
+
+    def read(sandbox: Sandbox, *arguments: Any, **named: Any) -> object:
+        mode = str(named.get("mode", arguments[1] if len(arguments) > 1 else "r"))
+        if not arguments or mode.strip("rbt"):
+            return real(*arguments, **named)
+        try:
+            return real(sandbox.container.local(arguments[0]), *arguments[1:], **named)
+        except FileNotFoundError:
+            sandbox.container.missed[str(arguments[0])] = None
+            raise
+
+    return read
 
 
-def _open(_sandbox: Sandbox, file: Any, mode: str = "r", *arguments: Any, **named: Any) -> object:
-    """Open a file. The operator runs in a pod in the namespace `default`, with a service account."""
-    text = _ACCOUNT_FILES.get(_in_the_pod(file))
-    if text is None:
-        return _REAL_OPEN(file, mode, *arguments, **named)
-    return io.BytesIO(text.encode()) if "b" in mode else io.StringIO(text)
+def _variable(sandbox: Sandbox, environment: object, name: str) -> str:
+    try:
+        return _REAL_VARIABLE(environment, name)
+    except KeyError:
+        frame = sys._getframe(2)  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+        while frame.f_back and frame.f_code.co_name in ("get", "getenv") and frame.f_locals.get("default", 0) is None:
+            frame = frame.f_back
+        if sandbox.is_own(frame.f_globals.get("__name__", "")):
+            sandbox.container.unset[name] = None
+        raise
 
 
-def _stat(_sandbox: Sandbox, path: Any, **named: Any) -> object:
-    inside = _in_the_pod(path)
-    return _REAL_STAT(__file__ if inside in _ACCOUNT_FILES else os.curdir if inside == _ACCOUNT else path, **named)
+def _submit(_sandbox: Sandbox, _pool: object, function: Callable[..., T], /, *arguments: Any, **named: Any) -> object:
+    """Do the work of a thread pool at once, as `run_in_executor` does."""
+    future = concurrent.futures.Future[T]()
+    try:
+        future.set_result(function(*arguments, **named))
+    except Exception as error:  # noqa: BLE001
+        future.set_exception(error)
+    return future
 
 
 def _install() -> None:
@@ -430,9 +457,11 @@ def _install() -> None:
         (os, "urandom", Sandbox.random_bytes),
         (random, "_urandom", Sandbox.random_bytes),
         (random, "random", Sandbox.fraction),
-        (builtins, "open", _open),
-        (io, "open", _open),
-        (os, "stat", _stat),
+        (builtins, "open", _reading(open)),
+        (io, "open", _reading(open)),
+        *((os, name, _reading(getattr(os, name))) for name in ("stat", "listdir", "scandir")),
+        (_ENVIRONMENT, "__getitem__", _variable),
+        (socketserver.BaseServer, "serve_forever", lambda *_, **__: None),  # no request ever comes
         (asyncio, "sleep", _async_sleep),
         (asyncio, "new_event_loop", Sandbox.new_loop),
         (asyncio.events, "new_event_loop", Sandbox.new_loop),
@@ -446,7 +475,7 @@ def _install() -> None:
         (threading.Condition, "wait", _wait_in_vain),
         (threading.Thread, "start", _start_thread),
         (threading.Thread, "join", _refusing("waits for a thread")),
-        (concurrent.futures.ThreadPoolExecutor, "submit", _refusing("starts a thread")),
+        (concurrent.futures.ThreadPoolExecutor, "submit", _submit),
         (subprocess.Popen, "_execute_child", _refusing("starts a program")),
         (os, "fork posix_spawn posix_spawnp execv execve", _refusing("starts a program")),
         (os, "_exit", _refusing("ends its process")),

@@ -288,12 +288,15 @@ def _finish_run(m: Model, w: World, at: int, result: Progress, ended: RunResult)
     if ended.memory != start.memory:
         if w.memory != start.memory or any(each.old_cache is None for each in w.runs):
             raise CannotFollowError(_OVERLAP_MESSAGE)
-        w = mark_changed(_advance_seed_and_clock(w._replace(memory=ended.memory), start, ended))
+        w = _advance_seed_and_clock(w._replace(memory=ended.memory), start, ended)
+    timeless = m.runner.memory.without_times
+    keeps_memory = ended.memory == start.memory or timeless(ended.memory) == timeless(start.memory)
+    w = w if keeps_memory else mark_changed(w)
     if task.reason == "startup" and ended.error:  # kopf exits, and is started again
         return w._replace(memory=b"", queue=(task, *w.queue))
     if task.reason in _EXCLUSIVE:
         return w
-    is_noop = not run.disturbed and ended.memory == start.memory
+    is_noop = not run.disturbed and keeps_memory
     may_wait = is_noop and ended.delayed and ended.read_clock and w.clock_jumps <= MAX_CLOCK_JUMPS
     deadline = m.variations.deadline(start, run.replies, result) if may_wait else 0
     w = w._replace(delayed=updated(w.delayed, task, ended, is_noop=is_noop, deadline=deadline))

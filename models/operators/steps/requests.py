@@ -17,6 +17,7 @@ from itertools import count
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Fresh, Key, NotModelledError, Objects, Request, Response, Stored
 from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.steps.counters import with_constant
 from clusterproof.models.operators.world import CannotFollowError, Event, World, find_object, without_times
 
 MAX_OBJECTS = 300
@@ -42,6 +43,10 @@ def send_request(m: Model, w: World, request: Request) -> tuple[World, Response]
     objects, response = _handle(
         m, w.objects, request, Fresh(_NEW_VERSION, _NEW_UID, _suffix(w, request), _time(w.clock))
     )
+    for written in [each for each in objects if m.constant_fields and _NEW_VERSION in each.text]:
+        kept = with_constant(m.constant_fields, w.objects, written)
+        objects = tuple(kept if each is written else each for each in objects)
+        response = Response(response.code, kept.text) if response.body() == written.body() else response
     if objects == w.objects:
         return w, response
     if len(objects) > MAX_OBJECTS:

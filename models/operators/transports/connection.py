@@ -34,14 +34,14 @@ class Connection:
 
     send: Send
     outside: Send | None
-    explain: Callable[[str], str]
+    explain: Callable[..., str]
     """Makes the message of a refusal, while the code that caused it is on the stack."""
     refused: NetworkError | None = None
     """The first refusal. It is kept because a bare `except` may catch it."""
 
-    def refuse(self, what: str) -> NoReturn:
-        """Raises NetworkError. what: the rest of a sentence about the operator."""
-        self.refused = self.refused or NetworkError(self.explain(what))
+    def refuse(self, what: str, *, by_a_client: bool = False) -> NoReturn:
+        """Raises NetworkError. what: the rest of a sentence. by_a_client: a whole library client should be replaced."""
+        self.refused = self.refused or NetworkError(self.explain(what, by_a_client=by_a_client))
         raise self.refused
 
     def answer(self, method: str, url: str, headers: Mapping[str, str], body: bytes | str | None) -> Response:

@@ -20,6 +20,11 @@ def _silence_loguru(module: Any) -> None:
     replace(sys.modules[f"{module.__package__}._handler"].Handler, "emit", lambda *_, **__: None)
 
 
+_VARIABLES = {
+    "KUBECONFIG": kubernetes_clients.KUBECONFIG,
+    "KUBERNETES_SERVICE_HOST": "kubernetes.default.svc",
+    "KUBERNETES_SERVICE_PORT": "443",
+}
 _OFFICIAL_PATCHES = {
     "client.configuration": kubernetes_clients.patch_official_configuration,
     "config.kube_config": kubernetes_clients.patch_official_kubeconfig,
@@ -85,18 +90,18 @@ _FINDER = _PatchingFinder()
 
 @contextmanager
 def intercepted(
-    send: Send, outside: Send | None = None, explain: Callable[[str], str] = "the operator {}".format
+    send: Send, outside: Send | None = None, explain: Callable[..., str] = "the operator {}".format
 ) -> Generator[None]:
     """Give requests to the API server to `send`, and other HTTP requests to `outside`.
 
     For `outside`, the path of a request begins with the scheme and the host. Every other
     use of the network raises NetworkError, which is raised again at the end of the block if the operator has caught it.
     """
-    connection, kubeconfig = Connection(send, outside, explain), os.environ.get("KUBECONFIG")
+    connection, outer = Connection(send, outside, explain), {name: os.environ.get(name) for name in _VARIABLES}
     if not connections:
         sys.meta_path.insert(0, _FINDER)
     connections.append(connection)
-    os.environ["KUBECONFIG"] = kubernetes_clients.KUBECONFIG
+    os.environ.update(_VARIABLES)
     try:
         for name in [name for name in _pending if name in sys.modules]:
             _patch(name)
@@ -105,9 +110,10 @@ def intercepted(
         connections.pop()
         if not connections:
             sys.meta_path.remove(_FINDER)
-        if kubeconfig is None:
-            os.environ.pop("KUBECONFIG", None)
-        else:
-            os.environ["KUBECONFIG"] = kubeconfig
+        for name, value in outer.items():
+            if value is None:
+                os.environ.pop(name, None)
+            else:
+                os.environ[name] = value
         if connection.refused is not None:
             raise connection.refused from None

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
+from typing import Any, NoReturn
 
 from clusterproof.models.operators.transports.connection import connections, replace
 
 _ADVICE = "only HTTP is modelled"
+_ALL_INTERFACES = (None, "", "0.0.0.0", "::")  # noqa: S104
 
 NATIVE_CLIENTS = {
     "grpc": ("insecure_channel", "secure_channel"),
@@ -25,24 +26,30 @@ NATIVE_CLIENTS = {
 def patch_socket(socket: Any) -> None:
     """Patch the module `socket`."""
 
-    def look_up(_: Any, host: object, *__: Any, **___: Any) -> None:
+    def look_up(_: Any, host: object, *__: Any, **___: Any) -> NoReturn:
         if host == "kubernetes.default.svc":
             connections[-1].refuse("opens a stream to the API server; exec, attach and port-forward are not modelled")
-        connections[-1].refuse(f"connects to {host}; {_ADVICE}")
+        connections[-1].refuse(f"connects to {host}; {_ADVICE}", by_a_client=True)
+
+    def addresses(original: Any, host: object, port: object, *_: Any, **__: Any) -> object:
+        if host not in _ALL_INTERFACES:
+            look_up(original, host)
+        return [(socket.AF_INET, socket.SOCK_STREAM, 0, "", (host, port))]
 
     def connect(original: Any, _: Any, *arguments: Any) -> None:
         address = arguments[-1]
         look_up(original, ":".join(map(str, address[:2])) if isinstance(address, tuple) else address)
 
-    def listen(_: Any, bound: Any, *__: Any) -> None:
-        bound.close()  # the refusal passes the handlers that would close it
-        connections[-1].refuse("listens on a port, which is not modelled")
-
-    for name in ("getaddrinfo", "gethostbyaddr", "gethostbyname", "gethostbyname_ex", "getnameinfo"):
+    for name in ("gethostbyaddr", "gethostbyname", "gethostbyname_ex", "getnameinfo"):
         replace(socket, name, look_up)
     for name in ("connect", "connect_ex", "sendmsg", "sendto"):
         replace(socket.socket, name, connect)
-    replace(socket.socket, "listen", listen)
+    replace(socket, "getaddrinfo", addresses)
+    replace(socket, "getfqdn", lambda *_: "operator")
+    # A server, such as one for metrics, starts without getting a port.
+    replace(socket.socket, "bind", lambda *_: None)
+    replace(socket.socket, "listen", lambda _, unbound, *__: unbound.close())
+    replace(socket.socket, "accept", lambda *_: connections[-1].refuse("waits for a connection, which never comes"))
 
 
 def native_client_patch(paths: tuple[str, ...]) -> Callable[[Any], None]:
@@ -50,7 +57,7 @@ def native_client_patch(paths: tuple[str, ...]) -> Callable[[Any], None]:
 
     def patch(module: Any) -> None:
         def refuse(*_: Any, **__: Any) -> None:
-            connections[-1].refuse(f"connects with {module.__name__}; {_ADVICE}")
+            connections[-1].refuse(f"connects with {module.__name__}; {_ADVICE}", by_a_client=True)
 
         for path in paths:
             owner, _, name = path.rpartition(".")

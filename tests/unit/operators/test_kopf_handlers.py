@@ -39,6 +39,12 @@ CORRECT = {
                 raise kopf.TemporaryError("not yet", delay=5)
             ensure("b")
     """,
+    "a heartbeat in memory": """
+        @kopf.timer("things", interval=60)
+        def beat(name, memo, **_):
+            memo.checked = datetime.datetime.now(datetime.UTC)
+            maps()
+    """,
     "a heartbeat": """
         @kopf.timer("things", interval=60, initial_delay=5)
         def beat(patch, **_):
@@ -231,6 +237,82 @@ def test_lock_excludes_only_what_it_holds(kopf_system, lock, between, refuted):
     """
 
     assert [*answers(kopf_system(source, [new("a"), new("b")], faults={}))] == refuted
+
+
+def test_operator_that_starts_kopf_itself(kopf_system):
+    """The main program and the login handlers run, and kopf gets their registry and memo."""
+    source = """
+        registry, PREFIX = kopf.OperatorRegistry(), None
+
+        @kopf.on.login(registry=registry)
+        def log_in(**arguments):
+            global PREFIX
+            PREFIX = "a-"
+            return kopf.login_with_service_account(**arguments)
+
+        @kopf.on.create("things", registry=registry)
+        def create(memo, **_):
+            ensure(PREFIX + memo.name)
+
+        if __name__ == "__main__":
+            kopf.run(registry=registry, memo=kopf.Memo(name="b"))
+            raise SystemExit
+    """
+    system = kopf_system(source, [new()])
+
+    assert answers(system) == {}
+    assert any("makes ConfigMap/a-b" in each for each in system.assumptions)
+
+
+def test_counters_are_named(kopf_system):
+    """The line in the message makes the search finite."""
+    source = """
+        CALLS, METRICS, SEEN = 0, {"rounds": 0}, set()
+
+        @kopf.timer("things", interval=5)
+        def count(name, memo, **_):
+            memo.loops = memo.get("loops", 0) + 1
+            global CALLS
+            CALLS += 1
+            METRICS["rounds"] += 1
+            SEEN.add(name)
+            ensure(name)
+    """
+
+    assert 'ignore=["CALLS", "METRICS", "loops"]' in answers(kopf_system(source, [new()]))["same-end"].reason
+    assert answers(kopf_system(source, [new()], ignore=["CALLS", "METRICS", "loops"])) == {}
+
+
+def test_timer_that_counts_in_the_status_is_no_finding(kopf_system):
+    """The line in the message holds the counter constant, and the rest is checked."""
+    source = """
+        @kopf.timer("things", interval=5)
+        def count(name, spec, status, patch, **_):
+            patch.status["rounds"] = status.get("rounds", 0) + 1
+            ensure(name, size=spec["size"])
+    """
+    found = answers(kopf_system(source, [new()]))
+
+    assert {each.verdict.name for each in found.values()} == {"UNDETERMINED"}
+    assert 'ignore=["Thing/x.status.rounds"]' in found["comes-to-rest"].reason
+    assert answers(kopf_system(source, [new()], ignore=["Thing/x.status.rounds"])) == {}
+
+
+def test_kind_that_the_operator_lists_first_is_made_up(kopf_system):
+    """Without a definition, the list would fail forever."""
+    source = """
+        class Route(pykube.objects.NamespacedAPIObject):
+            version, endpoint, kind = "other.example.com/v1", "routes", "Route"
+
+        @kopf.on.create("things")
+        def create(name, **_):
+            if not len(Route.objects(api)):
+                Route(api, {"apiVersion": Route.version, "kind": "Route", "metadata": {"name": name}}).create()
+    """
+    system = kopf_system(source, [new()])
+
+    assert answers(system) == {}
+    assert any("makes Route/x" in each for each in system.assumptions)
 
 
 def test_steps_stored_with_one_worker_stay_possible(kopf_system):

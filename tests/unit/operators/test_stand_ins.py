@@ -59,18 +59,76 @@ def test_printed_line_gives_a_verdict(system, statement):
 
 
 def test_library_function_is_replaced_during_the_import(system):
-    """A server that the module starts does not keep it from being checked."""
+    """A connection that the module opens does not keep it from being checked."""
     source = """
-        from socket import create_server
-        create_server(("127.0.0.1", 0))
+        from socket import create_connection
+        create_connection(("127.0.0.1", 1))
 
         def reconcile(api, name):
             api.find("Thing", name)
     """
-    with pytest.raises(SpecError, match=r"tool.py:4 listens on a port") as refusal:
+    with pytest.raises(SpecError, match=r"tool.py:4 connects to 127.0.0.1") as refusal:
         system(source)
 
     assert answers(system(source, **pasted(str(refusal.value)))) == {}
+
+
+@pytest.mark.parametrize(
+    "statements",
+    [
+        "found = requests.get('http://127.0.0.1:1/a').json()['items'][0]['id'].upper()",
+        "found = smtplib.SMTP('127.0.0.1', 1).sendmail('a', 'b', 'c')['b']",
+        "client = http.client.HTTPConnection('127.0.0.1', 1); client.connect(); found = client.getresponse().reason",
+    ],
+)
+def test_one_line_replaces_a_whole_service(system, statements):
+    """The answer has whatever the code takes from it, and can be stored."""
+    source = f"""
+        import http.client, smtplib, requests
+
+        def reconcile(api, name):
+            {statements}
+            api.apply({{"kind": "ConfigMap", "metadata": {{"name": name}}, "data": {{"found": found}}}})
+    """
+    replaced = system(source, **pasted(answers(system(source))["same-end"].reason))
+
+    assert answers(replaced) == {}
+    assert any("makes ConfigMap/x" in each for each in replaced.assumptions)
+
+
+def test_servers_and_thread_pools_need_no_stand_in(system):
+    """No port is opened, and the arguments of the checker do not reach the operator."""
+    source = """
+        import argparse, concurrent.futures, http.server
+        argparse.ArgumentParser().parse_args()
+        server = http.server.HTTPServer(("127.0.0.1", 0), http.server.BaseHTTPRequestHandler)
+        assert server.server_port == 0
+        server.serve_forever()
+
+        def reconcile(api, name):
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                pool.submit(api.get, "Thing", name).result()
+    """
+
+    assert answers(system(source)) == {}
+
+
+def test_files_and_variables_of_the_container_are_named(system, tmp_path, monkeypatch):
+    """What the container would have is no fault of the operator."""
+    source = """
+        def reconcile(api, name):
+            api.get("Thing", name)
+            open("/no/such/app/templates/child.yaml").close()
+            os.getenv("OPTIONAL", ""), os.getenv("THING_ZONE").lower()
+    """
+    (tmp_path / "child.yaml").touch()
+    files = {"/no/such/app/templates": tmp_path}
+    assert 'files={"/no/such/app/templates' in answers(system(source))["comes-to-rest"].reason
+    reason = answers(system(source, files=files))["comes-to-rest"].reason
+    assert reason.endswith('write os.environ["THING_ZONE"] = "..." before operator_system')
+    monkeypatch.setenv("THING_ZONE", "a")
+
+    assert answers(system(source, files=files)) == {}
 
 
 def test_error_after_an_empty_answer_is_no_finding(system):

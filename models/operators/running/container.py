@@ -1,0 +1,67 @@
+"""The files and environment variables of the operator's container, and what to write if the scenario lacks some."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Mapping
+from itertools import takewhile
+from pathlib import Path, PurePosixPath
+
+from attrs import field
+
+from clusterproof.data_classes import define
+
+_ACCOUNT = "/run/secrets/kubernetes.io/serviceaccount"
+_ACCOUNT_FOLDER = Path(__file__).with_name("service_account")
+_SAYS_MISSING = re.compile("no such|not ?found|not exist|missing", re.IGNORECASE)
+
+
+@define(eq=False)
+class Container:
+    """The surroundings of an operator's process, with a record of what it has looked for in vain."""
+
+    here: Path = field(factory=Path)
+    """The folder of the scenario."""
+    files: Mapping[str, str | Path] = field(factory=dict)
+    """For paths in the container, the local files or folders."""
+    missed: dict[str, None] = field(factory=dict)
+    unset: dict[str, None] = field(factory=dict)
+    """The environment variables that the operator's own code has read without a default."""
+
+    def local(self, path: object) -> object:
+        """The local file that the operator gets when it reads a path."""
+        if not isinstance(path, str | os.PathLike):
+            return path
+        inside = PurePosixPath(str(path))
+        mounts = {_ACCOUNT: _ACCOUNT_FOLDER, f"/var{_ACCOUNT}": _ACCOUNT_FOLDER, **self.files}
+        for mount in sorted(mounts, key=len, reverse=True):
+            if inside.is_relative_to(mount):
+                return str(self.here / mounts[mount] / inside.relative_to(mount))
+        return path
+
+    def advice_for(self, error: str) -> str:
+        """What to write if an error may come from a missing file, variable or library; otherwise empty."""
+        words = {*re.findall(r"[\w.-]+", error)}
+        if names := [each for each in self.unset if each in words] or [*self.unset] * ("None" in error):
+            return "; ".join(f'os.environ["{each}"] = "..."' for each in names) + " before operator_system"
+        for path in reversed(self.missed) if _SAYS_MISSING.search(error) else ():
+            if PurePosixPath(path).name in words:
+                return self._mount_for(PurePosixPath(path))
+        module = re.search(r"No module named '(\w+)", error)
+        return f"the folder of {module[1]} into sys.path, or install it" if module else ""
+
+    def _mount_for(self, path: PurePosixPath) -> str:
+        """A guess: the file beside the scenario whose path ends most like the missing one."""
+
+        def shared(local: Path) -> int:
+            pairs = zip(reversed(local.parts), reversed(path.parts[1:] or path.parts), strict=False)
+            return len([*takewhile(lambda pair: pair[0] == pair[1], pairs)])
+
+        found = sorted(each.relative_to(self.here) for each in self.here.rglob(path.name))
+        if not found:
+            return f'files={{"{path}": "a local file"}}'
+        best = max(found, key=shared)
+        up = min(shared(best), len(path.parts) - 1 - path.is_absolute())
+        inside, local = ((each, *each.parents)[up] for each in (path, best))
+        return f'files={{"{inside}": "{local}"}}'

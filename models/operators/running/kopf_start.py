@@ -1,0 +1,67 @@
+# pyright: basic
+"""Runs the code with which an operator starts kopf itself, up to the call of `kopf.run` or `kopf.operator`."""
+
+from __future__ import annotations
+
+import ast
+import importlib
+import inspect
+from collections.abc import Generator
+from contextlib import contextmanager, suppress
+from types import ModuleType
+from typing import Any
+
+from attrs import field
+
+from clusterproof.data_classes import define
+
+
+class _Started(BaseException):
+    """Ends the main program where kopf would take over."""
+
+
+@define(eq=False)
+class KopfStart:
+    """What an operator gives to kopf at its start."""
+
+    arguments: dict[str, Any] = field(factory=dict)
+    is_called: bool = False
+    _is_in_main: bool = False
+
+    @contextmanager
+    def intercepted(self) -> Generator[Any]:
+        """Record the start of kopf in place of running it. Yields kopf, or None if it is not installed."""
+        try:
+            kopf: Any = importlib.import_module("kopf")
+        except ModuleNotFoundError:
+            yield None
+            return
+
+        async def operator(**arguments: Any) -> None:
+            self._record(**arguments)
+
+        real = kopf.run, kopf.operator
+        kopf.run, kopf.operator = self._record, operator
+        try:
+            yield kopf
+        finally:
+            kopf.run, kopf.operator = real
+
+    def _record(self, **arguments: Any) -> None:
+        self.arguments, self.is_called = {name: each for name, each in arguments.items() if each is not None}, True
+        if self._is_in_main:
+            raise _Started
+
+    def run_main(self, module: ModuleType) -> None:
+        """Run the block `if __name__ == "__main__"` of a module that starts kopf, unless its import has done so."""
+        try:
+            source = inspect.getsource(module)
+        except (OSError, TypeError):
+            return
+        if self.is_called or not ("kopf.run(" in source or "kopf.operator(" in source):
+            return
+        tests = (each for each in ast.parse(source).body if isinstance(each, ast.If))
+        block = [line for each in tests if ast.unparse(each.test) == "__name__ == '__main__'" for line in each.body]
+        self._is_in_main = True
+        with suppress(_Started):
+            exec(compile(ast.Module(block, []), inspect.getfile(module), "exec"), vars(module))  # noqa: S102
