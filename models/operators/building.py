@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 
 from attrs import field
@@ -95,6 +95,10 @@ class Setup:
     services: tuple[Service, ...]
     objects: Objects = ()
     requests: list[Request | ServiceCall] = field(factory=list)
+    watched: Collection[tuple[str, str]] = ()
+    """The groups and plurals that the operator has handlers for. Its cluster has them, so its start may list them."""
+    not_found: str = ""
+    """The path of the last request that has got 404."""
     _request_count: int = 0
 
     @property
@@ -129,6 +133,8 @@ class Setup:
         if constant := self.definitions.accept(request) or constant_reply(self.server, request):
             return constant
         self.definitions.make_up_for(request)
+        if any(f"/{group}/" in request.path and request.path.endswith(f"/{plural}") for group, plural in self.watched):
+            self.definitions.make_up_list(request)
         self.requests += [request] * ("/customresourcedefinitions" not in request.path)  # these never change
         return self._handle(request)
 
@@ -147,4 +153,5 @@ class Setup:
             self.objects, response = self.server.handle(self.objects, request, fresh)
         except NotModelledError as error:
             raise SpecError(str(error)) from None
+        self.not_found = request.path if response.code == 404 else self.not_found
         return response

@@ -86,6 +86,11 @@ class Model:
         self.cleanups = lru_cache(2**12)(self.server.cleanups)
         self._kinds = {each.resource: each for each in reversed(self.server.kinds)}
 
+    def forget_runs(self) -> None:
+        """Drop what is known about the operator's runs, because a stand-in answers differently now."""
+        self.runner.forget()
+        self.variations = Variations(self.runner)
+
     @property
     def operator(self) -> Operator:
         """The reconcile function or kopf."""

@@ -92,8 +92,10 @@ class Loader:
         """Run what the operator does before it starts kopf. That is optional, because `kopf run` skips it."""
         assert self.program.main is not None
         try:
-            with self.program.importable(), self._starting(_MAIN):
+            with self.program.importable(), self._starting(_MAIN) as sandbox:
                 self._kopf_start.run_main(self.program.main)
+                for work in sandbox.held_back_work() if self._kopf_start.is_called else ():
+                    self._note_task(work)
         except (SpecError, UserCodeError) as error:
             self.unfinished_main = " ".join(str(error).split())
 
@@ -123,9 +125,10 @@ class Loader:
         given = {name: each for name, each in self._kopf_start.arguments.items() if name in ("settings", "memo")}
         operator = self.runner.operator = kopf_handlers.KopfHandlers(self.runner, registry, **given)
         self._track_variables(operator.roots, ())
+        setup.watched = operator.named_resources
         objects, before = setup.objects, len(setup.requests)
         with self.program.importable(), self._starting(_STARTUP, lambda: operator.startup_error) as sandbox:
-            operator.start_up(operator.settings)
+            self.program.call(lambda: operator.start_up(operator.settings))
             operator.reruns_startup = len(setup.requests) > before or sandbox.used_random
             operator.tasks = self._wanted_tasks()
             if operator.reruns_startup:
@@ -216,7 +219,9 @@ class Loader:
         modules = [frame.f_globals.get("__name__", "") for frame, _ in walk_tb(error.__traceback__)]
         if "kopf" in modules:  # it may be too old to be imported
             kopf_version()
-        lack = self.container.advice_for(f"{error!r} {error} {'None' * isinstance(error, SystemExit)}")
+        lack = self.container.advice_for(f"{error!r} {error} {'None' * isinstance(error, SystemExit)}", is_fatal=True)
+        if self.setup.not_found and "404" in error_text(error, self.program):
+            lack = f"the CRD of {self.setup.not_found} into crds=, or the object into existing="
         advice = f"\n  write {lack}" * bool(lack)
         if who in (_STARTUP, _MAIN):
             return SpecError(f"{who} raises {error_text(error, self.program)}{advice}")

@@ -72,13 +72,13 @@ def operator_system(
     here = Path(sys._getframe(1).f_globals.get("__file__") or "-").resolve().parent  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
     steps, present, invariants = checked_steps(user), [*objects_in(existing, here)], tuple(invariants)
     applied = [body for each in steps if isinstance(each, Apply) for body in objects_in(each.manifests, here)]
-    definitions, stand_ins = Definitions(), functions_in(outside or {})
+    definitions, (stand_ins, undescribed) = Definitions(), functions_in(outside or {})
     definitions.read([*objects_in(crds, here)], [*present, *applied])
     server, setup = definitions.server, Setup(definitions, services_in(stand_ins))
     setup.create(present, tuple(script_of(server, steps, here)))
     mounts = {inside: existing_path(local, here).resolve() for inside, local in (files or {}).items()}
     loader = Loader(setup, Container(here, mounts), stand_ins, _as_tuple(without))
-    loader.runner.undescribed = [name for name, each in (outside or {}).items() if isinstance(each, str)]
+    loader.runner.undescribed = undescribed
     loader.load(operator)
     kopf = None if loader.registry is None else loader.use_kopf()
     script = tuple(script_of(server, steps, here))  # the operator may have defined kinds

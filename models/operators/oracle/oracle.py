@@ -16,7 +16,7 @@ from clusterproof.models.operators.oracle.ends import Ends
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun, Plan, rest_with
 from clusterproof.models.operators.oracle.leftovers import CLAIM, Leftovers
 from clusterproof.models.operators.oracle.patterns import Difference, differences, part_of, random_values
-from clusterproof.models.operators.oracle.waiting import what_is_awaited
+from clusterproof.models.operators.oracle.waiting import lacks_of_the_container, what_is_lacking
 from clusterproof.models.operators.steps.environment import is_at_rest, is_being_deleted, target_of
 from clusterproof.models.operators.steps.requests import changes
 from clusterproof.models.operators.world import DelayedTask, World, find_object
@@ -48,20 +48,15 @@ class Oracle:
     @cached_property
     def awaited(self) -> dict[Key, str]:
         """For each object whose task fails in the reference run because the scenario lacks something, what it lacks."""
-        runner, run, found = self.model.runner, self.reference_run, dict[Key, str]()
-        run.rest_after(len(self.model.script))
+        m, run = self.model, self.reference_run
+        run.rest_after(len(m.script))
+        found = [*lacks_of_the_container(m, run.moves)]
         for at, move in enumerate(run.moves):
-            for error in (move.ended.error, *move.ended.mishaps) if move.ended else ():
-                if move.task and (advice := runner.container.advice_for(error)):
-                    found.setdefault(move.task.key, f"{error}\n  write {advice}")
             is_rest = run.rests.get(move.world.done) is move.world
             is_last = run.is_endless and move is run.moves[-1]
-            for each in self._failing(move.world) if is_rest else move.world.delayed * is_last:
-                reason = what_is_awaited(self.model, run.moves[: at + 1], each.task)
-                if not reason and each.error and runner.undescribed:
-                    reason = runner.after_an_empty_answer(runner.undescribed[0], each.error)
-                found |= {each.task.key: reason} if reason and each.task.key not in found else {}
-        return found
+            stuck = self._failing(move.world) if is_rest else move.world.delayed * is_last
+            found += [(each.task.key, what_is_lacking(m, run.moves[: at + 1], each)) for each in stuck]
+        return {key: next(text for at, text in found if text and at == key) for key, reason in found if reason}
 
     def _failing(self, w: World) -> list[DelayedTask]:
         return [

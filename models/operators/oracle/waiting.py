@@ -1,9 +1,9 @@
-"""Finds out whether a failing task only waits for an object that the scenario lacks, and says what to write."""
+"""Finds out whether a failing task only misses something that the scenario lacks, and says what to write."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from itertools import takewhile
 
 from clusterproof.models.operators.api_server import Key, Request, Response
@@ -11,14 +11,29 @@ from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.steps.move import Move
 from clusterproof.models.operators.steps.requests import request_title
 from clusterproof.models.operators.steps.workloads import BECOME_READY
-from clusterproof.models.operators.world import Sleep, Task
+from clusterproof.models.operators.world import DelayedTask, Sleep, Task
 
 
-def what_is_awaited(m: Model, moves: Sequence[Move], task: Task) -> str:
-    """Why the last try of a task failed, with advice; empty unless its last request found something missing.
+def lacks_of_the_container(m: Model, moves: Sequence[Move]) -> Iterator[tuple[Key, str]]:
+    """The errors that name a missing file, variable or library, each with the object of its task and with advice."""
+    for move in moves:
+        for error in (move.ended.error, *move.ended.mishaps) if move.ended else ():
+            if move.task and (advice := m.runner.container.advice_for(error, is_fatal=False)):
+                yield move.task.key, f"{error}\n  write {advice}"
 
-    moves: those of the reference run.
-    """
+
+def what_is_lacking(m: Model, moves: Sequence[Move], stuck: DelayedTask) -> str:
+    """Why a task fails forever after some moves of the reference run, with advice; empty if the operator is at fault."""
+    if reason := _awaited_object(m, moves, stuck.task):
+        return reason
+    if advice := m.runner.container.advice_for(stuck.error, is_fatal=True):
+        return f"{stuck.error}\n  write {advice}"
+    name = next(iter(m.runner.undescribed), "")
+    return m.runner.after_an_empty_answer(name, stuck.error) if name and stuck.error else ""
+
+
+def _awaited_object(m: Model, moves: Sequence[Move], task: Task) -> str:
+    """What the last request of a task's last failure has found missing."""
     own = [each for each in moves if each.task and (each.task.key, each.task.timer) == (task.key, task.timer)]
     end = max((at for at, each in enumerate(own) if each.ended and each.ended.error), default=-1)
     calls = [*takewhile(lambda each: each.call, reversed(own[: end + 1]))]
@@ -46,8 +61,8 @@ def _lack(m: Model, moves: Sequence[Move], request: Request, reply: Response, *,
     target, body = m.target(request), reply.body()
     kind, name, namespace = target.kind, target.name, target.namespace
     ever = {each.key for w in (m.start, *(move.world for move in moves)) for each in w.objects}
-    if kind is None:
-        return f"needs {request.path}, for which the cluster has no CRD\n  write it into crds="
+    if kind is None or (kind.is_custom and reply.code == 404 and name and kind.namespaced != bool(namespace)):
+        return f"needs {request.path}, for which the cluster has no fitting CRD\n  write it into crds="
     if target.verb == "create" and reply.code == 404:
         kind, name, namespace = m.server.kind("Namespace", "v1"), namespace, ""
     elif request.method != "GET" and (reply.code != 404 or any(key[0] == kind.resource for key in ever)):

@@ -6,10 +6,15 @@ import json
 from collections.abc import Callable, Generator, Iterator
 from typing import Any, Self
 
+from clusterproof.data_classes import define
+from clusterproof.models.operators.running.programs import PROGRAM
 from clusterproof.models.operators.running.sandbox import Sandbox, stand_in
 
-OPEN_DOCUMENT = "{  }"
-"""A JSON object that is empty for every parser. That of Python adds the keys that the code demands."""
+_SPARSE, _FULL = "{  }", "{   }"
+"""JSON objects that are empty for every parser. That of Python adds keys: those that the code demands, or asks for."""
+
+TEXTS = (_SPARSE, _FULL, "")
+"""The answers of a service or a program that are tried."""
 
 
 class _Anything(str):
@@ -78,20 +83,52 @@ def _text_method(name: str) -> Callable[..., object]:
     return method
 
 
-class _OpenDocument(dict[object, object]):
-    def __missing__(self, _key: object) -> object:
-        return ANYTHING
+class _SparseDocument(dict[object, object]):
+    def __missing__(self, key: object) -> object:
+        return self.setdefault(key, ANYTHING)
 
 
-def stand_in_for_anything(name: str, *, is_program: bool) -> Callable[..., object]:
-    """The function that the word "anything" in `outside` stands for."""
-    if is_program:
-        return lambda args: (0, OPEN_DOCUMENT)  # noqa: ARG005
-    return (lambda path: (200, ANYTHING)) if "://" in name else lambda *_, **__: ANYTHING  # noqa: ARG005
+class _FullDocument(_SparseDocument):
+    def get(self, key: object, *default: object) -> Any:
+        return super().get(key, *default) if default else self[key]
+
+    def __contains__(self, key: object) -> bool:
+        return bool(self[key])
+
+    def __bool__(self) -> bool:
+        return True
+
+
+class RawBody(str):
+    """The body of a response that is not encoded as JSON."""
+
+    __slots__ = ()
+
+
+@define(eq=False)
+class Undescribed:
+    """What the word "anything" in `outside` stands for."""
+
+    name: str
+    text: str = TEXTS[0]
+    """The answer, if it is a service or a program. The first run finds the one that the operator accepts."""
+
+    @property
+    def answers_with_text(self) -> bool:
+        """Whether it is a service or a program."""
+        return "://" in self.name or self.name.startswith(PROGRAM)
+
+    @property
+    def function(self) -> Callable[..., object]:
+        """The stand-in."""
+        if self.name.startswith(PROGRAM):
+            return lambda args: (0, self.text)  # noqa: ARG005
+        return (lambda path: (200, RawBody(self.text))) if "://" in self.name else lambda *_, **__: ANYTHING  # noqa: ARG005
 
 
 def _decode(_sandbox: Sandbox, decoder: json.JSONDecoder, text: str, *others: Any) -> object:
-    return _OpenDocument() if text.strip() == OPEN_DOCUMENT else _REAL_DECODE(decoder, text, *others)
+    document = {_SPARSE: _SparseDocument, _FULL: _FullDocument}.get(text.strip()) if len(text) < 8 else None
+    return document() if document else _REAL_DECODE(decoder, text, *others)
 
 
 _REAL_DECODE = json.JSONDecoder.decode

@@ -40,10 +40,13 @@ class Container:
                 return str(self.here / mounts[mount] / inside.relative_to(mount))
         return path
 
-    def advice_for(self, error: str) -> str:
-        """What to write if an error may come from a missing file, variable or library; otherwise empty."""
+    def advice_for(self, error: str, *, is_fatal: bool) -> str:
+        """What to write if an error may come from a missing file, variable or library; otherwise empty.
+
+        is_fatal: whether the operator never gets past it. Then a None may come from any variable that is not set.
+        """
         words = {*re.findall(r"[\w.-]+", error)}
-        if names := [each for each in self.unset if each in words] or [*self.unset] * ("None" in error):
+        if names := [each for each in self.unset if each in words] or [*self.unset] * (is_fatal and "None" in error):
             return "; ".join(f'os.environ["{each}"] = "..."' for each in names) + " before operator_system"
         for path in reversed(self.missed) if _SAYS_MISSING.search(error) else ():
             if PurePosixPath(path).name in words:

@@ -106,6 +106,11 @@ class KopfHandlers:
         return [self.memo, self.memos, self.indexers, *functions]
 
     @property
+    def named_resources(self) -> set[tuple[str, str]]:
+        """The groups and names with which the handlers select resources."""
+        return {(each.selector.group, each.selector.plural or each.selector.any_name) for each in self._handlers()}
+
+    @property
     def is_serial(self) -> bool:
         """Whether the settings allow only one handler at a time."""
         return bool((self.settings.batching if _SKIPS_EVENTS else self.settings.queueing).worker_limit == 1)

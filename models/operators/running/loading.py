@@ -206,7 +206,8 @@ def _function_name(frame: FrameType) -> str:
     module, name = frame.f_globals.get("__name__", ""), frame.f_code.co_qualname
     if module.startswith("clusterproof.") and callable(real := frame.f_locals.get("original")):
         module, name = getattr(real, "__module__", "<"), getattr(real, "__qualname__", "<")
-    return f"{module.removeprefix(FILE_PREFIX)}.{name}"
+    mangled = re.sub(r"(\w+)\.(__\w*[^\W_]_?)$", lambda found: f"{found[1]}._{found[1].lstrip('_')}{found[2]}", name)
+    return f"{module.removeprefix(FILE_PREFIX)}.{mangled}"
 
 
 def _client_name(frame: FrameType) -> str:

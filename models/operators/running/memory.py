@@ -16,7 +16,7 @@ import threading
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, MutableMapping, MutableSequence, MutableSet
 from datetime import datetime
-from functools import partial
+from functools import cache, partial
 from types import CellType, FunctionType, MappingProxyType, MethodType, ModuleType, SimpleNamespace
 from typing import Any
 
@@ -30,7 +30,7 @@ _ATOMS = (str, bytes, int, float, bool, type(None))
 _HOLDERS = (MutableMapping, MutableSequence, MutableSet, SimpleNamespace, queue.Queue, threading.Event)
 _STATELESS = ("Api", "Client", "Configuration", "Config", "Session", "Logger", "LoggerAdapter", "Environment")
 """Library objects whose class name ends like this hold no facts about the cluster, so they are interchangeable."""
-_HANDLES = ("lock", "RLock", "Condition", "Task", "Thread")
+_HANDLES = ("lock", "RLock", "Condition", "Task", "Thread", "Executor", "SSLContext")
 """The same for the objects of libraries through which code runs concurrently, other than the locks that are watched."""
 _PLAIN = (dict, MappingProxyType, list, set)
 _ABSENT = "clusterproof: no value"
@@ -327,7 +327,7 @@ class Memory:
         cls = type(value)
         if isinstance(value, LOCKS):
             return "lock", (cls, arguments_of(value))
-        if cls.__name__.endswith((*_STATELESS, *_HANDLES)) and not self.is_own(cls.__module__):
+        if not self.is_own(cls.__module__) and _is_interchangeable(cls):
             name = sys.intern(f"{cls.__module__}.{cls.__qualname__}")
             self._stateless.setdefault(name, value)
             return "one of", name
@@ -363,6 +363,13 @@ class _Unpickler(pickle.Unpickler):
 def _is_internal_name(name: str) -> bool:
     """Whether Python or pytest has put a name into a module."""
     return name.startswith(("__", "@"))
+
+
+@cache
+def _is_interchangeable(cls: type) -> bool:
+    """Whether a library's class, or one of its bases, is a client or a handle. boto3 makes a class for each service."""
+    is_client = any(each.__name__.endswith(_STATELESS) for each in cls.__mro__[1:]) and not issubclass(cls, _HOLDERS)
+    return is_client or cls.__name__.endswith((*_STATELESS, *_HANDLES))
 
 
 def _is_time(value: object) -> bool:

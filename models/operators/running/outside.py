@@ -16,7 +16,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Request, Response
-from clusterproof.models.operators.running.anything import ANYTHING, OPEN_DOCUMENT
+from clusterproof.models.operators.running.anything import RawBody
 from clusterproof.models.operators.running.programs import PROGRAM
 from clusterproof.models.operators.running.sandbox import Sandbox, stand_in_advice
 from clusterproof.models.operators.world import BEGINNING, ServiceCall
@@ -85,6 +85,10 @@ class Service:
             self._answers[fields, asked, salt] = self._fields(instance), reply
         return self._answers[fields, asked, salt]
 
+    def forget(self) -> None:
+        """Drop the cached answers, because the service answers differently now."""
+        self._answers.clear()
+
     def result_of(self, reply: Response) -> object:
         """Return or raise the result of a method call inside the operator."""
         if reply.code == TIMED_OUT:
@@ -152,7 +156,7 @@ class Service:
         try:
             result = method(**{name: offered[name] for name in inspect.signature(method).parameters if name in offered})
             code, body = result if isinstance(result, tuple) else (result, {}) if type(result) is int else (200, result)
-            return Response(int(code), OPEN_DOCUMENT if body is ANYTHING else json.dumps(body))
+            return Response(int(code), str(body) if isinstance(body, RawBody) else json.dumps(body))
         except Exception as error:  # noqa: BLE001
             message = f"{cls} failed to answer {request.method} {request.path}: {type(error).__name__}: {error}\n"
             advice = "  its parameters can be method, path, body, query and headers; always return (status, body)"

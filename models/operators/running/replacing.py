@@ -18,7 +18,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Response
-from clusterproof.models.operators.running.anything import ANYTHING, OPEN_DOCUMENT, stand_in_for_anything
+from clusterproof.models.operators.running.anything import ANYTHING, TEXTS, Undescribed
 from clusterproof.models.operators.running.loading import FILE_PREFIX, Program, is_installed
 from clusterproof.models.operators.running.outside import Service, StandIn
 from clusterproof.models.operators.running.programs import PROGRAM
@@ -27,19 +27,18 @@ from clusterproof.models.operators.world import ServiceCall
 
 Function = Callable[..., object]
 
-_EMPTY_ANSWERS: tuple[object, ...] = (None, {}, (0, ""), (0, "{}"), (0, OPEN_DOCUMENT), ANYTHING)
+_EMPTY_ANSWERS: tuple[object, ...] = (None, {}, ANYTHING, *((0, each) for each in ("{}", *TEXTS)))
 """The answers of the stand-ins that the checker proposes."""
 
 
-def functions_in(outside: Mapping[str, Function | str]) -> dict[str, Function]:
-    """The argument `outside`, with a function for each "anything". Raises SpecError."""
+def functions_in(outside: Mapping[str, Function | str]) -> tuple[dict[str, Function], dict[str, Undescribed]]:
+    """The argument `outside` with a function for each "anything", and those entries. Raises SpecError."""
     for name, value in outside.items():
         if not callable(value) and value != ANYTHING:
             raise SpecError(f'outside: {name} is {value!r}.\n  write a class, a function, or "anything"')
-    return {
-        name: stand_in_for_anything(name, is_program=name.startswith(PROGRAM)) if isinstance(value, str) else value
-        for name, value in outside.items()
-    }
+    undescribed = {name: Undescribed(name) for name, value in outside.items() if isinstance(value, str)}
+    functions = {name: undescribed[name].function if isinstance(each, str) else each for name, each in outside.items()}
+    return functions, undescribed
 
 
 def services_in(outside: Mapping[str, Function]) -> tuple[Service, ...]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import importlib
+import json
 import sys
 from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import contextmanager
@@ -15,7 +16,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, SpecError
 from clusterproof.models.operators.api_server import ApiServer, Fresh, NotModelledError, Request, Response
-from clusterproof.models.operators.running.anything import OPEN_DOCUMENT
+from clusterproof.models.operators.running.anything import TEXTS, Undescribed
 from clusterproof.models.operators.running.caches import Caches
 from clusterproof.models.operators.running.container import Container
 from clusterproof.models.operators.running.daemons import Daemon, Round, can_suspend, live_variables, suspension_at
@@ -86,8 +87,8 @@ class Runner:
     programs: Mapping[str, Callable[..., object]] = field(factory=dict)
     """The stand-ins for programs, by name."""
     services: Sequence[Service] = ()
-    undescribed: Sequence[str] = ()
-    """The names that `outside` replaces with "anything"."""
+    undescribed: Mapping[str, Undescribed] = field(factory=dict)
+    """The entries of `outside` that say "anything"."""
     container: Container = field(factory=Container)
     _progress: dict[tuple[RunInput, Replies], Progress] = field(factory=dict)
     _failed: dict[tuple[RunInput, Replies], Exception] = field(factory=dict)
@@ -110,7 +111,9 @@ class Runner:
         return found
 
     def forget(self) -> None:
-        """Drop the cached runs, because the API server has got another kind."""
+        """Drop the cached runs, because the API server has got another kind, or a stand-in another answer."""
+        for service in self.services:
+            service.forget()
         self._progress, self._failed, self._constant = {}, {}, {}
 
     def _replay(self, start: RunInput, replies: Replies, guess: Guess | None) -> None:
@@ -283,7 +286,7 @@ class Runner:
         return attempt.replies[number]
 
     def _empty_service(self, request: Request | ServiceCall | Sleep, reply: Response) -> str:
-        is_empty = isinstance(request, Request) and reply.code == 200 and reply.text in ("{}", OPEN_DOCUMENT)
+        is_empty = isinstance(request, Request) and reply.code == 200 and reply.text in ("{}", *TEXTS)
         stateless = (each for each in self.services if not each.has_state)
         return next((each.name for each in stateless if is_empty and each.serves(getattr(request, "path", ""))), "")
 
@@ -385,6 +388,9 @@ def constant_reply(server: ApiServer, request: Request) -> Response | None:
         return server.handle((), request, Fresh.numbered(0))[1]
     if "/customresourcedefinitions/" in request.path and request.method in ("PUT", "PATCH"):
         return server.handle((), request, Fresh.numbered(0))[1]
+    if target.kind is not None and target.kind.kind in ("SelfSubjectAccessReview", "SubjectAccessReview"):
+        review = {"apiVersion": target.kind.api_version, "kind": target.kind.kind, **json.loads(request.body)}
+        return Response(201, json.dumps(review | {"status": {"allowed": True}}))
     is_event = target.kind is not None and target.kind.kind == "Event" and not target.kind.is_custom
     return Response(201, request.body) if is_event and target.verb == "create" else None
 

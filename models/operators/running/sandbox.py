@@ -163,6 +163,10 @@ class Sandbox:
             self.on_refusal(advice)
         raise Unwind
 
+    def held_back_work(self) -> list[Callable[[], object]]:
+        """The work of the operator's tasks that have not begun."""
+        return [work for loop in self._loops for _, work in loop.held_back.values()]
+
     def new_loop(self) -> VirtualLoop:
         """An event loop on this clock."""
         self._loops.append(VirtualLoop(self))

@@ -40,6 +40,13 @@ def patch_socket(socket: Any) -> None:
         address = arguments[-1]
         look_up(original, ":".join(map(str, address[:2])) if isinstance(address, tuple) else address)
 
+    def create(original: Any, created: Any, family: int = -1, *others: Any, **named: Any) -> None:
+        """Other families, such as netlink, need no connection to change this machine."""
+        if family not in (-1, socket.AF_INET, socket.AF_INET6, getattr(socket, "AF_UNIX", -1)):
+            connections[-1].refuse(f"opens a socket of the family {family!r}; {_ADVICE}", by_a_client=True)
+        original(created, family, *others, **named)
+
+    replace(socket.socket, "__init__", create)
     for name in ("gethostbyaddr", "gethostbyname", "gethostbyname_ex", "getnameinfo"):
         replace(socket, name, look_up)
     for name in ("connect", "connect_ex", "sendmsg", "sendto"):

@@ -254,14 +254,22 @@ def test_operator_that_starts_kopf_itself(kopf_system):
         def create(memo, **_):
             ensure(PREFIX + memo.name)
 
+        async def sweep():
+            maps()
+
+        async def main():
+            await asyncio.gather(sweep(), kopf.operator(registry=registry, memo=kopf.Memo(name="b")))
+
         if __name__ == "__main__":
-            kopf.run(registry=registry, memo=kopf.Memo(name="b"))
+            import asyncio
+            asyncio.run(main())
             raise SystemExit
     """
     system = kopf_system(source, [new()])
 
     assert answers(system) == {}
     assert any("makes ConfigMap/a-b" in each for each in system.assumptions)
+    assert [*operator_model(system).operator.tasks] == ["sweep"]
 
 
 def test_counters_are_named(kopf_system):

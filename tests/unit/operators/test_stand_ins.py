@@ -32,6 +32,7 @@ def pasted(message):
         "await (await asyncio.create_subprocess_exec('helm', stdout=subprocess.PIPE)).communicate()",
         "connect()",
         "await serve()",
+        "Db().open()",
     ],
 )
 def test_printed_line_gives_a_verdict(system, statement):
@@ -39,6 +40,13 @@ def test_printed_line_gives_a_verdict(system, statement):
     source = f"""
         def connect():
             socket.create_connection(("127.0.0.1", 1))
+
+        class Db:
+            def open(self):
+                self.__wait()
+
+            def __wait(self):
+                asyncio.get_running_loop().add_reader(0, print)
 
         async def serve():
             asyncio.get_running_loop().add_reader(0, print)
@@ -77,6 +85,8 @@ def test_library_function_is_replaced_during_the_import(system):
     "statements",
     [
         "found = requests.get('http://127.0.0.1:1/a').json()['items'][0]['id'].upper()",
+        "found = requests.get('http://127.0.0.1:1/a').json().get('id').upper()",
+        "found = str(int(requests.get('http://127.0.0.1:1/a').text or 0))",
         "found = smtplib.SMTP('127.0.0.1', 1).sendmail('a', 'b', 'c')['b']",
         "client = http.client.HTTPConnection('127.0.0.1', 1); client.connect(); found = client.getresponse().reason",
     ],
@@ -108,6 +118,20 @@ def test_servers_and_thread_pools_need_no_stand_in(system):
         def reconcile(api, name):
             with concurrent.futures.ThreadPoolExecutor() as pool:
                 pool.submit(api.get, "Thing", name).result()
+    """
+
+    assert answers(system(source)) == {}
+
+
+def test_operator_may_test_its_connection_and_its_permissions(system):
+    source = """
+        from kubernetes import client
+        assert client.CoreV1Api().list_namespace(limit=1).metadata._continue
+        review = {"spec": {"resourceAttributes": {"verb": "*"}}}
+        assert client.AuthorizationV1Api().create_self_subject_access_review(review).status.allowed
+
+        def reconcile(api, name):
+            api.find("Thing", name)
     """
 
     assert answers(system(source)) == {}

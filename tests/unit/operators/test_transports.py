@@ -184,6 +184,7 @@ def connect(port: int) -> None:
     ("attempt", "said"),
     [
         (connect, "connects to 127.0.0.1:"),
+        (lambda _port: socket.socket(9999), "opens a socket of the family 9999"),
         (lambda port: socket.create_connection(("127.0.0.1", port)), "connects to 127.0.0.1; only HTTP"),
         (lambda port: urllib.request.urlopen(f"http://127.0.0.1:{port}/a"), r"sends GET http://127.0.0.1:\d+/a; desc"),
     ],
