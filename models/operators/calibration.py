@@ -11,6 +11,7 @@ from clusterproof.errors import SpecError
 from clusterproof.models.operators.definitions import Definitions
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.comparable_state import is_ignored
+from clusterproof.models.operators.oracle.counting import counters_of
 from clusterproof.models.operators.oracle.ends import Ends
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.running.anything import TEXTS
@@ -35,7 +36,7 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
     if not m.makes_pods and _needs_pods(m, run):
         m.makes_pods = True
         run = _first_run(m)
-    while counters := {each for each in run.counters() if _is_ignored(m, each)} - m.constant_fields:
+    while counters := {each for each in counters_of(run) if _is_ignored(m, each)} - m.constant_fields:
         m.constant_fields |= counters
         run = _first_run(m)
     m.writes_globals = any(move.world.memory or (move.call and move.call.writes_globals) for move in run.moves)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import sys
 import weakref
 from collections.abc import Callable, Mapping, Sequence
@@ -27,6 +26,7 @@ from clusterproof.models.operators.claims import Invariant, Properties, may_read
 from clusterproof.models.operators.definitions import Definitions
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.narration import objects_shown, worth_showing
+from clusterproof.models.operators.oracle.counting import what_is_counted
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.oracle import Oracle
 from clusterproof.models.operators.running.container import Container
@@ -36,7 +36,7 @@ from clusterproof.models.operators.scenario import Apply, GivenManifests, UserSt
 from clusterproof.models.operators.starting import Loader
 from clusterproof.models.operators.steps.faults import start_process
 from clusterproof.models.operators.steps.reconciling import canonical
-from clusterproof.models.operators.world import CannotFollowError, World, without_times
+from clusterproof.models.operators.world import CannotFollowError, World
 from clusterproof.system import Narration
 
 USUAL_FAULTS = {"crash": 1, "lose-request": 1, "lose-reply": 1}
@@ -170,31 +170,14 @@ def _first_world(m: Model) -> World:
         return start_process(m, m.start)
 
 
-def _content(w: World) -> object:
-    return tuple(without_times(each.text) for each in w.objects), w.outside
-
-
 def _restrict_to_run(stepper: Stepper, first: World, run: FaultFreeRun) -> World | None:
     """Restrict the search to the start of an endless fault-free run, because the state space may be infinite.
 
-    Return the last world of that start, or None if only counters or global variables keep changing.
+    Return the last world of that start, or None if the run is endless only because it counts.
     """
-    last = run.world.done
-    ends = [at for at, move in enumerate(run.moves) if move.world.done == last and move.ended]
+    ends = [at for at, move in enumerate(run.moves) if move.world.done == run.world.done and move.ended]
     worlds = [first, *(move.world for move in run.moves[: ends[SHOWN_TASKS] + 1])]
     stepper.allowed_steps = dict(reversed([*pairwise(worlds)]))
-    stepper.restriction_reason = "the operator goes on working even without faults; mend that first"
-    if (counters := sorted(map(stepper.model.field_title, run.counters()))) and not run.loop_length():
-        advice = f"ignore={json.dumps(counters)} if they decide nothing"
-        stepper.restriction_reason = f"periodic work keeps changing some fields\n  write {advice}"
-        return None
-    second_half = run.moves[ends[len(ends) // 2] :]
-    if (
-        any(move.ended and move.ended.error for move in second_half)
-        or len({_content(move.world) for move in second_half}) > 1
-    ):
-        return worlds[-1]
-    names = stepper.model.runner.memory.names_that_differ([move.world.memory for move in second_half])
-    advice = f"ignore={json.dumps(names)} if they do not matter" if names else "those that do not matter into ignore="
-    stepper.restriction_reason = f"the operator keeps changing its variables\n  write {advice}"
-    return None
+    counting = what_is_counted(stepper.model, run)
+    stepper.restriction_reason = counting or "the operator goes on working even without faults; mend that first"
+    return None if counting else worlds[-1]

@@ -16,10 +16,9 @@ from clusterproof.models.operators.api_server import Key, Request, Stored
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.running.outside import literal, service_for
 from clusterproof.models.operators.steps import environment, faults, reconciling
-from clusterproof.models.operators.steps.counters import changing_fields
 from clusterproof.models.operators.steps.move import Move
 from clusterproof.models.operators.steps.requests import send_request
-from clusterproof.models.operators.world import CannotFollowError, Field, Sleep, Task, World
+from clusterproof.models.operators.world import CannotFollowError, Sleep, Task, World
 
 MAX_TASKS = 120
 """A run counts as endless if the operator begins more than this many tasks for one step of the user."""
@@ -97,17 +96,6 @@ class FaultFreeRun:
             if begun and waiting <= {(task.key, task.timer) for task in begun}:
                 return len(begun)
         return 0
-
-    def counters(self) -> set[Field]:
-        """The fields that timers and daemons keep changing, if only that makes the run endless."""
-        later = [each for each in self.moves if each.world.done == self.world.done]
-        later = later[len(later) // 2 :] if self.is_endless else []
-        writers = [
-            move.task for before, move in pairwise(later) if before.world.objects != move.world.objects and move.task
-        ]
-        is_periodic = all(each.timer for each in writers) and not any(e.ended and e.ended.error for e in later)
-        are_same_objects = len({tuple(each.key for each in move.world.objects) for move in later}) == 1
-        return changing_fields([each.world for each in later]) if is_periodic and are_same_objects else set()
 
     def _user_acts(self) -> None:
         m, w = self.model, self.world

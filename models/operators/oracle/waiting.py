@@ -23,7 +23,7 @@ def lacks_of_the_container(m: Model, moves: Sequence[Move]) -> Iterator[tuple[Ke
 
 
 def what_is_lacking(m: Model, moves: Sequence[Move], stuck: DelayedTask) -> str:
-    """Why a task fails forever after some moves of the reference run, with advice; empty if the operator is at fault."""
+    """Why a task of the reference run fails forever, with advice; empty if the operator is at fault."""
     if reason := _awaited_object(m, moves, stuck.task):
         return reason
     if advice := m.runner.container.advice_for(stuck.error, is_fatal=True):

@@ -122,8 +122,8 @@ class Undescribed:
     def function(self) -> Callable[..., object]:
         """The stand-in."""
         if self.name.startswith(PROGRAM):
-            return lambda args: (0, self.text)  # noqa: ARG005
-        return (lambda path: (200, RawBody(self.text))) if "://" in self.name else lambda *_, **__: ANYTHING  # noqa: ARG005
+            return lambda *_: (0, self.text)
+        return (lambda *_: (200, RawBody(self.text))) if "://" in self.name else lambda *_, **__: ANYTHING
 
 
 def _decode(_sandbox: Sandbox, decoder: json.JSONDecoder, text: str, *others: Any) -> object:

@@ -165,7 +165,7 @@ class Memory:
     def names_that_differ(self, memories: Iterable[bytes]) -> list[str]:
         """The global variables that hold what differs among some saved changes, or else its keys, as in a memo."""
         distinct = {self.without_times(each): each for each in memories}.values()
-        changes = [self.unpickled(each) if each else {} for each in distinct]
+        changes: list[dict[int, Any]] = [self.unpickled(each) if each else {} for each in distinct]
         variables = [entry for each in self.modules() for entry in each.items() if not _is_internal_name(entry[0])]
         names: set[str] = set()
         for number in {number for each in changes for number in each}:
@@ -185,7 +185,7 @@ class Memory:
             elif self._differ(values):
                 yield str(key)
 
-    def _differ(self, values: list[object]) -> bool:
+    def _differ(self, values: Iterable[object]) -> bool:
         return len({self.pickled(each, _is_time) for each in values}) > 1
 
     def _inside(self, values: list[object]) -> Memory:
@@ -324,7 +324,7 @@ class Memory:
             return self._number_of[id(value)]
         if type(value) is set:
             return "set", sorted(value, key=repr)
-        cls = type(value)
+        cls: Any = type(value)
         if isinstance(value, LOCKS):
             return "lock", (cls, arguments_of(value))
         if not self.is_own(cls.__module__) and _is_interchangeable(cls):

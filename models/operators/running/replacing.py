@@ -162,7 +162,11 @@ def _like(real: object, stand_in: Function) -> Function:
 def _only_for_the_operator(real: Any, stand_in: Function, owner: object) -> Function:
     """A replacement that leaves a function as it is for libraries. A class stays one, and is replaced for all."""
     if inspect.isclass(real):
-        return type(real.__name__, (), {"__new__": lambda _cls, *arguments, **named: stand_in(*arguments, **named)})
+
+        def new(_cls: type, *arguments: object, **named: object) -> object:
+            return stand_in(*arguments, **named)
+
+        return type(real.__name__, (), {"__new__": new})
     is_method = isinstance(owner, type) and inspect.isfunction(inspect.getattr_static(owner, real.__name__, None))
 
     @wraps(real)

@@ -431,7 +431,7 @@ def _reading(real: Callable[..., object]) -> Callable[..., object]:
     return read
 
 
-def _variable(sandbox: Sandbox, environment: object, name: str) -> str:
+def _variable(sandbox: Sandbox, environment: object, name: str) -> object:
     try:
         return _REAL_VARIABLE(environment, name)
     except KeyError:

@@ -46,7 +46,11 @@ _OVERLAP_MESSAGE = "reconciles that overlap change global variables; to assume t
 
 def startable(m: Model, w: World) -> list[Task]:
     """The tasks that a free worker can take."""
-    return _unblocked(m, w) if sum(each.old_cache is None for each in w.runs) < m.workers else []
+    return _unblocked(m, w) if _has_a_free_worker(m, w) else []
+
+
+def _has_a_free_worker(m: Model, w: World) -> bool:
+    return sum(each.old_cache is None for each in w.runs) < m.workers
 
 
 def _unblocked(m: Model, w: World) -> list[Task]:
@@ -104,23 +108,26 @@ def after_silent_tasks(m: Model, w: World) -> World:
     """Run kopf's tasks that make no call at once, even if no worker is free. Nothing can observe when they run."""
     merges = m.reduces_orders and not m.writes_globals
     while m.is_kopf and w.queue:
-        free = startable(m, w)
-        for task in free or _unblocked(m, w):
-            if task in w.queue and (task.reason == "index" or merges):
-                try:
-                    move = begin(m, w, task)
-                except (SpecError, CannotFollowError):
-                    if free:
-                        raise
-                    continue
-                is_quiet = move.ended and not (move.ended.error or move.ended.mishaps)
-                is_quiet = is_quiet and (free or move.ended.is_bookkeeping)
-                if is_quiet and (task.reason == "index" or move.world.memory == w.memory):
-                    w = move.world
-                    break
-        else:
+        tasks = (each for each in _unblocked(m, w) if each in w.queue and (merges or each.reason == "index"))
+        after = next(filter(None, (_after_silent_task(m, w, each) for each in tasks)), None)
+        if after is None:
             break
+        w = after
     return w
+
+
+def _after_silent_task(m: Model, w: World, task: Task) -> World | None:
+    """The world after a task; None if that has an effect. Without a free worker, only kopf's own code may run."""
+    is_free = _has_a_free_worker(m, w)
+    try:
+        move = begin(m, w, task)
+    except (SpecError, CannotFollowError):
+        if is_free:
+            raise
+        return None
+    if move.ended is None or move.ended.error or move.ended.mishaps or not (is_free or move.ended.is_bookkeeping):
+        return None
+    return move.world if task.reason == "index" or move.world.memory == w.memory else None
 
 
 # ---------------------------------------------------------------- calls

@@ -324,7 +324,7 @@ def test_kind_that_the_operator_lists_first_is_made_up(kopf_system):
 
 
 def test_steps_stored_with_one_worker_stay_possible(kopf_system):
-    """Version a6c2c98a found these steps. It gave an operator with a lock only one worker."""
+    """These steps of version a6c2c98a, which gave an operator with a lock only one worker, still show its bug."""
     source = """
         import threading
         lock = threading.Lock()

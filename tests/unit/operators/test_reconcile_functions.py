@@ -234,9 +234,10 @@ def test_waiting_for_the_user_is_no_endless_retry():
 
 def waits_for_an_address(api, thing):
     api.apply({"kind": "Service", "metadata": {"name": "x"}, "spec": {"ports": [{"port": 80}]}}, owner=thing)
+    began = time.time()
     while not api.get("Service", "x")["status"]["loadBalancer"]:
         time.sleep(60)
-        if time.time() > 2e9:
+        if time.time() > began + 200:
             raise TimeoutError
 
 
@@ -308,7 +309,7 @@ def test_counter_for_metrics_can_be_ignored():
 
     counted = answers(system_of(reconcile, [new()]))["comes-to-rest"]
 
-    assert (counted.verdict.name, "name those that do not matter" in counted.reason) == ("UNDETERMINED", True)
+    assert (counted.verdict.name, "write ignore=[" in counted.reason) == ("UNDETERMINED", True)
     assert answers(system_of(reconcile, [new()], ignore=["METRICS"])) == {}
 
 

@@ -74,6 +74,7 @@ def ends(system, *, postpones=False, merges=True):
 
 @pytest.mark.parametrize("name", ["counted_pods", "kopf_pod", "kopf_site"])
 def test_merged_steps_lose_no_end(name):
+    """With every step possible at every moment, the operator converges to the same states."""
     (merged, fewer), (plain, more) = (ends(getattr(systems, name)(), merges=each) for each in (True, False))
 
     assert merged == plain
@@ -82,6 +83,7 @@ def test_merged_steps_lose_no_end(name):
 
 @pytest.mark.parametrize("name", OBSERVERS)
 def test_postponed_steps_lose_no_end(kopf_system, name):
+    """A search that postpones steps finds all the ends, in fewer states."""
     system = kopf_system(DEPLOY + OBSERVERS[name], [new(), delete("Thing/x")], faults={})
     (postponed, fewest), (merged, fewer), (plain, most) = (
         ends(system, postpones=True),
@@ -95,7 +97,7 @@ def test_postponed_steps_lose_no_end(kopf_system, name):
 
 
 def test_a_loop_that_postpones_a_step_forever_is_not_reported(kopf_system):
-    """After a crash, the handler triggers itself forever. In the trace, the Deployment has become ready before."""
+    """In the trace of a handler that triggers itself forever after a crash, the Deployment has become ready."""
     source = """
         @kopf.on.event("things")
         def flip(type, status, patch, **_):

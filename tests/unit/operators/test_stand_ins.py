@@ -124,6 +124,7 @@ def test_servers_and_thread_pools_need_no_stand_in(system):
 
 
 def test_operator_may_test_its_connection_and_its_permissions(system):
+    """The first page of a list and an access review are answered."""
     source = """
         from kubernetes import client
         assert client.CoreV1Api().list_namespace(limit=1).metadata._continue
