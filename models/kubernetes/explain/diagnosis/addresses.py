@@ -40,11 +40,13 @@ def pod_stops_early(c: Cluster, g: TargetGroupId) -> Iterator[Diagnosis]:
     group = c.scope.traffic.groups[g]
     yield Diagnosis(
         happened=(f"a pod of Service/{group.service} has stopped, and {group.sender.name} has not dropped it yet",),
-        change=tuple(dict.fromkeys(_pauses(c, group.service, group.sender.delay))),
+        change=tuple(dict.fromkeys(_pauses(c, group.service))),
     )
 
 
-def _pauses(c: Cluster, s: ServiceId, delay: int) -> Iterator[str]:
+def _pauses(c: Cluster, s: ServiceId) -> Iterator[str]:
+    """The pause that outlasts the slowest proxy or load balancer of a Service, for each of its workloads."""
+    delay = max(each.sender.delay for each in c.scope.traffic.groups.values() if each.service == s)
     for workload in (workload_of(c.scope, p, c.pods[p].owner) for p in c.scope.pods_of_service[s] if p in c.pods):
         if workload is not None and workload.manifest is not None:
             fix = add_pause(workload.manifest, [c.scope.services[s]], delay, c.scope.kubernetes_version)
