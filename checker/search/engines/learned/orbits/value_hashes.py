@@ -24,6 +24,9 @@ from clusterproof.runtime.records import identity_of
 Hashes = NDArray[np.uint64]
 """One hash for each renaming."""
 
+_POSITIONS = np.uint64(1 << 63)
+"""The number of the first position. If positions had the numbers of scalars, (1, 2, 0) would be hashed as (2, 0, 1)."""
+
 
 @define(eq=False)
 class ValueHashes:
@@ -52,7 +55,7 @@ class ValueHashes:
         if isinstance(value, frozenset):
             return inner.sum(axis=0) + np.uint64(self._number(frozenset))
         if len(self._factors) < len(parts):
-            self._factors = scrambled(np.arange(2 * len(parts), dtype=np.uint64)) | np.uint64(1)
+            self._factors = scrambled(np.arange(2 * len(parts), dtype=np.uint64) + _POSITIONS) | np.uint64(1)
         return self._factors[: len(parts)] @ inner + np.uint64(self._number((type(value), None, len(parts))))
 
     def _of_part(self, value: Any, hints: Hints) -> Hashes:
