@@ -20,7 +20,7 @@ from attrs import field
 from clusterproof.action_functions import choose, require
 from clusterproof.data_classes import define, frozen
 from clusterproof.runtime.rewriting import compiled_like, definition, names_in, outer_names
-from clusterproof.runtime.user_code import user_functions
+from clusterproof.runtime.user_code import reached_from, user_functions
 
 Point = tuple[ast.stmt, ...]
 
@@ -70,6 +70,7 @@ class CutFunction:
     yields: bool = False
     """Whether it is a generator function."""
     _live: dict[Point, frozenset[str]] = field(init=False, factory=dict)
+    _chooses: dict[Point, bool] = field(init=False, factory=dict)
     _heads: dict[ast.stmt, tuple[list[ast.stmt], list[Point]]] = field(init=False, factory=dict)
 
     def statement(self, point: Point, *, to_the_end: bool = False) -> Statement:
@@ -106,6 +107,18 @@ class CutFunction:
             assigned, value = _plain_assignment(point[0])
             self._live[point] = live - assigned | self._names_in(body if value is None else [ast.Expr(value)])
         return self._live[point]
+
+    def chooses_by_variables(self, point: Point) -> bool:
+        """Whether the remaining statements may make a choice whose options depend on a variable."""
+        if point not in self._chooses:
+            choosers = _choosers(self.function)
+            self._chooses[point] = any(
+                not _names_of(call.func).isdisjoint(choosers) and not _names_of(call).isdisjoint(self.variables)
+                for statement in point
+                for call in ast.walk(statement)
+                if isinstance(call, ast.Call)
+            )
+        return self._chooses[point]
 
     def _first_of(self, point: Point) -> tuple[list[ast.stmt], list[Point]]:
         """The code for the first statement of a point, which returns a branch, and the point for each branch."""
@@ -195,6 +208,19 @@ def _binds(tree: ast.FunctionDef, name: str) -> bool:
         if any(str(getattr(node, part, "")).partition(".")[0] == name for part in ("name", "asname", "rest")):
             return True
     return False
+
+
+def _choosers(function: FunctionType) -> set[str]:
+    """The names by which a function may call `choose`, or a function of the user that does."""
+    found = {each for each in user_functions([function]) if any(used is choose for used in reached_from(each))}
+    found.add(choose)  # type: ignore[arg-type]
+    aliases = (name for name, value in outer_names(function).items() if type(value) is FunctionType and value in found)
+    return {*aliases, *(each.__name__ for each in found)}
+
+
+def _names_of(node: ast.AST) -> set[str]:
+    """The variables and attributes in an expression."""
+    return {getattr(each, "id", "") or getattr(each, "attr", "") for each in ast.walk(node)}
 
 
 def _compares_identities(function: FunctionType) -> bool:

@@ -8,6 +8,7 @@ answer for each member is cached.
 from __future__ import annotations
 
 import enum
+import math
 from functools import cache
 from typing import Any, Literal
 from weakref import WeakValueDictionary
@@ -39,8 +40,10 @@ def plain_identity(value: Any) -> Any:
     """A key that distinguishes plain values as `records.identity_of` does; None for any other value."""
     global _last  # noqa: PLW0603  (a cache)
     cls: Any = type(value)
+    if cls is float:
+        return None if math.isnan(value) else (cls, repr(value))  # in a tuple or a set, nan equals only itself
     if cls in SIMPLE:
-        return cls, repr(value) if cls is float else value
+        return cls, value
     if (last := _last)[0] is value:
         return last[1]
     kind = _kind_of(cls)

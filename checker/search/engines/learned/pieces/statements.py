@@ -9,7 +9,12 @@ from attrs import field
 
 from clusterproof.checker.search.engines.learned.loops.kernel_pieces import ANSWER, STEP, WHOLE
 from clusterproof.checker.search.engines.learned.pieces.cache import Learned, PieceCache
-from clusterproof.checker.search.engines.learned.pieces.variables import COPIED, UnstorableError, Variables
+from clusterproof.checker.search.engines.learned.pieces.variables import (
+    COPIED,
+    UnstorableError,
+    Variables,
+    is_unordered,
+)
 from clusterproof.claims import RESPONSES, Claim, Property, StepInfo, Whenever
 from clusterproof.components import Action
 from clusterproof.data_classes import define
@@ -258,11 +263,13 @@ class _Statement:
         copied: list[int] = []
         for name, register, index in outputs:
             value = values.get(name, UNBOUND)
-            if type(value) in COPIED:
-                if id(value) in copied:
+            is_same = index >= 0 and value is inputs[index]
+            if type(value) in COPIED and not (is_same and type(value) is frozenset):
+                # A trace names an outcome by its index, so the order of a set must not reach the options of a choice.
+                if id(value) in copied or (is_unordered(value) and self.function.source.chooses_by_variables(point)):
                     raise UnstorableError
                 copied.append(id(value))
-            elif index >= 0 and value is inputs[index]:
+            elif is_same:
                 continue
             writes += register, self._variables.number(value)
         if branch not in self._following:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from operator import attrgetter
 from typing import Any
 
@@ -31,6 +31,23 @@ class UnstorableError(Exception):
     """A variable holds something that a number cannot stand for, such as a closure or an iterator."""
 
 
+def is_unordered(value: Any) -> bool:
+    """Whether this is a set whose copy may have another order."""
+    return type(value) in (set, frozenset) and len(value) > 1
+
+
+def _are_numbers(members: Iterable[Any]) -> bool:
+    return all(isinstance(each, (int, float)) for each in members)
+
+
+def _in_order(numbers: Any) -> tuple[Any, ...]:
+    """The members of a set of numbers. A function may depend on their order, which is the same in every process."""
+    members = tuple(numbers)
+    if tuple(type(numbers)(members)) != members:
+        raise UnstorableError
+    return members
+
+
 @define(eq=False)
 class Variables:
     """The values of variables. The number 0 means that a variable has none."""
@@ -52,7 +69,7 @@ class Variables:
         """The number of a plain value, a container of plain values, or a place in the state. Raises UnstorableError."""
         cls = type(value)
         if cls in COPIED:
-            stored = COPIED[cls](value)
+            stored = _in_order(value) if is_unordered(value) and _are_numbers(value) else COPIED[cls](value)
             if identity := plain_identity(stored):
                 return self._number((None, cls, identity), stored, cls)
         elif identity := plain_identity(value):
@@ -76,8 +93,8 @@ class Variables:
         return numbers
 
     def of_argument(self, value: Any) -> int:
-        """The number of an argument of an instance, which may be any object."""
-        return self._number(plain_identity(value) or id(value), value, None)
+        """The number of an argument of an instance. It stands for this very object, because `is` may ask for it."""
+        return self._number(id(value), value, None)
 
     def _number(self, key: object, stored: Any, maker: Callable[[Any], Any] | None) -> int:
         number = self._numbers.setdefault(key, len(self.stored))
