@@ -6,6 +6,7 @@ function, which also repeats the tests for purity and for declared symmetry.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
@@ -29,7 +30,7 @@ from clusterproof.checker.search.shared.monitor import Finding
 from clusterproof.claims import Claim, Property, Whenever
 from clusterproof.components import Action
 from clusterproof.data_classes import define
-from clusterproof.errors import impure
+from clusterproof.errors import ImpureError, impure
 from clusterproof.runtime.evaluation import Judgement, numbered
 from clusterproof.runtime.recorder import recording
 
@@ -45,6 +46,10 @@ CALLS_IF_WHOLE = 1 << 16
 
 COMPARED_EVERY = 256
 """For one in so many misses, the result is compared with that of the whole function."""
+
+COMPARED_AT_FIRST = 128
+"""If states are merged: the evaluations that are spent on the first misses in which a statement behaves in a new way.
+A rare branch may tell ids apart, and the regular sample would miss it."""
 
 MAX_ROWS = 1 << 13
 """The most rows that are followed at once."""
@@ -218,13 +223,13 @@ class Cuts:
         """For each property, its leaf on each row, or FAILED. rows: [rows, any], their first registers."""
         starts = np.array([self.findings[finding] for finding in findings], np.int32)
         sample: list[tuple[int, int]] = []
-        notes = -2 - self._follow(rows, starts, pause, sample).results
+        notes, made = -2 - self._follow(rows, starts, pause, sample).results, self.statements.claims.of
         for row, root in sample:
             whole = -2 - self._whole_result(rows, row, starts[root], pause)
-            leaves = [self.leaf(findings[root], each) for each in (int(notes[row, root]), whole)]
-            if leaves[0] != leaves[1]:
+            if Counter(made[notes[row, root]]) != Counter(made[whole]):  # a loop over a set may have another order
                 error = impure(findings[root].instance.prop.name)
-                notes[row, root] = whole if leaves[1] == FAILED else self.statements.claims.extended(0, [error])
+                has_failed = self.leaf(findings[root], whole) == FAILED
+                notes[row, root] = whole if has_failed else self.statements.claims.extended(0, [error])
         for finding, own in zip(findings, notes.T, strict=True):
             leaves_by_notes = np.bincount(own).astype(np.int32)
             for number in np.flatnonzero(leaves_by_notes).tolist():
@@ -249,13 +254,15 @@ class Cuts:
     ) -> Followed:
         """Follow the pieces of some roots. sample: gets the row and root of the results that are to be compared."""
         every = COMPARED_EVERY * (1 + self.renamings)
+        at_first = max(COMPARED_AT_FIRST // (1 + self.renamings), 2) if self.renamings else 0
 
         def learn(misses: NDArray[np.int32]) -> None:
-            places = misses[:, pieces.MISSED_ROW : pieces.MISSED_REGISTERS]
-            due = places[-self.cache.misses % every :: every].tolist()
-            sample.extend((row, root) for row, root in due if starts[root, 0] != pieces.WHOLE)
-            of_rows = places[:, 0].tolist()
-            self.learn(misses, lambda index: pause(of_rows[index]))
+            places, offset = misses[:, pieces.MISSED_ROW : pieces.MISSED_REGISTERS], -self.cache.misses % every
+            of_rows, first_pieces = places[:, 0].tolist(), starts[places[:, 1], 0]
+            times = np.array(self.learn(misses, lambda index: pause(of_rows[index])))
+            is_due = (times > 0) & (times <= at_first) & (misses[:, pieces.MISSED_PIECE] != first_pieces)
+            is_due[offset::every] = True
+            sample.extend(map(tuple, places[is_due & (first_pieces != pieces.WHOLE)].tolist()))
 
         if self.cache.is_full():
             self.clear()
@@ -266,13 +273,23 @@ class Cuts:
         starts = np.array([[pieces.WHOLE, start[1]]], np.int32)
         return int(self._follow(rows[row : row + 1], starts, lambda _: pause(row), []).results[0, 0])
 
-    def learn(self, misses: NDArray[np.int32], pause: Pause) -> None:
-        """Have the cache learn some misses: see `Successors.misses`."""
+    def learn(self, misses: NDArray[np.int32], pause: Pause) -> list[int]:
+        """Have the cache learn some misses (see `Successors.misses`), and return the result of `PieceCache.learn`."""
         if self.learner.journal is not None:
             self.learner.journal.record_misses(misses)
         registers = np.ascontiguousarray(misses[:, pieces.MISSED_REGISTERS :])
-        with recording(self.learner.compiled.evaluator.recorder):
-            self.cache.learn(misses[:, pieces.MISSED_PIECE].tolist(), registers, pause)
+        outdated = self.learner.outdated
+        try:
+            with recording(self.learner.compiled.evaluator.recorder):
+                times = self.cache.learn(misses[:, pieces.MISSED_PIECE].tolist(), registers, pause)
+        except BaseException as error:
+            self.cache.clear()  # the loop would wait forever for the holes that it has asked for
+            if self.learner.outdated == outdated or not isinstance(error, ImpureError):
+                raise
+            return [0] * len(misses)  # new paths have contradicted the outdated ones; the misses occur again
+        if self.learner.outdated > outdated:
+            self.cache.clear()
+        return times
 
     def clear(self) -> None:
         """Empty the cache."""

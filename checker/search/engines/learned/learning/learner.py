@@ -235,6 +235,11 @@ class Learner:
             self.compiled.observe(row, finding.instance, judgement)
         return judgement
 
+    @property
+    def outdated(self) -> int:
+        """The number of times that the test for symmetry has changed which reads it adds to a function's paths."""
+        return 0 if self.symmetry_check is None else len(self.distinguished) + len(self.symmetry_check.unfolded)
+
     def _forget_unfolded(self) -> None:
         """Forget the trees of functions whose folds cannot be compared, so that they are learned without folds."""
         new = set() if self.symmetry_check is None else self.symmetry_check.unfolded - self._unfolded

@@ -75,6 +75,8 @@ class PieceCache:
     """The piece in which each of these began."""
     _spare: list[int] = field(init=False, factory=list)
     """The numbers of such pieces from before the cache was last emptied."""
+    _behaviours: dict[tuple[int, ...], int] = field(init=False, factory=dict)
+    """Counts the calls by their piece, the numbers of their reads and outcomes, and the piece that comes next."""
 
     def __attrs_post_init__(self) -> None:
         self.notes, self.actor, self.first_variable = range(2 * self.slots, 2 * self.slots + 3)
@@ -109,9 +111,10 @@ class PieceCache:
         """Whether the cache should be cleared. Only counts decide."""
         return max(int(self._counts[ENTRIES]), self.leaves.size // 8, 8 * len(self.variables)) > MAX_ENTRIES
 
-    def learn(self, pieces: Sequence[int], registers: NDArray[np.int32], pause: Callable[[int], None]) -> None:
+    def learn(self, pieces: Sequence[int], registers: NDArray[np.int32], pause: Callable[[int], None]) -> list[int]:
         """Run each piece on its row of `registers`, and add the results to the trees.
 
+        Returns for each row how often its piece has behaved in this way by now.
         pause: is called with the index of a row: before some of them, and after a piece has raised an exception on it.
         Raises what `pause` or a piece raises; then the cache must be cleared before it is used again.
         """
@@ -120,7 +123,7 @@ class PieceCache:
         numbers = memoryview(registers.reshape(-1))  # type: ignore[arg-type]
         paths: list[int] = []
         leaves: list[int] = []
-        first = self.leaves.size
+        first, behaviours, times = self.leaves.size, self._behaviours, list[int]()
         for index, piece in enumerate(pieces):
             if not index % PAUSE_EVERY:
                 pause(index)
@@ -137,11 +140,15 @@ class PieceCache:
             else:
                 self.add_folds(piece, index, own, folds, paths, leaves)
             leaves += leaf
+            behaviour = piece, len(reads), *leaf[:2]
+            count = behaviours[behaviour] = behaviours.get(behaviour, 0) + 1
+            times.append(count)
         self.misses += len(pieces)
         self.leaves.extend(np.array(leaves, np.int32))
         failed = add_paths(self.trees(len(paths)), np.array(paths, np.int32), registers, len(paths))
         if failed >= 0:
             raise impure(all_pieces[failed].name, "read something else in an equal state")
+        return times
 
     def add_folds(
         self, piece: int, index: int, registers: Sequence[int], folds: Folds, paths: list[int], leaves: list[int]

@@ -1,0 +1,196 @@
+"""Specifications whose statements, or whose hashes under renamings, once meant something else than they say."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, NewType
+
+import numpy as np
+import pytest
+from differential.test_statements import all_cut, rows_after
+from support.harness.cuts import cutting_early
+
+from clusterproof import Claims, Component, Map, SpecError, System, always, choose, claim, require, state
+from clusterproof.checker.check import check_system
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines.learned.loops.kernel_pieces import WHOLE
+from clusterproof.checker.search.engines.learned.pieces.statements import Statements
+from clusterproof.runtime.schema import patch
+
+Node = NewType("Node", int)
+NODES = Node(0), Node(1), Node(2)
+DEEP = 40
+
+
+@state
+class Ping:
+    """A message."""
+
+    number: int
+
+
+PING = Ping(number=1)
+
+
+@state
+class Box:
+    """A result."""
+
+    found: object = None
+
+
+def system_of(initial: Any, *functions: Callable[..., Any], **options: Any) -> System[Any]:
+    component = Component("component")
+    for function in functions:
+        component.action(function)
+    return System(initial, components=[component], **options)
+
+
+# ---------------------------------------------------------------- single steps
+
+
+def make_ping(s: Box) -> None:
+    made = Ping(number=1)
+    s.found = made.number
+
+
+def recognise_argument(s: Box, ping: Ping) -> None:
+    s.found = ping is PING
+
+
+def compare_nans(s: Box) -> None:
+    one = float("nan")
+    other = float("nan")
+    s.found = (one,) == (other,)
+
+
+def take_first_numbers(s: Box) -> None:
+    one = set([0, 8])  # noqa: C405  (the order of insertion matters)
+    other = set([8, 0])  # noqa: C405
+    s.found = (*one, *other)
+
+
+def choose_from_sets(s: Box) -> None:
+    one = {str(number) for number in range(40)}
+    other = {str(number) for number in reversed(range(40))}
+    s.found = choose([*one, *other])
+
+
+@pytest.mark.parametrize(
+    "functions", [(make_ping, recognise_argument), (compare_nans,), (take_first_numbers,), (choose_from_sets,)]
+)
+def test_equal_values_that_differ(functions: tuple[Callable[..., Any], ...]) -> None:
+    """Python tells some equal values apart, by their identity or their order. Traces count on the order of outcomes."""
+    cuts = all_cut(system_of(Box(), *functions, domains={Ping: [PING]}))
+    compiled, (row,) = cuts.learner.compiled, cuts.learner.initial_rows
+    for root, instance in enumerate(cuts.learner.instances):
+        outcomes = compiled.evaluate(row, instance).outcomes
+        assert rows_after(cuts, root, row) == [patch(row, each.writes) for each in outcomes]
+
+
+def test_learning_goes_on_after_a_pause() -> None:
+    """The properties of a level are evaluated part by part, also after the time limit has ended one part."""
+
+    def stop(_row: int) -> None:
+        raise TimeoutError
+
+    cuts = all_cut(system_of(Box(), make_ping))
+    (row,) = cuts.learner.initial_rows
+    with pytest.raises(TimeoutError):
+        cuts.steps([0], np.array([[*map(ord, row)]], np.int32), stop)
+
+    assert len(rows_after(cuts, 0, row)) == 1
+
+
+# ---------------------------------------------------------------- symmetry
+
+
+@state
+class Ring:
+    """Nodes, of which one may lead, and a counter."""
+
+    entry: tuple[int, int, Node | None, int] = (0, 1, None, 2)
+    loads: Map[Node, int] = Map(dict.fromkeys(NODES, 0))
+    leader: Node | None = None
+    hour: int = 0
+
+
+def rotate(s: Ring) -> None:
+    first, second, node, third = s.entry
+    s.entry = second, third, node, first
+
+
+@always
+def two_is_not_first(s: Ring) -> Claims:
+    """It is, after two steps."""
+    yield claim(s.entry[0] != 2, "2 is not first")
+
+
+def test_rotated_tuples_are_other_states() -> None:
+    system = system_of(Ring(), rotate, properties=[two_is_not_first], symmetric=[Node])
+
+    assert check_system(system, engine="learned", symmetry=True, audit=False).properties[0].verdict is Verdict.REFUTED
+
+
+def tick(s: Ring) -> None:
+    require(s.hour < DEEP)
+    s.hour += 1
+
+
+def elect(s: Ring, node: Node) -> None:
+    require(s.leader is None)
+    s.leader = node
+
+
+def overload_the_last(s: Ring) -> None:
+    if s.hour == DEEP and s.leader is not None and s.leader > 1:
+        s.loads[s.leader] = 1
+
+
+@always
+def nobody_works(s: Ring) -> Claims:
+    """Only the last node may get work."""
+    yield claim(not any(s.loads.values()), "nobody works")
+
+
+@always
+def the_last_does_not_lead_late(s: Ring) -> Claims:
+    """It tells nodes apart, but only in deep states."""
+    yield claim(s.hour < DEEP or s.leader != 2, "the last node does not lead late")
+
+
+def test_late_asymmetry_of_an_action_is_refused() -> None:
+    system = system_of(Ring(), tick, elect, overload_the_last, properties=[nobody_works], symmetric=[Node])
+    with cutting_early(), pytest.raises(SpecError, match="symmetric"):
+        check_system(system, engine="learned", symmetry=True, audit=False)
+
+
+def load(s: Ring, node: Node) -> None:
+    require(s.loads[node] < 6)
+    s.loads[node] += 1
+
+
+@always
+def loads_are_small(s: Ring) -> Claims:
+    """It holds, so the search goes on."""
+    yield claim(max(s.loads.values()) <= 6, "loads are small")
+
+
+@always
+def reads_more_under_renamings(s: Ring) -> Claims:
+    """Its paths get shorter once it has turned out to tell nodes apart."""
+    yield claim(any(s.loads.values()) or s.hour >= 0, "some node works, or none")
+    yield claim(s.hour < 12 or s.leader != 2, "the last node does not lead late")
+
+
+@pytest.mark.parametrize(
+    ("prop", "is_whole"), [(the_last_does_not_lead_late, False), (reads_more_under_renamings, True)]
+)
+def test_late_asymmetry_of_a_property_is_noticed(prop: Any, is_whole: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    if is_whole:
+        monkeypatch.setattr(Statements, "of_property", lambda *_: WHOLE)
+    system = system_of(Ring(), tick, elect, load, properties=[prop, loads_are_small], symmetric=[Node])
+    with cutting_early():
+        result = check_system(system, engine="learned", symmetry=True, audit=False)
+
+    assert [each.verdict for each in result.properties] == [Verdict.REFUTED, Verdict.PROVED]
