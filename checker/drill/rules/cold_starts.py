@@ -53,9 +53,8 @@ def registry_cycle(facts: Facts) -> Iterator[Note]:
         cycle = () if start in reported else _cycle(start, edges)
         reported.update(each.service for each in cycle)
         if cycle:
-            last = cycle[-1]
-            data = {"needed": tuple(Ref.named(each.service) for each in cycle[:-1]), "evidence": last.evidence}
-            yield note_on(start, last.workload, source=last.source, **data)
+            last, needed = cycle[-1], tuple(Ref.named(each.service) for each in cycle[:-1])
+            yield note_on(start, last.workload, source=last.source, needed=needed, evidence=last.evidence)
 
 
 def _blocks(dependency: Dependency) -> bool:

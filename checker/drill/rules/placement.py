@@ -49,8 +49,8 @@ def no_capacity(facts: Facts) -> Iterator[Note]:
     """The pods that do not fit after the worst loss of one worker."""
     if facts.sizes_known and (found := shortage(facts.manifests, facts.nodes)):
         names = tuple(map(Ref.named, found.pods))
-        data = {"pods": sum(found.pods.values()), "lost": found.lost, "why": found.why, "peers": names * found.others}
-        yield from (note_on(name, case="lost" if found.lost else "", **data) for name in names)
+        case, pods, peers = "lost" if found.lost else "", sum(found.pods.values()), names * found.others
+        yield from (note_on(name, case=case, pods=pods, lost=found.lost, why=found.why, peers=peers) for name in names)
 
 
 @question(

@@ -157,14 +157,14 @@ def _of_containers(facts: Facts, counts: Callable[[PodStatus, ContainerStatus], 
         if found:
             pod, worst = max(found, key=lambda each: each[1].restarts)
             same = [each for _, each in found if each.name == worst.name]
-            data = {
-                "container": worst.name,
-                "pods": len(same),
-                "restarts": sum(each.restarts for each in same),
-                "age": _age(facts.present, (each.exit_time for each in same)),
-                "limit": pod.resources[worst.name].memory_limit if worst.name in pod.resources else None,
-            }
-            yield note_on(name, **data)
+            yield note_on(
+                name,
+                container=worst.name,
+                pods=len(same),
+                restarts=sum(each.restarts for each in same),
+                age=_age(facts.present, (each.exit_time for each in same)),
+                limit=pod.resources[worst.name].memory_limit if worst.name in pod.resources else None,
+            )
 
 
 def _workloads(facts: Facts) -> Iterable[tuple[str, RealWorkload]]:
@@ -228,12 +228,16 @@ def _blocking_budgets(facts: Facts) -> Iterator[tuple[Note, bool]]:
         nodes = {each.node for each in pods if (each.is_ready or is_short) and matches(budget.selector, each.labels)}
         if present.only_nodes and not (nodes := nodes & present.only_nodes):
             continue
-        counts = {"healthy": status.healthy, "expected": status.expected, "needed": status.needed}
-        data = counts | {"failure": _short(status.failure), "nodes": tuple(sorted(filter(None, nodes)))}
-        yield (
-            note_on(Ref.to(budget), case="failure" if status.failure else "", **data),
-            Ref.to(budget) in drilled,
+        note = note_on(
+            Ref.to(budget),
+            case="failure" if status.failure else "",
+            healthy=status.healthy,
+            expected=status.expected,
+            needed=status.needed,
+            failure=_short(status.failure),
+            nodes=tuple(sorted(filter(None, nodes))),
         )
+        yield note, Ref.to(budget) in drilled
 
 
 @warning(

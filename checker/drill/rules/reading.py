@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from difflib import get_close_matches
+from typing import Any
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
@@ -74,7 +75,7 @@ def idle_annotation(facts: Facts) -> Iterator[Note]:
     """An operator's object hands its annotations on to the workloads that it makes."""
     makers = {(each.kind, each.metadata.namespace, each.metadata.name) for each in facts.manifests.made.values()}
     for written, path, key, _ in own_annotations(facts.manifests):
-        data: dict[str, object] = {"kind": written.kind}
+        data: dict[str, Any] = {"kind": written.kind}
         if key not in KINDS:
             case, data = "name", {"meant": tuple(get_close_matches(key[:100], KINDS, 1))}
         elif KINDS[key] and written.kind not in KINDS[key] and (written.key[1:] not in makers or key == LEADER):

@@ -4,6 +4,7 @@ A certain block also changes the cells of its client.
 """
 
 from collections.abc import Iterator
+from typing import Any
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.blocks import DNS, Block, Doubt, is_of_plugin
@@ -58,7 +59,7 @@ def delays(facts: Facts) -> Iterator[Note]:
     if traffic is None or not services:
         return
     local = {name_of(each) for each in services if each.external_traffic_policy == "Local"}
-    times = {KUBE_PROXY.name: {"delay": traffic.senders[KUBE_PROXY.name].delay}}
+    times: dict[str, dict[str, Any]] = {KUBE_PROXY.name: {"delay": traffic.senders[KUBE_PROXY.name].delay}}
     for backend in _backends(facts):
         sender, own = traffic.senders[backend.sender], times.setdefault(backend.sender, {})
         follows_pods = sender.targets == "pods" or backend.service in local
