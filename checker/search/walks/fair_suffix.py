@@ -172,6 +172,7 @@ def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> lis
     """Counterexamples for the liveness properties that a path from an initial state violates with this suffix."""
     at_rest = len(set(suffix.rows)) == len(suffix.rows)
     tail = suffix.rows[-1:] if at_rest else _recurring(suffix.rows)
+    last = suffix.rows[-1:] if at_rest else suffix.rows[-MAX_STATES:]
     graph: SuffixGraph | None = None
     found: list[Counterexample] = []
     for status in context.monitor.statuses:
@@ -184,10 +185,11 @@ def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> lis
         violation: Counterexample | None = None
         try:
             if may_violate(context, status.instance, tail):
-                graph = graph or SuffixGraph(context, Path(steps=(), rows=suffix.rows[-1:]) if at_rest else suffix)
-                before = (*walked.rows, *suffix.rows[1 : suffix.rows.index(graph.rows[0]) + 1])
+                before = (*walked.rows, *suffix.rows[1 : suffix.rows.index(last[0]) + 1])
                 pending = status.kind == "leads_to" and is_pending_on(context, status.instance, before)
-                violation = graph.violation(status.instance, pending=pending)
+                if pending or _may_owe(context, status.instance, last):
+                    graph = graph or SuffixGraph(context, Path(steps=(), rows=last))
+                    violation = graph.violation(status.instance, pending=pending)
         except (UserCodeError, ImpureError) as error:
             raised = _path_to_error(context, walked, suffix, status.instance)
             if raised is None:
@@ -232,6 +234,12 @@ def may_violate(context: WalkContext, instance: PropertyInstance, tail: Sequence
     if instance.prop.kind == "always_eventually":
         return not any(judgement.holds for judgement in judgements)
     return not all(judgement.holds for judgement in judgements)
+
+
+def _may_owe(context: WalkContext, instance: PropertyInstance, rows: Sequence[str]) -> bool:
+    """False for a response whose `given` is false in all these states, so that they need no graph."""
+    responses = (context.memo.judge(instance, row).response for row in rows)
+    return any(response is None or response.given for response in responses)
 
 
 def is_pending_on(context: WalkContext, instance: PropertyInstance, rows: Sequence[str]) -> bool:

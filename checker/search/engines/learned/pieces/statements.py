@@ -69,21 +69,23 @@ class Statements:
     claims: Notes = field(init=False, factory=Notes)
     actors: dict[int, Instance] = field(init=False)
     """The instances and the clock, by number."""
+    _can_be_cut: bool = field(init=False)
     _functions: dict[Action[Any] | Property[Any], Function] = field(init=False, factory=dict)
 
     def __attrs_post_init__(self) -> None:
         self.actors = {each.number: each for each in (*self.compiled.instances, self.compiled.clock)}
+        self._can_be_cut = can_be_cut(self.compiled)
 
     def of_action(self, instance: Instance) -> int:
         """Add the first piece of an instance, and return its number; WHOLE if it cannot run in statements."""
-        if instance.action is None or instance.only is not None or not can_be_cut(self.compiled):
+        if instance.action is None or instance.only is not None or not self._can_be_cut:
             return WHOLE
         function = self._function(instance.action, (self.compiled.evaluator.view,), len(instance.arguments))
         return self.cache.add(_ActionStart(function, instance))
 
     def of_property(self, instance: PropertyInstance) -> int:
         """The same for a property. If it takes a StepInfo, the register `actor` must say who took the step."""
-        if not can_be_cut(self.compiled):
+        if not self._can_be_cut:
             return WHOLE
         evaluator, prop = self.compiled.evaluator, instance.prop
         views = (evaluator.view, evaluator.after_view) if prop.kind == "step" else (evaluator.view,)
