@@ -30,6 +30,9 @@ from clusterproof.errors import SpecError
 EVERY_SECONDS = 0.05
 """The time between two batches of reports from a process."""
 
+MAX_UNSENT = 2_000
+"""A process waits while it has so many reports that the first one has not accepted. Many can outrun the first one."""
+
 BYTES_PER_PROCESS = 1 << 29
 """The approximate memory of a long round. With less free memory, fewer processes work."""
 
@@ -49,6 +52,8 @@ class Workers:
     _children: list[BaseProcess] = field(init=False, factory=list)
     _pipes: dict[int, Connection] = field(init=False, factory=dict)
     _bytes: dict[int, int] = field(init=False, factory=dict)
+    _latest: dict[int, int] = field(init=False, factory=dict)
+    """The round of the last report from each process."""
     _waiting: dict[int, deque[WalkReport | None]] = field(init=False, factory=lambda: defaultdict(deque))
     _round: int = field(init=False, default=0)
     _returned: int = field(init=False, default=0)
@@ -123,7 +128,7 @@ class Workers:
 
     def _receive(self, seconds: float) -> None:
         """Read the reports of the other processes. Wait up to `seconds` if there are none."""
-        while self._pipes and (ready := wait(self._pipes.values(), seconds)):
+        while (pipes := self._not_ahead()) and (ready := wait(pipes, seconds)):
             seconds = 0.0
             for child, pipe in [(child, pipe) for child, pipe in self._pipes.items() if pipe in ready]:
                 try:
@@ -133,6 +138,12 @@ class Workers:
                     continue
                 for number, report in sent:
                     self._queue(number, report)
+                    self._latest[child] = number
+
+    def _not_ahead(self) -> list[Connection]:
+        """The pipes of the processes whose reports are needed soon. So about one round of each waits in memory."""
+        needed = self._round + len(self._children)
+        return [pipe for child, pipe in self._pipes.items() if self._latest.get(child, 0) <= needed]
 
     # ---------------------------------------------------------------- in the other processes
     def _serve(self, first: int, count: int, pipe: Connection) -> NoReturn:
@@ -146,6 +157,8 @@ class Workers:
             sender.start()
             for numbered in self._share(first, count):
                 unsent.append(numbered)
+                while len(unsent) >= MAX_UNSENT:
+                    time.sleep(EVERY_SECONDS)
         finally:  # without a traceback: the first process repeats what is missing
             is_done.set()
             with suppress(RuntimeError):  # it could not be started

@@ -16,7 +16,7 @@ from clusterproof.checker.search.engines.learned.loops.kernel_pieces import (
     WHOLE,
     PieceTrees,
     bucket_of,
-)  # fmt: skip
+)
 from clusterproof.checker.search.engines.learned.machine_code.machine_code import subroutine
 from clusterproof.checker.search.native_walks.arrays import (
     CHANGED,
@@ -39,7 +39,7 @@ from clusterproof.checker.search.native_walks.arrays import (
     WRITTEN,
     Registers,
     Walk,
-)  # fmt: skip
+)
 from clusterproof.checker.search.native_walks.tables import VALUE, add, find, mixed
 from clusterproof.checker.search.native_walks.watching import exclude, has, include, next_stale
 

@@ -25,8 +25,8 @@ from clusterproof.data_classes import define
 from clusterproof.errors import UserCodeError, impure
 from clusterproof.runtime.instances import Instance, PropertyInstance
 
-TESTS_PER_DOUBLING = 12
-"""Statements skip the tests for purity, so the whole function runs for the first misses, and then ever more seldom."""
+TEST_SPACING = 12
+"""Statements skip the tests for purity, so the whole function runs whenever its misses have grown by a twelfth."""
 
 MIN_SPACE = 1 << 10
 """The number of edges, and of words of leaves, for which space is made at a time."""
@@ -73,10 +73,8 @@ class Learner:
         transitions, tests = Transitions(compiled, compiled.evaluate), dict[object, _Tests]()
         for each in self._functions:
             if isinstance(each, Instance):
-                first, whole = (
-                    statements.of_action(each),
-                    cache.add(WholeAction(context, statements, transitions, each)),
-                )
+                first = statements.of_action(each)
+                whole = cache.add(WholeAction(context, statements, transitions, each))
             else:
                 first, whole = statements.of_property(each), cache.add(WholeProperty(statements, each))
             self.pieces.append((first, whole))
@@ -104,7 +102,7 @@ class Learner:
         if (tests := self._tests[function]) is not None:
             tests.misses += 1
             if tests.misses > tests.due:
-                tests.due = tests.misses + tests.misses // TESTS_PER_DOUBLING
+                tests.due = tests.misses + tests.misses // TEST_SPACING
                 self._test(self._functions[function])
         text = utf_32_le_decode(values[: 2 * slots], "surrogatepass")[0]
         reads, folds, leaf = cache.pieces[piece].learn(text[:slots], text[slots:], values)
@@ -136,9 +134,8 @@ class Learner:
             if isinstance(function, Instance):
                 compiled.evaluate(row, function)
             elif function.prop.kind == "step":
-                compiled.judge(
-                    function, row, after, self.context.instances[self._registers.rows[self.cache.actor]].info
-                )
+                actor = self.context.instances[self._registers.rows[self.cache.actor]]
+                compiled.judge(function, row, after, actor.info)
             else:
                 compiled.judge(function, row)
 

@@ -46,7 +46,7 @@ from clusterproof.checker.search.native_walks.arrays import (
     TRUTH,
     WALKED,
     Walk,
-)  # fmt: skip
+)
 from clusterproof.checker.search.native_walks.following import ACTOR, judge_stale, undo
 from clusterproof.checker.search.native_walks.history import append, bytes_of, has_space, restart_state, restore
 from clusterproof.checker.search.native_walks.picking import OF_RESTART, change_priority, find_way_out, pick

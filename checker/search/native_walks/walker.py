@@ -30,7 +30,7 @@ from clusterproof.checker.search.native_walks.arrays import (
     SUFFIX,
     SUSPECT,
     Walk,
-)  # fmt: skip
+)
 from clusterproof.checker.search.native_walks.layout import fill, new_walk, properties_of, with_space
 from clusterproof.checker.search.native_walks.learning import Learner
 from clusterproof.checker.search.native_walks.loop import BEGIN, RESTART, go_on
@@ -39,9 +39,9 @@ from clusterproof.checker.search.native_walks.tables import KEY, RANDOM_LIMIT, V
 from clusterproof.checker.search.native_walks.watching import exclude, has
 from clusterproof.checker.search.shared.answers import Counterexample, statement_of
 from clusterproof.checker.search.shared.breadth_first import Path
-from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
+from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.search.walks.context import WalkContext
-from clusterproof.checker.search.walks.fair_suffix import liveness_violations
+from clusterproof.checker.search.walks.fair_suffix import liveness_violations, path_to_error
 from clusterproof.checker.search.walks.monitor import PropertyStatus, Violation
 from clusterproof.checker.search.walks.schedule import Weights
 from clusterproof.checker.search.walks.summaries import Summary
@@ -51,6 +51,9 @@ from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.recorder import recording
 from clusterproof.runtime.schema import patch
+
+MAX_STEPS = 1 << 60
+"""A greater length is never reached either, and would overflow."""
 
 
 @define(eq=False)
@@ -82,7 +85,9 @@ class NativeWalks:
     def begin_round(self) -> None:
         """See `Walks`."""
         context, learner = self.context, self.learner
+        exhausted = context.exhausted  # a cached outcome does not report its pool again
         context.reset()
+        context.exhausted = exhausted
         self.walk = new_walk(context, learner.pieces, learner.cache.width, self._hashes)
         self._at, self._config = self.walk.at.data, None
         self._at[arrays.SEEKS_DEADLOCK] = any(each.prop is NO_DEADLOCK for each in context.property_instances)
@@ -101,8 +106,12 @@ class NativeWalks:
         at = self._at
         restarts = at[BEGAN] and rng.random() < config.restart_rate
         at[arrays.START] = RESTART if restarts else rng.randrange(len(self.context.starts))
-        at[arrays.SEED], at[arrays.LENGTH], at[arrays.PHASE] = rng.randrange(RANDOM_LIMIT), length, BEGIN
-        at[arrays.SUFFIX_LENGTH] = suffix_length if self._open_endings else 0
+        at[arrays.SEED], at[arrays.LENGTH], at[arrays.PHASE] = (
+            rng.randrange(RANDOM_LIMIT),
+            min(length, MAX_STEPS),
+            BEGIN,
+        )
+        at[arrays.SUFFIX_LENGTH] = min(suffix_length, MAX_STEPS) if self._open_endings else 0
         self._found, self._marks = [], []
         try:
             with recording(self.context.compiled.evaluator.recorder):
@@ -138,7 +147,7 @@ class NativeWalks:
 
     # ---------------------------------------------------------------- requests
     def _run(self) -> None:
-        """Run the loop until the walk has ended, or a liveness property has raised an exception."""
+        """Run the loop until the walk has ended. Raises the exceptions of actions and constraints."""
         at, learner = self._at, self.learner
         while (request := self._go_on(0)) != DONE:
             try:
@@ -152,12 +161,7 @@ class NativeWalks:
                 status = self._status_of(at[FUNCTION]) if request in (LEARN, JUDGE) else None
                 if status is None:
                     raise
-                if status in self._open_endings:  # `liveness_violations` finds the first state in which it raises
-                    at[SUSPECT] = 1
-                    return
-                status.error = error
-                self._note([Violation(instance=status.instance, says="")])
-                self._stop_judging(status)
+                self._note_error(status, error)
             finally:
                 if learner.trees is not self._trees:
                     self._bind()
@@ -201,6 +205,7 @@ class NativeWalks:
         function = len(self.context.instances) + self.context.monitor.statuses.index(status)
         for kind in (arrays.OF_STATES, arrays.OF_STEPS, OF_ENDINGS):
             exclude(self.walk.functions.sets[kind], function)
+        self._open_endings = self.context.monitor.open_endings()
 
     # ---------------------------------------------------------------- findings
     def _note(self, violations: list[Violation]) -> None:
@@ -214,6 +219,17 @@ class NativeWalks:
             after = patch(row, tuple((slot, chr(code)) for slot, code, _ in changes))
             path = path.then(step_between(self.context, taker, row, after, raw), after)
         self._found += [Counterexample(instance=each.instance, says=each.says, path=path) for each in violations]
+
+    def _note_error(self, status: PropertyStatus, error: Exception) -> None:
+        """Record the exception of a property. A liveness property has skipped states, in which it may raise, too."""
+        status.error, earlier = error, None
+        if status.kind in LIVENESS:
+            earlier = path_to_error(self.context, self._replayed(size_of(self.walk.trail.states)), status.instance)
+        if earlier is None:
+            self._note([Violation(instance=status.instance, says="")])
+        else:
+            self._found.append(earlier)
+        self._stop_judging(status)
 
     def _judge_ending(self) -> None:
         """Search for fair runs that violate a liveness property, if the loop has not ruled them out."""
@@ -229,7 +245,6 @@ class NativeWalks:
         for found in liveness_violations(context, walked, suffix):
             self._found.append(attrs.evolve(found, path=labelled(context, found.path)))
             self._stop_judging(context.monitor.statuses[context.property_instances.index(found.instance)])
-            self._open_endings = context.monitor.open_endings()
 
     def _path(self, last: int) -> Path:
         """The path from an initial state to an entry of the trail, without labels."""

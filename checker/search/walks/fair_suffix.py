@@ -191,7 +191,8 @@ def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> lis
                     graph = graph or SuffixGraph(context, Path(steps=(), rows=last))
                     violation = graph.violation(status.instance, pending=pending)
         except (UserCodeError, ImpureError) as error:
-            raised = _path_to_error(context, walked, suffix, status.instance)
+            whole = Path(steps=(*walked.steps, *suffix.steps), rows=(*walked.rows, *suffix.rows[1:]))
+            raised = path_to_error(context, whole, status.instance)
             if raised is None:
                 raise  # raised by an action, not by the property
             status.error = error
@@ -202,11 +203,9 @@ def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> lis
     return found
 
 
-def _path_to_error(
-    context: WalkContext, before: Path, suffix: Path, instance: PropertyInstance
-) -> Counterexample | None:
+def path_to_error(context: WalkContext, path: Path, instance: PropertyInstance) -> Counterexample | None:
     """The path to the first state in which a property raises an exception, as a counterexample without a claim."""
-    steps, rows = (*before.steps, *suffix.steps), (*before.rows, *suffix.rows[1:])
+    steps, rows = path.steps, path.rows
     for number, row in enumerate(rows):
         try:
             context.memo.judge(instance, row)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
+import time
 from typing import Any
 
 import attrs
@@ -12,7 +13,7 @@ from support.systems.deep_bugs import lock
 from support.systems.small import all_is_done, count, divide, numbers, retry, shop, small, two_claims
 
 from clusterproof import Bounds
-from clusterproof.checker.explore import explore_system, scopes, workers
+from clusterproof.checker.explore import explore_system, rounds, scopes, workers
 from clusterproof.checker.explore.rounds import LONGEST_ROUND, round_sizes
 from clusterproof.checker.explore.workers import Workers
 from clusterproof.checker.results.result import CheckResult
@@ -73,6 +74,25 @@ def test_the_rounds_of_a_dead_process_are_repeated(monkeypatch):
     monkeypatch.setattr(Workers, "_share", dying)
 
     assert timeless(explore_system(shop(all_is_done, jobs=3), workers=2, **SHORT)) == expected
+
+
+def test_reports_do_not_pile_up(monkeypatch):
+    """If the first process is slow, it accepts few reports beyond the next round of another, with the same result."""
+    options, queue, leads = {**SHORT, "examples": 40, "steps": 5}, Workers._queue, []
+
+    def slow(self, number, report):
+        leads.append(number - self._round if number % 2 else 0)
+        time.sleep(0.3 if len(leads) == 1 else 0)
+        queue(self, number, report)
+
+    monkeypatch.setattr(rounds, "LONGEST_ROUND", 4)
+    expected = timeless(explore_system(shop(all_is_done, jobs=3), **options))
+    monkeypatch.setattr(workers, "MAX_UNSENT", 40)
+    monkeypatch.setattr(workers, "EVERY_SECONDS", 0.002)
+    monkeypatch.setattr(Workers, "_queue", slow)
+
+    assert timeless(explore_system(shop(all_is_done, jobs=3), workers=2, **options)) == expected
+    assert max(leads) <= 5  # of 9
 
 
 def test_no_process_is_left(monkeypatch):
