@@ -9,6 +9,7 @@ from attrs import field
 from clusterproof.checker.results.result import Exploration
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.variety import most_varied
 from clusterproof.checker.search.shared.answers import EngineRun
 from clusterproof.checker.search.shared.memory import peak_mib
 from clusterproof.checker.search.shared.options import Options
@@ -64,6 +65,7 @@ class SearchSummary:
                 beyond=one.beyond,
                 disk_bytes=one.disk_bytes,
                 merged=one.postponed,
+                varied=most_varied(part.schema) if _is_too_large(one) and not part.system.opaque else (),
             )
             for one in (*run.earlier, run)
         ]
@@ -81,6 +83,10 @@ class SearchSummary:
             interrupted=stopped_by(run.cut) is StoppedBy.USER,
             peak_mib=peak_mib(),
         )
+
+
+def _is_too_large(run: EngineRun) -> bool:
+    return not run.first_look and stopped_by(run.cut) in (StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.STATES)
 
 
 def _promised_symmetry(part: Compiled, run: EngineRun) -> list[str]:

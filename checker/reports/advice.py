@@ -11,6 +11,7 @@ from clusterproof.checker.inputs.targets.builtins import DEFAULT
 from clusterproof.checker.inputs.targets.request import DEFAULT_SECONDS, FaultChoice, Request
 from clusterproof.checker.inputs.targets.resolving import is_python
 from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.evidence_files import Evidence
 from clusterproof.checker.reports.words import MANAGED, command_of, file_command
 from clusterproof.checker.results.reasons import Growth, parts_of
@@ -18,6 +19,7 @@ from clusterproof.checker.results.result import NO_MACHINE_CODE, CheckResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.wording import series
 
 MAX_COMMANDS = 4
 MORE_WORKERS = 4
@@ -95,6 +97,17 @@ def _with_a_drill(subject: Subject, asked: Request) -> Iterator[tuple[str, str]]
         target = asked.target if asked.target or asked.manifests or asked.check_file else DEFAULT
         drilled = attrs.evolve(asked, target=target, faults={}, actions=(), properties=(), bounds={}, settings=size)
         yield command_of(drilled, "drill"), "see in seconds which Services go down, and when"
+
+
+def why_so_many(result: CheckResult, *, is_cluster: bool) -> list[str]:
+    """What makes the states many, if a property is undecided because a search could not end."""
+    largest = max((one for one in result.explorations if one.varied), key=lambda one: one.states, default=None)
+    if largest is None or all(one.verdict is not Verdict.UNDETERMINED for one in result.properties):
+        return []
+    if is_cluster:  # the fields of the model would tell its users nothing
+        return ["each fault, replica and worker multiplies the states; with fewer, the search ends sooner"]
+    fields = series([str(each) for each in largest.varied], "and")
+    return [printable(f"the states differ most in {fields}; with fewer ids or lower limits, the search ends sooner")]
 
 
 def _steps(subject: Subject, asked: Request, result: CheckResult, evidence: Evidence) -> Iterator[tuple[str, str]]:

@@ -8,7 +8,7 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.acceptance import accepted_lines
-from clusterproof.checker.reports.advice import next_steps
+from clusterproof.checker.reports.advice import next_steps, why_so_many
 from clusterproof.checker.reports.coverage_rows import coverage_rows
 from clusterproof.checker.reports.evidence_files import Evidence
 from clusterproof.checker.reports.proof_basis import audit_lines, rests_on
@@ -149,7 +149,7 @@ class _Details:
         whole = "this scope, complete up to reductions" if result.reduced else "all states of this scope"
         extent = f"not all states: {self.outcome.cut}" if self.outcome.cut else whole
         yield from self.terminal.row("", extent, FACTS_COLUMN, indent=2)
-        for text in in_files(result.disk_bytes):
+        for text in (*in_files(result.disk_bytes), *why_so_many(result, is_cluster=self.outcome.subject.is_cluster)):
             yield from self.terminal.row("", text, FACTS_COLUMN, indent=2)
         if kept:
             states = counted(sum(one.states for one in kept), "state")

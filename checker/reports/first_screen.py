@@ -9,7 +9,7 @@ from clusterproof.checker.check.obligations import skipped_without_warning
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.acceptance import accepted_lines
-from clusterproof.checker.reports.advice import next_steps
+from clusterproof.checker.reports.advice import next_steps, why_so_many
 from clusterproof.checker.reports.coverage_rows import frequency_rows
 from clusterproof.checker.reports.findings import COLUMN, finding_sections, findings, headline
 from clusterproof.checker.reports.proof_basis import audit_lines, limits_of_proofs, rests_on
@@ -122,7 +122,10 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
     result, subject = outcome.result, outcome.subject
     yield "scope", [printable(subject.scope)]
     yield "part", [subject.part.description] if subject.part else []
-    yield "searched", [printable(extent(outcome)), *in_files(result.disk_bytes)]
+    yield (
+        "searched",
+        [printable(extent(outcome)), *in_files(result.disk_bytes), *why_so_many(result, is_cluster=subject.is_cluster)],
+    )
     for heading, text in frequency_rows(result.coverage, MAX_FREQUENCIES) if result.coverage else ():
         yield heading, [printable(text)]
     yield "rests on", [*rests_on(result)]

@@ -14,6 +14,7 @@ from clusterproof.checker.results.second_opinion import SecondOpinion
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.variety import FieldVariety
 from clusterproof.checker.results.verdict import FailOn, Verdict, combined, exit_code, text_of_verdict
 from clusterproof.data_classes import frozen
 
@@ -101,6 +102,8 @@ class Exploration:
     """The number of states that violate the constraint. The search did not expand them."""
     disk_bytes: int = 0
     """The size of the temporary files that the search used for lack of memory."""
+    varied: tuple[FieldVariety, ...] = ()
+    """The fields with the most values, if a bound on time, memory or states has stopped it."""
 
     @property
     def exhaustive(self) -> bool:

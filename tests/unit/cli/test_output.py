@@ -142,3 +142,11 @@ def test_too_little_memory_is_one_line(here: Path) -> None:
     assert ran.returncode == 3
     assert ran.stderr.startswith("clusterproof: no memory left: ulimit -v allows 204800 KiB")
     assert len(ran.stderr.splitlines()) == 1
+
+
+def test_a_search_that_cannot_end_names_what_makes_the_states_many(command):
+    """The fields with the most values are named on the first screen and with -v, but not after a complete search."""
+    stopped = [command("check", "raft", "--bound", "states=200", *more).out for more in ((), ("-v",))]
+
+    assert all("the states differ most in sent (" in " ".join(out.split()) for out in stopped)
+    assert "differ most" not in command("check", "two-phase-commit").out

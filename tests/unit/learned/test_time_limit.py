@@ -16,6 +16,7 @@ from clusterproof.checker.search.engines.learned.orbits import OrbitKeys, find_c
 from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluator
+from clusterproof.runtime.recorder import Recorder
 
 Node = NewType("Node", str)
 NODES = [Node(f"n{number}") for number in range(4)]
@@ -62,13 +63,17 @@ NETWORK = System(Network(), components=[nodes], properties=[all_are_counted], sy
 def test_a_check_ends_soon_after_its_seconds(owner, name, symmetry, seconds, monkeypatch):
     """Whichever calls take a second each, only those of one comparison under other names follow the limit."""
     now = [time.monotonic()]
-    called, started = getattr(owner, name), now[0]
+    started = now[0]
 
-    def taking_a_second(*arguments):
-        now[0] += 1
-        return called(*arguments)
+    def taking_a_second(called):
+        def slow(*arguments):
+            now[0] += 1
+            return called(*arguments)
 
-    monkeypatch.setattr(owner, name, taking_a_second)
+        return slow
+
+    monkeypatch.setattr(owner, name, taking_a_second(getattr(owner, name)))
+    monkeypatch.setattr(Recorder, "begin_statement", taking_a_second(Recorder.begin_statement))
     monkeypatch.setattr(time, "monotonic", lambda: now[0])
     (found,) = check_system(NETWORK, engine="learned", symmetry=symmetry, bounds=Bounds(seconds=seconds)).properties
 

@@ -77,24 +77,28 @@ def test_renamed_rows_have_the_same_fingerprint(system):
                 assert (fingerprints([numbers], renamed) == plain).all()
 
 
+GOLDEN = np.uint64(0x9E3779B97F4A7C15)
+"""`scrambled` adds this first; the compiled loops do not."""
+
+
 def test_arrays_keep_their_numbers_while_they_grow():
     """The numbers for fingerprints stay the same when new values appear, and without symmetry there is only one
     renaming.
     """
     compiled = Compiled(philosophers.system(3))
     numbers = OrbitKeys(compiled, merging_of(compiled, Classes(of=())))
-    assert (len(numbers.constants), numbers.zobrist.shape[0]) == (1, 1)
+    assert (len(numbers.constants), numbers.zobrist.shape[1]) == (1, 1)
     compiled.initial_rows()
     numbers.update()
-    before = numbers.zobrist[:, numbers.first].copy()
+    before = numbers.zobrist[numbers.first].copy()
 
     rows = reach(compiled).rows
     numbers.update()
 
-    assert (numbers.zobrist[:, numbers.first] == before).all()
+    assert (numbers.zobrist[numbers.first] == before).all()
     values = values_of(rows)
-    expected = np.bitwise_xor.reduce(numbers.zobrist[0][numbers.first + values], axis=1)
-    assert (fingerprints([numbers], rows)[:, 0] == scrambled(expected)).all()
+    expected = np.bitwise_xor.reduce(numbers.zobrist[numbers.first + values, 0], axis=1)
+    assert (fingerprints([numbers], rows)[:, 0] == scrambled(expected - GOLDEN)).all()
     assert len(np.unique(expected)) == len(rows)
 
 
@@ -103,7 +107,7 @@ def test_mixing_is_one_to_one_and_known():
 
     Source: https://prng.di.unimi.it/splitmix64.c, its first output for state 0.
     """
-    assert int(scrambled(np.array([0x9E3779B97F4A7C15], np.uint64))[0]) == 0xE220A8397B1DCDAF
+    assert int(scrambled(np.zeros(1, np.uint64))[0]) == 0xE220A8397B1DCDAF
 
 
 def test_more_values_than_a_byte_have_numbers():

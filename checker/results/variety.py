@@ -1,0 +1,55 @@
+"""The fields with the most different values. If a search cannot end, these tell the user what to make smaller."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+
+from clusterproof.data_classes import frozen
+from clusterproof.runtime.schema import Schema
+from clusterproof.runtime.shapes import Shape
+
+MAX_FIELDS = 3
+
+MIN_SHARE = 0.2
+"""A field is named only if it has this share of the bits of the largest one."""
+
+
+@frozen
+class FieldVariety:
+    """A field of the state, without ids, and the values that a search has seen in it."""
+
+    name: str
+    values: tuple[int, ...]
+    """The number of values of each of its slots that has had several."""
+
+    @property
+    def bits(self) -> float:
+        """The logarithm of the number of combinations of these values."""
+        return sum(map(math.log2, self.values))
+
+    def __str__(self) -> str:
+        """The field with its values.
+
+        >>> print(FieldVariety("log", (2998,)), "and", FieldVariety("servers.term", (7, 7, 6)))
+        log (2,998 values) and servers.term (3 times up to 7 values)
+        """
+        times = f"{len(self.values)} times up to " if len(self.values) > 1 else ""
+        return f"{self.name} ({times}{max(self.values):,} values)"
+
+
+def most_varied(schema: Schema) -> tuple[FieldVariety, ...]:
+    """The fields that allow the most combinations, by the values that functions have given them so far."""
+    counts: dict[str, list[int]] = {}
+    for name, slot in _slots(schema.root, ()):
+        if len(schema.decode[slot]) > 1:
+            counts.setdefault(name, []).append(len(schema.decode[slot]))
+    fields = sorted((FieldVariety(name, tuple(own)) for name, own in counts.items()), key=lambda each: -each.bits)
+    return tuple(each for each in fields[:MAX_FIELDS] if each.bits >= MIN_SHARE * fields[0].bits)
+
+
+def _slots(shape: Shape, names: tuple[str, ...]) -> Iterator[tuple[str, int]]:
+    if shape.slot >= 0:
+        yield ".".join(names), shape.slot
+    for key, child in shape.children.items():
+        yield from _slots(child, (*names, key) if shape.kind == "object" else names)
