@@ -170,7 +170,7 @@ class Drafts:
             node.reader.write(child.slot, view is not ABSENT)
         if view is not node.children[key]:
             first, _ = self._moved.get((node, key), (node.children[key], ""))
-            self._moved[node, key] = first, current_line()
+            self._moved[node, key] = first, "" if self.reader.recorder.in_statement else current_line()
             node.children[key] = None if view is ABSENT else view
 
     def _draft(self, shape: Shape, value: Any) -> Node:

@@ -106,6 +106,16 @@ def ordered(value: Any) -> Any:
     return value if all(map(is_, inner, parts)) else rebuilt(value, inner)
 
 
+def with_shared_members(value: OrderedSet[Any], identity: tuple[Any, ...]) -> OrderedSet[Any]:
+    """An equal set in which each member is the first object of its value, so that caches by `id` know all of them.
+
+    identity: the `plain_identity` of the set.
+    """
+    own = set(map(id, frozenset.__iter__(value)))
+    others = [token.value for token in identity[1:] if id(token.value) not in own]
+    return OrderedSet(frozenset(others).union(value)) if others else value  # of equal members, the left one stays
+
+
 _sort_keys: dict[int, tuple[Any, Any]] = {}
 """A cache by `id`: a plain value, which the entry keeps alive, and its sort key."""
 

@@ -8,12 +8,16 @@ answer for each member is cached.
 from __future__ import annotations
 
 import enum
+import functools
 import math
-from functools import cache
-from typing import Any, Literal
+from collections.abc import Callable, Sequence
+from operator import attrgetter
+from typing import Any
 from weakref import WeakValueDictionary
 
-from clusterproof.runtime.records import SIMPLE, is_named_tuple, parts_of
+import attrs
+
+from clusterproof.runtime.records import SIMPLE, is_named_tuple
 from clusterproof.state_class import is_state_class
 
 MAX_CACHED = 1 << 16
@@ -22,15 +26,25 @@ MAX_CACHED = 1 << 16
 class Token:
     """Stands for a plain value inside others. Equal values have the same token, which is hashed in constant time."""
 
-    __slots__ = ("__weakref__",)
+    __slots__ = ("__weakref__", "value")
+
+    def __init__(self, value: Any) -> None:
+        self.value = value
+        """The first of these values."""
 
 
 _tokens: WeakValueDictionary[Any, Token] = WeakValueDictionary()
 """The token for each identity, as long as anything holds it."""
 
+_recent: dict[Any, Token] = {}
+"""Some of these, because a plain dict is faster."""
+
 _by_id: dict[int, Token] = {}
 _kept: list[Any] = []
 """The values in `_by_id`. They stay alive, so that their `id` stays unique."""
+
+_readers: dict[Any, Any] = {}
+"""The result of `_reader_of` for each class."""
 
 _last: tuple[Any, Any] = None, (type(None), None)
 """The value whose identity was last computed, with it. An assignment asks for it several times."""
@@ -46,17 +60,19 @@ def plain_identity(value: Any) -> Any:
         return cls, value
     if (last := _last)[0] is value:
         return last[1]
-    kind = _kind_of(cls)
-    if kind in ("other", "enum"):
-        return (cls, value) if kind == "enum" else None
-    parts = value if cls is tuple else [*(frozenset.__iter__(value) if kind == "set" else parts_of(value) or ())]
+    parts_in = _readers.get(cls, False)
+    if parts_in is False:
+        parts_in = _readers[cls] = _reader_of(cls)
+    if parts_in is None:
+        return (cls, value) if _is_plain_enum(cls) else None
+    parts = parts_in(value)
     inner: list[Any] = [*map(_by_id.get, map(id, parts))]
     while None in inner:
         at = inner.index(None)
         inner[at] = token_of(parts[at])
         if inner[at] is None:
             return None
-    if kind == "set":
+    if parts_in is _members:
         inner.sort(key=id)
     identity = cls, *inner
     _last = value, identity
@@ -67,21 +83,35 @@ def token_of(value: Any) -> Token | None:
     """The token of a plain value; None for any other value."""
     token = _by_id.get(id(value))
     if token is None and (identity := plain_identity(value)):
-        token = _tokens.get(identity) or _tokens.setdefault(identity, Token())
         if len(_kept) >= MAX_CACHED:
-            _by_id.clear()
-            _kept.clear()
+            for cache in (_by_id, _kept, _recent):
+                cache.clear()
+        token = _recent.get(identity)
+        if token is None:
+            token = _recent[identity] = _tokens.setdefault(identity, Token(value))
         _kept.append(value)
         _by_id[id(value)] = token
     return token
 
 
-@cache
-def _kind_of(cls: Any) -> Literal["set", "record", "enum", "other"]:
-    if cls.__hash__ is None:
-        return "other"
+def _members(value: frozenset[Any]) -> Sequence[Any]:
+    return [*frozenset.__iter__(value)]
+
+
+def _reader_of(cls: Any) -> Callable[[Any], Sequence[Any]] | None:
+    """The function that returns the parts of a value of a class; None if such values have none, or are not plain."""
+    if cls.__hash__ is None or issubclass(cls, enum.Enum):
+        return None
     if vars(cls).get("IS_SORTED"):
-        return "set"
-    if issubclass(cls, enum.Enum):
-        return "other" if issubclass(cls, (tuple, frozenset)) else "enum"
-    return "record" if cls is tuple or is_named_tuple(cls) or is_state_class(cls) else "other"
+        return _members
+    if cls is tuple or is_named_tuple(cls):
+        return tuple
+    if not is_state_class(cls):
+        return None
+    names = [each.name for each in attrs.fields(cls)]
+    return attrgetter(*names) if len(names) > 1 else lambda value: [getattr(value, name) for name in names]
+
+
+@functools.cache
+def _is_plain_enum(cls: Any) -> bool:
+    return cls.__hash__ is not None and issubclass(cls, enum.Enum) and not issubclass(cls, (tuple, frozenset))

@@ -23,7 +23,7 @@ from clusterproof.errors import SpecError
 from clusterproof.runtime.declared_types import DeclaredTypes
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.foreign_objects import ForeignObjects
-from clusterproof.runtime.ordered_sets import OrderedSet, ordered, sort_key
+from clusterproof.runtime.ordered_sets import OrderedSet, ordered, sort_key, with_shared_members
 from clusterproof.runtime.plain_values import plain_identity
 from clusterproof.runtime.records import everything_in, hints_of_fields, identity_of, refuse_lookalikes, types_in
 from clusterproof.runtime.serial_numbers import SerialNumber, SerialText
@@ -122,7 +122,8 @@ class Schema:
                 message = f"{self.slots[slot].path} has taken more than a million values.\n"
                 raise SpecError(message + "  limit it, e.g. min(n + 1, 3), or make it a Serial")
             code = codes[key] = chr(len(codes))
-            self.decode[slot].append(value if plain else ordered(value))
+            stored = with_shared_members(value, plain) if plain and type(value) is OrderedSet else value
+            self.decode[slot].append(stored if plain else ordered(value))
             if not plain:
                 self.foreign.watch(slot, code, self.slots[slot].path, value)
             if self.visible[slot] is not self.decode[slot]:

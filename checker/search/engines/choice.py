@@ -48,7 +48,7 @@ LARGE_IF_LAST = 10_000
 UNMERGED_STATES = 300_000
 """Up to this number of states, a search without merging is faster than one that tries every renaming."""
 
-UNMERGED_CALLS = 50_000
+UNMERGED_CALLS = 20_000
 """The same for calls of functions and of their statements."""
 
 MIN_ADDRESS_BYTES = 400 * 10**6

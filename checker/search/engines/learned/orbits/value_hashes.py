@@ -18,6 +18,7 @@ from clusterproof.checker.search.engines.learned.trees.columns import scrambled
 from clusterproof.checker.search.symmetry.id_types import Hints, typed_parts
 from clusterproof.checker.search.symmetry.renaming import Renaming
 from clusterproof.data_classes import define
+from clusterproof.runtime.ordered_sets import OrderedSet
 from clusterproof.runtime.plain_values import plain_identity, token_of
 from clusterproof.runtime.records import identity_of
 
@@ -40,6 +41,8 @@ class ValueHashes:
     """Numbers the scalars and the kinds of values, in the order of their first occurrence."""
     _parts: dict[int, tuple[Hints, dict[object, Hashes]]] = field(init=False, factory=dict)
     """The hashes of parts, by the `id` of their types, which the entry keeps alive: hashing a type is slow."""
+    _members: dict[int, tuple[Hints, dict[object, Hashes]]] = field(init=False, factory=dict)
+    """The same for the members of sets, by the types of the sets."""
     _factors: Hashes = field(init=False, factory=lambda: np.zeros(0, np.uint64))
 
     def without_ids(self, value: Any) -> int:
@@ -48,15 +51,31 @@ class ValueHashes:
 
     def of(self, value: Any, hints: Hints) -> Hashes:
         """The hashes of a value that has one of these types."""
+        if type(value) is OrderedSet and (known := self._of_known_members(value, hints)) is not None:
+            return known
         parts = typed_parts(value, hints)
         if parts is None:
             return np.array([self.without_ids(each) for each in self._names(value, hints)], np.uint64)
         inner = np.array([self._of_part(*part) for part in parts], np.uint64).reshape(len(parts), len(self.renamings))
         if isinstance(value, frozenset):
+            self._members.setdefault(id(hints), (hints, {}))[1].update(
+                (token_of(part), self._of_part(part, types)) for part, types in parts
+            )
             return inner.sum(axis=0) + np.uint64(self._number(frozenset))
         if len(self._factors) < len(parts):
             self._factors = scrambled(np.arange(2 * len(parts), dtype=np.uint64) + _POSITIONS) | np.uint64(1)
         return self._factors[: len(parts)] @ inner + np.uint64(self._number((type(value), None, len(parts))))
+
+    def _of_known_members(self, value: OrderedSet[Any], hints: Hints) -> Hashes | None:
+        """The hashes of a set without sorting it; None unless all its members have occurred in sets of this type."""
+        identity, known = plain_identity(value), self._members.get(id(hints))
+        if not (identity and known and value):
+            return None
+        try:
+            inner: Hashes = np.add.reduce([*map(known[1].__getitem__, identity[1:])])
+        except KeyError:
+            return None
+        return inner + np.uint64(self._number(frozenset))
 
     def _of_part(self, value: Any, hints: Hints) -> Hashes:
         known = (self._parts.get(id(hints)) or self._parts.setdefault(id(hints), (hints, {})))[1]
