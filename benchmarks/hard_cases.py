@@ -1,6 +1,6 @@
 """Measure the models on which `check` and `explore` are slowest, each beside a plain program for the same work.
 
-    python benchmarks/hard_cases.py [--cases bank,walk] [--program PATH]
+    python benchmarks/hard_cases.py [--cases bank,walk] [--program PATH] [--tlc JAR]
 
 Times are CPU seconds of whole processes on one core. With `--program`, another version of clusterproof is measured.
 """
@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import Any
 
 import spin
+import tlc
 import tuple_systems
 from anchors import Anchor
 from attrs import frozen
@@ -43,6 +44,7 @@ class Bench:
     scratch: Path
     seeds: int
     """The number of seeds with which the deep bug is searched."""
+    tlc_jar: Path | None = None
 
     def run(self, *words: str) -> tuple[float, dict[str, Any]]:
         """Return the CPU seconds of a command, and its report."""
@@ -116,7 +118,7 @@ def _lengths(report: dict[str, Any]) -> list[int]:
 
 
 def beside_plain_search(bench: Bench, name: str, parameters: dict[str, int]) -> Iterator[str]:
-    """`check` and a breadth-first search over tuples, which must find the same number of states."""
+    """`check`, a breadth-first search over tuples and TLC, which must find the same number of states."""
     words = [f"{key}={value}" for key, value in parameters.items()]
     plain = measured([sys.executable, str(HERE / "plain_search.py"), name, *words], seconds=SECONDS)
     seconds, report = bench.run("check", *model(name, **parameters))
@@ -124,6 +126,11 @@ def beside_plain_search(bench: Bench, name: str, parameters: dict[str, int]) -> 
         raise WrongCountsError(f"{name}: {report['states']} states, and in the plain search {plain.output}")
     ratio = seconds / plain.cpu_seconds
     yield f"{report['states']:,} states in {seconds:.1f} s, a plain search {plain.cpu_seconds:.1f} s: {ratio:.1f} x"
+    if bench.tlc_jar is not None:
+        theirs, states = tlc.searched(bench.tlc_jar, name, parameters, bench.scratch, SECONDS)
+        if states != report["states"]:
+            raise WrongCountsError(f"{name}: {report['states']} states, and in TLC {states}")
+        yield f"TLC {theirs:.1f} s: {seconds / theirs:.2f} x"
 
 
 def beside_spin(bench: Bench) -> Iterator[str]:
@@ -159,6 +166,10 @@ CASES: dict[str, Callable[[Bench], Iterator[str]]] = {
     "deep-bug": deep_bug,
     "bank": partial(beside_plain_search, name="bank", parameters={"accounts": 4, "coins": 20}),
     "log": partial(beside_plain_search, name="shared_log", parameters={"writers": 3, "entries": 4}),
+    "replication": partial(
+        beside_plain_search, name="replicated_log", parameters={"terms": 2, "entries": 2, "in_flight": 2}
+    ),
+    "sessions": partial(beside_plain_search, name="sessions", parameters={"clients": 2, "requests": 2, "in_flight": 4}),
     "spin": beside_spin,
     "symmetry": symmetry,
 }
@@ -170,10 +181,11 @@ def main() -> None:
     parser.add_argument("--cases", default=",".join(CASES))
     parser.add_argument("--program", default=str(Path(sys.executable).with_name("clusterproof")))
     parser.add_argument("--seeds", type=int, default=10)
+    parser.add_argument("--tlc", type=Path, help="tla2tools.jar; without it, TLC is left out")
     options = parser.parse_args()
     stay_on_one_core()
     with tempfile.TemporaryDirectory() as scratch:
-        bench = Bench(options.program, Path(scratch), options.seeds)
+        bench = Bench(options.program, Path(scratch), options.seeds, options.tlc)
         for name in options.cases.split(","):
             for line in CASES[name](bench):
                 print(f"{name:12}{line}", flush=True)

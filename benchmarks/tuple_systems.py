@@ -278,7 +278,89 @@ def lease_lock(workers: int, leases: int, batch: int, restarts: int) -> TupleSys
     )
 
 
-def _with(items: tuple[int, ...], i: int, item: int) -> tuple[int, ...]:
+def replicated_log(terms: int, entries: int, in_flight: int) -> TupleSystem:
+    """Return the replicated log of hard_models/. A message is (kind, sender, to, term, log or length)."""
+
+    def successors(state: State) -> list[Successor]:
+        servers, sent, losses, duplicates = state
+        after = []
+        for me, (term, leads, log, committed) in enumerate(servers):
+            if leads and len(log) < entries:
+                after.append((_with(servers, me, (term, leads, (*log, term), committed)), sent))
+            for other, (its_term, _, its_log, its_committed) in enumerate(servers):
+                new = max(term, its_term) + 1
+                if me != other and new <= terms and (log[-1:], len(log)) >= (its_log[-1:], len(its_log)):
+                    voted = _with(servers, other, (new, False, its_log, its_committed))
+                    after.append((_with(voted, me, (new, True, log, committed)), sent))
+                if me != other and leads and len(log) > committed and len(sent) < in_flight:
+                    after.append((servers, tuple(sorted((*sent, ("append", me, other, term, log))))))
+        faults = []
+        for at, message in enumerate(sent):
+            rest = sent[:at] + sent[at + 1 :]
+            after.append(_received(servers, rest, message))
+            faults += [(servers, rest, losses - 1, duplicates)] * losses
+            faults += [(servers, sent[: at + 1] + sent[at:], losses, duplicates - 1)] * duplicates
+        return [("step", (*each, losses, duplicates)) for each in after] + [("fault", each) for each in faults]
+
+    def holds(servers: State) -> bool:
+        return all(a[2][: min(a[3], b[3])] == b[2][: min(a[3], b[3])] for a in servers for b in servers)
+
+    fields, initial = ("servers", "sent", "losses", "duplicates"), (((0, False, (), 0),) * 3, (), 1, 1)
+    return TupleSystem(fields=fields, initial=initial, successors=successors, reads=("servers",), holds=holds)
+
+
+def _received(servers: State, sent: State, message: State) -> tuple[State, State]:
+    """Return the servers and the messages of the replicated log after one has arrived."""
+    kind, sender, me, its_term, content = message
+    term, leads, log, committed = servers[me]
+    if kind == "append" and its_term >= term:
+        own = its_term, False, log if log[: len(content)] == content else content, committed
+        return _with(servers, me, own), tuple(sorted((*sent, ("stored", me, sender, its_term, len(content)))))
+    if kind == "stored" and leads and its_term == term == log[content - 1]:
+        return _with(servers, me, (term, leads, log, max(committed, content))), sent
+    return servers, sent
+
+
+def sessions(clients: int, requests: int, in_flight: int) -> TupleSystem:
+    """Return the sessions of hard_models/. A message is its kind and two values."""
+
+    def successors(state: State) -> list[Successor]:
+        answered, primary, backup, safe, sent = state
+        new = [("request", me, number) for me, number in enumerate(answered) if number < requests]
+        new += [("copy", safe, primary[safe])] if safe < len(primary) else []
+        after = [(answered, primary, backup, safe, sent | {each}) for each in new if len(sent) < in_flight]
+        for message in sent:
+            lost = answered, primary, backup, safe, sent - {message}
+            after += lost, _delivered(lost, message)
+            after += [_delivered(state, message)] if len(sent) < in_flight else []
+        return [("step", each) for each in after]
+
+    def holds(answered: tuple[int, ...], backup: State) -> bool:
+        own = [[number for author, number in backup if author == me] for me in range(clients)]
+        return all(each == list(range(len(each))) and len(each) >= answered[me] for me, each in enumerate(own))
+
+    fields, initial = ("answered", "primary", "backup", "safe", "sent"), ((0,) * clients, (), (), 0, frozenset[State]())
+    return TupleSystem(fields=fields, initial=initial, successors=successors, reads=("answered", "backup"), holds=holds)
+
+
+def _delivered(state: State, message: State) -> State:
+    """Return the state of the sessions after a message has arrived."""
+    (answered, primary, backup, safe, sent), (kind, one, other) = state, message
+    if kind == "request" and (one, other) not in primary:
+        primary += ((one, other),)
+    elif kind == "request" and (one, other) in primary[:safe]:
+        sent |= {("reply", one, other)}
+    elif kind == "copy":
+        backup += (other,) if one == len(backup) else ()
+        sent |= {("copied", len(backup), None)}
+    elif kind == "copied":
+        safe = max(safe, one)
+    elif kind == "reply" and other == answered[one]:
+        answered = _with(answered, one, other + 1)
+    return answered, primary, backup, safe, sent
+
+
+def _with(items: State, i: int, item: object) -> State:
     return (*items[:i], item, *items[i + 1 :])
 
 

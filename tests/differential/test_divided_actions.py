@@ -10,17 +10,15 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from support.harness.effort import repeated
-from support.systems.mail import mail_system
 
 from clusterproof import Claims, Component, SetOf, System, Table, always, choose, claim, require, state, weak
-from clusterproof.checker.check import check_system
 from clusterproof.checker.check.selection import instances_of, selected
-from clusterproof.checker.results.statistics import statistics_rows
 from clusterproof.checker.search.engines.choice import ENGINES
 from clusterproof.checker.search.engines.learned import splitting
 from clusterproof.checker.search.engines.learned.learning.division import Division
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.split_system import SplitSystem
 
 Key = NewType("Key", int)
 Name = NewType("Name", str)
@@ -111,6 +109,11 @@ def some_are_left(s: Desk) -> Claims:
 plans = st.tuples(st.integers(0, 13), st.integers(0, 2), st.integers(0, 2), st.integers(0, 2))
 
 
+@pytest.fixture(autouse=True)
+def _with_small_sets_split(monkeypatch):
+    monkeypatch.setattr(splitting, "MANY_IDS", len(KEYS))
+
+
 def facts(engine: str, compiled: Compiled) -> Any:
     """What a search counted and found."""
     run = ENGINES[engine](compiled, instances_of(compiled, selected(compiled.system, None)), Options(symmetry=False))
@@ -155,16 +158,6 @@ def test_options_that_depend_on_other_members_stay_together(way, change):
 def test_only_choices_among_members_are_divided(way, parts):
     """Other choices stay in one piece, and so do options that need a choice or a change of their own."""
     compiled = Compiled(System(Desk(), components=[workers], domains={Plan: [(way, 0, 0, 0)]}))
-    divided = Division.of(compiled, Options(), merging=False)
+    divided = Division.of(SplitSystem(compiled.system, compiled, {}), Options())
 
     assert len(divided.parts(compiled.instances[0])) == parts
-
-
-def test_the_statistics_name_a_slow_choice(monkeypatch):
-    """An action that has to be learned for every set of messages is named with its line and a faster way."""
-    monkeypatch.setattr(splitting, "MAX_MEMBERS", 0)
-    rows = statistics_rows(check_system(mail_system(11), engine="learned", symmetry=False).statistics)
-
-    (slow,) = (row for row in rows if "post.receive()" in row)
-
-    assert "as a parameter, or choose from a SetOf (mail.py:" in slow

@@ -25,6 +25,7 @@ from clusterproof import Bounds, System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.search.engines.learned.learning import journal
+from clusterproof.checker.search.engines.learned.orbits import merging
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 from clusterproof.checker.search.shared.checkpoints import Checkpoints
 
@@ -86,7 +87,8 @@ def seen(monkeypatch: pytest.MonkeyPatch) -> Iterator[Counter[str]]:
         note(self, kind, *rest, **more)
 
     monkeypatch.setattr(journal.Journal, "record", noted)
-    with cutting_early(8, compared_every=5):
+    monkeypatch.setattr(merging, "FEW_RENAMINGS", 0)  # a search that gives up merging leaves no result to resume
+    with cutting_early(1, compared_every=5):
         yield seen
 
 
