@@ -94,6 +94,8 @@ def _ask(opinion: _Opinion, result: CheckResult, options: Options) -> SecondOpin
             is_complete = _may_be_small(result, opinion.compiled) and whole.search(_has_ended(whole, poll), early=False)
             if not (is_complete and whole.search(_has_ended(whole, poll), early=True)):
                 sample.sample(runs_for(result), poll)
+                if _has_early_steps(opinion.compiled):
+                    sample.probe_timers(partial(_has_run, semantics, semantics.runs + runs_for(result), poll))
         except Cut as stop:
             cut = NO_TIME if stop.why.by is StoppedBy.SECONDS else stop.why
     is_complete = is_complete and Verdicts(whole, early=False).error() is None
@@ -117,6 +119,18 @@ def _may_be_small(result: CheckResult, compiled: Compiled) -> bool:
     ticking = compiled.timer_slots if compiled.evaluator.timed else ()
     sizes += [timer.seconds or 0 for slot in ticking for timer in compiled.schema.decode[slot] if timer]
     return max(sizes, default=0) <= MAX_STATES
+
+
+def _has_early_steps(compiled: Compiled) -> bool:
+    """Whether a fault or a slow step may change the order in which timers and deadlines are due."""
+    waits = len(compiled.timer_slots) + sum(each.deadline_slot >= 0 for each in compiled.instances)
+    is_slow = any(each.fault or not each.urgent for each in compiled.instances)
+    return compiled.evaluator.timed and not compiled.ticks and is_slow and waits > 1
+
+
+def _has_run(semantics: Semantics, runs: int, poll: Callable[[], None]) -> bool:
+    poll()
+    return semantics.runs >= runs
 
 
 def _has_ended(graph: Graph, poll: Callable[[], None]) -> Callable[[], bool]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import heapq
 import random
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Sequence
@@ -10,10 +11,11 @@ from typing import Any, NamedTuple
 
 from attrs import Factory
 
-from clusterproof.checker.kernel.objects import UnknownIdError
-from clusterproof.checker.kernel.steps import Call, Semantics, State, Step, is_awaited
+from clusterproof.checker.kernel.objects import UnknownIdError, exact
+from clusterproof.checker.kernel.steps import Call, Semantics, State, Step, is_awaited, order_of_timers
 from clusterproof.claims import RESPONSES, Property, Whenever
 from clusterproof.data_classes import define
+from clusterproof.values import Timer
 
 WALK_LENGTH = 200
 
@@ -87,6 +89,27 @@ class Graph:
                 if not edges or semantics.runs + taken >= until:
                     break
                 node = chance.choice(edges).target
+
+    def probe_timers(self, has_ended: Callable[[], bool]) -> None:
+        """Visit first the states in which a field has a new value for the order of the timers.
+
+        An early step matters only if it changes this order. Random walks would spend their steps on other fields.
+        """
+        queue = [(False, 0, number, node) for number, node in enumerate(self.starts)]
+        seen, known = set(self.starts), set[Hashable]()
+        while queue and not has_ended():
+            _, unrelated, _, node = heapq.heappop(queue)
+            self._visit(node, leaps=True)
+            for edge in node.edges:
+                if edge.target not in seen:
+                    seen.add(edge.target)
+                    state = edge.target.state
+                    order = order_of_timers(state)
+                    others = (each for each in state.fields if not isinstance(each.value, Timer))
+                    facts = {(order, each.path, exact(each.value)) for each in others}
+                    is_related = order != order_of_timers(node.state) or is_awaited(node.state, edge.step.call)
+                    heapq.heappush(queue, (facts <= known, unrelated + (not is_related), len(seen), edge.target))
+                    known |= facts
 
     def _start(self, value: Any) -> Node:
         node = self._node(self.semantics.start(value))

@@ -253,6 +253,14 @@ def is_waiting(state: State) -> bool:
     return bool(_running(state.fields))
 
 
+def order_of_timers(state: State) -> Hashable:
+    """The order in which the running timers and deadlines will be due, and whether the first is due in a second."""
+    left: dict[Hashable, int] = {each.path: each.value.seconds for each in _running(state.fields)}
+    left |= state.deadlines
+    order = sorted({0, 1, *left.values()})
+    return frozenset((each, order.index(seconds)) for each, seconds in left.items()), state.is_quiet
+
+
 def _running(fields: list[Field]) -> list[Field]:
     return [each for each in fields if isinstance(each.value, Timer) and each.value.seconds]
 

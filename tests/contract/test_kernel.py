@@ -157,6 +157,29 @@ def test_a_sample_tries_the_last_second_of_a_long_timer() -> None:
     assert ["+3599s, cook.look()" in line for line in result.warnings] == [True]
 
 
+def test_a_sample_tries_new_orders_of_timers(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A run between two timers is found although most steps have nothing to do with them."""
+    monkeypatch.setattr("clusterproof.checker.check.second_opinion.MAX_STATES", 10)
+    cook = Component("cook", urgent=False)
+
+    @cook.action
+    def turn(s: Oven, heat: int) -> None:
+        s.heat = heat
+
+    @cook.action
+    def look(s: Oven) -> None:
+        require(s.heat == 3 and not s.bell.due() and not s.light.armed)
+        s.light = Timer(5)
+
+    @always
+    def is_dark_in_time(s: Oven) -> Claims:
+        yield claim(not (s.bell.due() and s.light.armed and not s.light.due()), "the light is out when it rings")
+
+    system = System(Oven(bell=Timer(60)), components=[cook], properties=[is_dark_in_time], domains={int: range(12)})
+
+    assert ["+59s, cook.look()" in line for line in check_system(system).warnings] == [True]
+
+
 @always
 def is_silent(s: Oven) -> Claims:
     yield claim(not s.bell.due(), "the bell does not ring")
