@@ -26,8 +26,10 @@ class SpecError(Exception):
     An action or a property cannot suppress it with `try`, unless it is also the KeyError of a missing entry.
     """
 
-    def __init__(self, *arguments: object) -> None:
+    def __init__(self, *arguments: object, unknown: tuple[object, ...] = ()) -> None:
         super().__init__(*arguments)
+        self.unknown = unknown
+        """The key, if the error is that it is no id of its collection."""
         if not isinstance(self, KeyError):
             recorded(self)
 

@@ -51,6 +51,12 @@ class DeclaredTypes:
             warning = f"{where}: {path} gets {part!r}{f' in {inner}' if inner else ''}, outside its type {_text(hint)}"
             self._warnings.setdefault((where, _text(hint)), warning)
 
+    def warn_of_omitted(self, member: Any, action: str, where: str) -> None:
+        """Add a warning that an action is not possible, because it writes a member that is no id of its collection."""
+        name = f"{type(member).__name__}.{member.name}" if isinstance(member, enum.Enum) else repr(member)
+        warning = f"{where}: {action} writes {name}, which its collection leaves out, so this step is never taken"
+        self._warnings.setdefault((where, f"{action} {name}"), f"{warning}; add it there, or write domains={{...}}")
+
     def fits(self, slot: int, value: Any) -> bool:
         """Whether a value has the type of its slot."""
         return self._members_fit(slot, value) or not _misfits(value, self.hints.get(slot, Any), "")

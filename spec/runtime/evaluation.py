@@ -36,7 +36,7 @@ from clusterproof.runtime.pushdown import with_pushdown
 from clusterproof.runtime.recorder import NO_SLOTS, Disabled, PoolExhausted, Reader, Recorder, recording
 from clusterproof.runtime.schema import Schema
 from clusterproof.runtime.slot_roles import enumerated
-from clusterproof.runtime.source_lines import at, line_of
+from clusterproof.runtime.source_lines import at, is_in_target, line_of
 from clusterproof.runtime.split_sets import SplitReader
 from clusterproof.runtime.views import make_node
 
@@ -112,6 +112,13 @@ def _yielded(prop: Property[Any], clauses: Any) -> Iterator[Any]:
         )
         message = f"{prop.name} yields claims, but also returns {what}, which would be ignored.\n"
         raise SpecError(message + "  write yield claim(...) or yield from other(...), and `return` without a value")
+
+
+def _is_left_out(error: SpecError, takes: DeclaredAction | Property[Any], arguments: tuple[Any, ...]) -> bool:
+    """Whether a function has failed on a member of an Enum or a Literal that is its argument, but no id."""
+    keys = [(type(key), key) for key in error.unknown]
+    places = [number for number, each in enumerate(arguments) if (type(each), each) in keys]
+    return any(enumerated(list(takes.parameters.values())[number]) for number in places)
 
 
 def numbered(goal: Claim, texts: dict[str, int]) -> Claim:
@@ -299,16 +306,13 @@ class Evaluator:
             finally:
                 self._raise_caught()
         except SpecError as error:
-            if self._is_left_out(action, arguments):
-                raise Disabled from None
-            raise self._named(error) from error
+            if not _is_left_out(error, action, arguments):
+                raise self._named(error) from error
+            if not isinstance(error, MissingIdError) or is_in_target(error):
+                self.schema.types.warn_of_omitted(error.unknown[0], str(action), line_of(error))
+            raise Disabled from None
         except (Exception, SystemExit) as error:
             raise UserCodeError(self.recorder.who, error, at(line_of(error))) from error
-
-    def _is_left_out(self, takes: DeclaredAction | Property[Any], arguments: tuple[Any, ...]) -> bool:
-        """Whether a function has failed on a member of an Enum or a Literal that is its argument, but no id."""
-        places = [number for number, each in enumerate(arguments) if each in self.recorder.unknown_ids[-1:]]
-        return any(enumerated(list(takes.parameters.values())[number]) for number in places)
 
     def _raise_caught(self) -> None:
         """Raise the first error of the language again, in case the function has caught it."""
@@ -377,7 +381,7 @@ class Evaluator:
                 self._raise_caught()
                 return judgement
         except SpecError as error:
-            if prop.kind in RESPONSES and self._is_left_out(prop, arguments):
+            if prop.kind in RESPONSES and _is_left_out(error, prop, arguments):
                 return self._response(prop, Whenever(given=False, then=False))
             raise self._named(error) from error
         except Disabled:
@@ -396,8 +400,8 @@ class Evaluator:
         """The claims of a property, until it looks up an argument that a collection leaves out."""
         try:
             return (yield from claims)
-        except MissingIdError:
-            if not self._is_left_out(prop, arguments):
+        except MissingIdError as error:
+            if not _is_left_out(error, prop, arguments):
                 raise
         return None
 

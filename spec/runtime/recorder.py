@@ -135,8 +135,6 @@ class Recorder:
     """Whether a timer of an untimed system runs out by a step. Otherwise it is due as soon as it starts."""
     prints_paths: bool = False
     """Whether the text of a view is its path, which reads nothing, instead of its value."""
-    unknown_ids: list[Any] = Factory(list)
-    """The keys of this run that were no ids of their collections."""
     pool_order: Any = None
     """A function that reorders the ids of a pool. The symmetry check sets it."""
     pools: set[tuple[str, Any, tuple[Any, ...]]] = Factory(set)
@@ -230,7 +228,6 @@ class Recorder:
         self.labels = []
         self.option_counts = []
         self.language_errors.clear()
-        self.unknown_ids.clear()
         self.exhausted = ""
         self.folds_begun = self.changes = 0
         self.divided = self.part_is_empty = False

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import ast
 import inspect
+import linecache
 import os
 import traceback
 from collections.abc import Iterator
-from functools import cache
+from contextlib import suppress
+from functools import cache, lru_cache
+from itertools import islice
 from types import CodeType, FrameType
 
 from clusterproof.runtime.external_inputs import BUILT_IN
@@ -47,6 +51,32 @@ def line_of(error: BaseException) -> str:
     frames = traceback.walk_tb(error.__traceback__)
     lines = [_shown(frame.f_code, line) for frame, line in frames if _is_of_user(frame)]
     return lines[-1] if lines else ""
+
+
+def is_in_target(error: BaseException) -> bool:
+    """Whether a lookup of the user has failed in the target of an assignment, as in `s.counts[key] += 1`."""
+    last, entry = None, error.__traceback__
+    while entry is not None:
+        last, entry = entry if _is_of_user(entry.tb_frame) else last, entry.tb_next
+    if last is None:
+        return False
+    code = last.tb_frame.f_code
+    _, line, _, column = next(islice(code.co_positions(), last.tb_lasti // 2, None))
+    return (line, column) in _ends_of_targets("".join(linecache.getlines(code.co_filename)))
+
+
+@lru_cache(maxsize=16)
+def _ends_of_targets(source: str) -> set[tuple[int | None, int | None]]:
+    """The line and column at which each target of an assignment ends, and each lookup that leads to it."""
+    found = set[tuple[int | None, int | None]]()
+    with suppress(SyntaxError):  # the file was changed meanwhile
+        for node in ast.walk(ast.parse(source)):
+            is_target = isinstance(getattr(node, "ctx", None), ast.Store)
+            part = node
+            while is_target and isinstance(part, (ast.Subscript, ast.Attribute)):
+                found.add((part.end_lineno, part.end_col_offset))
+                part = part.value
+    return found
 
 
 def first_line(function: object) -> str:

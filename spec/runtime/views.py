@@ -175,11 +175,10 @@ class _MapView(_Place, Map[Any, Any]):
     def _child(self, key: Any) -> Shape:
         child = self._place.children.get(key)
         if child is None:
-            raise MissingIdError(self._unknown(key))
+            raise MissingIdError(self._unknown(key), unknown=(key,))
         return child
 
     def _unknown(self, key: Any) -> str:
-        self._reader.recorder.unknown_ids.append(key)
         hint = "\n  guard it first: `x = require(...)` turns None into 'not enabled'" if key is None else ""
         return f"{self._place.path}[{key}]: no such id (there are {ids_text(self._place.children) or 'none'}){hint}"
 
@@ -189,7 +188,7 @@ class _MapView(_Place, Map[Any, Any]):
 
     def __setitem__(self, key: Any, value: Any) -> None:
         if key not in self._place.children:
-            raise SpecError(self._unknown(key))  # a dict would grow
+            raise SpecError(self._unknown(key), unknown=(key,))  # a dict would grow
         self._node.drafts.assign(self._node, key, value)
 
     def __iter__(self) -> Iterator[Any]:
@@ -317,9 +316,8 @@ class _SetView(_Place, SetOf[Any]):
     def _child(self, key: Any) -> Shape:
         child = self._place.children.get(key)
         if child is None:
-            self._reader.recorder.unknown_ids.append(key)
             known = ids_text(self._place.children)
-            raise SpecError(f"{self._place.path}: {key!r} is not in its universe ({known})")
+            raise SpecError(f"{self._place.path}: {key!r} is not in its universe ({known})", unknown=(key,))
         return child
 
     def __contains__(self, key: object) -> bool:

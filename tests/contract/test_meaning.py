@@ -156,6 +156,39 @@ def test_the_verdict_is_that_of_the_manual(check: Any, name: str) -> None:
     assert check(system).verdict is verdict
 
 
+def assigns_quota(s: Desk, role: Role) -> None:
+    s.quota[role] = 0
+
+
+def lowers_quota(s: Desk, role: Role) -> None:
+    s.quota[role] //= 2
+
+
+def reads_quota(s: Desk, role: Role) -> None:
+    s.stock[s.quota[role] - 1] = 1
+
+
+@pytest.mark.parametrize(("action", "warnings"), [(assigns_quota, 1), (lowers_quota, 1), (reads_quota, 0)])
+def test_writing_an_omitted_member_is_a_warning(check: Any, action: Any, warnings: int) -> None:
+    """A dict would grow, so the proof says less than it seems to."""
+    found = check(desk(action)).warnings
+
+    assert [f"clerk.{action.__name__} writes Role.GUEST" in line for line in found] == [True] * warnings
+
+
+def test_a_caught_lookup_hides_no_later_error() -> None:
+    """Only the failed lookup itself makes an action impossible."""
+
+    def borrow(s: Desk, role: Role) -> None:
+        try:
+            s.bad = s.quota[role] > 1
+        except KeyError:
+            s.text = s.notes["a"].to
+
+    with pytest.raises(SpecError, match="does not exist"):
+        check_system(desk(borrow))
+
+
 def test_an_untimed_trace_needs_no_step_for_a_timer() -> None:
     """Traces in which a timer is due without a step of its own still replay."""
     system = desk(late_write, start=TIMERS, timing="untimed")

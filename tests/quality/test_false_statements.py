@@ -80,7 +80,7 @@ def choose_from_sets(s: Box) -> None:
     "functions", [(make_ping, recognise_argument), (compare_nans,), (take_first_numbers,), (choose_from_sets,)]
 )
 def test_equal_values_that_differ(functions: tuple[Callable[..., Any], ...]) -> None:
-    """Python tells some equal values apart, by their identity or their order. Traces count on the order of outcomes."""
+    """Statements tell equal values apart where Python does, and keep the order of outcomes, on which traces rely."""
     cuts = all_cut(system_of(Box(), *functions, domains={Ping: [PING]}))
     compiled, (row,) = cuts.learner.compiled, cuts.learner.initial_rows
     for root, instance in enumerate(cuts.learner.instances):
@@ -127,6 +127,7 @@ def two_is_not_first(s: Ring) -> Claims:
 
 
 def test_rotated_tuples_are_other_states() -> None:
+    """A hash keeps the positions in a tuple apart from the values there."""
     system = system_of(Ring(), rotate, properties=[two_is_not_first], symmetric=[Node])
 
     assert check_system(system, engine="learned", symmetry=True, audit=False).properties[0].verdict is Verdict.REFUTED
@@ -160,6 +161,7 @@ def the_last_does_not_lead_late(s: Ring) -> Claims:
 
 
 def test_late_asymmetry_of_an_action_is_refused() -> None:
+    """A branch that only one deep state takes is compared under renamings."""
     system = system_of(Ring(), tick, elect, overload_the_last, properties=[nobody_works], symmetric=[Node])
     with cutting_early(), pytest.raises(SpecError, match="symmetric"):
         check_system(system, engine="learned", symmetry=True, audit=False)
@@ -187,6 +189,7 @@ def reads_more_under_renamings(s: Ring) -> Claims:
     ("prop", "is_whole"), [(the_last_does_not_lead_late, False), (reads_more_under_renamings, True)]
 )
 def test_late_asymmetry_of_a_property_is_noticed(prop: Any, is_whole: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The property gets a search without merging, and the other one keeps its proof."""
     if is_whole:
         monkeypatch.setattr(Statements, "of_property", lambda *_: WHOLE)
     system = system_of(Ring(), tick, elect, load, properties=[prop, loads_are_small], symmetric=[Node])
