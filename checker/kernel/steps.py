@@ -256,7 +256,7 @@ def is_waiting(state: State) -> bool:
 def order_of_timers(state: State) -> Hashable:
     """The order in which the running timers and deadlines will be due, and whether the first is due in a second."""
     left: dict[Hashable, int] = {each.path: each.value.seconds for each in _running(state.fields)}
-    left |= state.deadlines
+    left.update(state.deadlines.items())
     order = sorted({0, 1, *left.values()})
     return frozenset((each, order.index(seconds)) for each, seconds in left.items()), state.is_quiet
 
