@@ -106,6 +106,17 @@ def ordered(value: Any) -> Any:
     return value if all(map(is_, inner, parts)) else rebuilt(value, inner)
 
 
+def normalised(value: Any) -> Any:
+    """Like `ordered`, but also for subclasses of frozenset, so that all equal sets have one `plain_identity`."""
+    parts = None if plain_identity(value) else parts_of(value)
+    if parts is None:
+        return value
+    inner = [*map(normalised, parts)]
+    if isinstance(value, frozenset):
+        return OrderedSet(inner)
+    return value if all(map(is_, inner, parts)) else rebuilt(value, inner)
+
+
 def with_shared_members(value: OrderedSet[Any], identity: tuple[Any, ...]) -> OrderedSet[Any]:
     """An equal set in which each member is the first object of its value, so that caches by `id` know all of them.
 

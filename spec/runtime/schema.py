@@ -23,7 +23,7 @@ from clusterproof.errors import SpecError
 from clusterproof.runtime.declared_types import DeclaredTypes
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.foreign_objects import ForeignObjects
-from clusterproof.runtime.ordered_sets import OrderedSet, ordered, sort_key, with_shared_members
+from clusterproof.runtime.ordered_sets import OrderedSet, normalised, ordered, sort_key, with_shared_members
 from clusterproof.runtime.plain_values import plain_identity
 from clusterproof.runtime.records import everything_in, hints_of_fields, identity_of, refuse_lookalikes, types_in
 from clusterproof.runtime.serial_numbers import SerialNumber, SerialText
@@ -102,7 +102,7 @@ class Schema:
         """The character that stands for a value in a slot."""
         codes = self._encode[slot]
         plain = plain_identity(value)
-        key = plain or plain_identity(ordered(value)) or identity_of(value)
+        key = plain or plain_identity(normalised(value)) or identity_of(value)
         try:
             code = codes.get(key)
         except TypeError:

@@ -88,6 +88,19 @@ def test_equal_values_that_differ(functions: tuple[Callable[..., Any], ...]) -> 
         assert rows_after(cuts, root, row) == [patch(row, each.writes) for each in outcomes]
 
 
+class Members(frozenset[int]):
+    """A set of another class."""
+
+
+def test_equal_sets_are_one_value() -> None:
+    """Assigning an equal set of a subclass is no step."""
+
+    def assign(s: Box) -> None:
+        s.found = (Members({1}),)
+
+    assert check_system(system_of(Box(found=(frozenset({1}),)), assign), audit=False).states == 1
+
+
 def test_learning_goes_on_after_a_pause() -> None:
     """The properties of a level are evaluated part by part, also after the time limit has ended one part."""
 
