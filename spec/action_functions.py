@@ -101,7 +101,8 @@ def choose(options: Iterable[T], /, *, label: str = "") -> T:
     if not isinstance(options, Iterable):
         raise SpecError(f"choose({options!r}): give the options, e.g. choose((1, 2)) or choose(range(3))")
     options = iter(options) if hasattr(options, "_place") else options
-    listed = recorder.options = recorder.list_options(options)
+    listed: tuple[T, ...] = recorder.list_options(options)
+    recorder.options = listed
     if not listed:
         recorder.part_is_empty = recorder.part is not None and recorder.divided
         raise Disabled

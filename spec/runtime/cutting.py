@@ -58,7 +58,7 @@ class Statement:
 class CutFunction:
     """The statements of one function."""
 
-    function: FunctionType
+    function: Any
     """The function whose globals and closure the statements use."""
     start: Point
     constants: Mapping[str, Any]
@@ -183,7 +183,7 @@ def _one_statement(function: Any, constants: Sequence[Any], others: int) -> CutF
     fixed = {f"constant{number}": value for number, value in enumerate(constants)}
     parameters = tuple(f"parameter{number}" for number in range(others))
     call = _parsed(f"return function({', '.join((*fixed, *parameters))})")
-    return CutFunction(_parsed, (call,), {"function": function, **fixed}, parameters, parameters)  # type: ignore[arg-type]
+    return CutFunction(_parsed, (call,), {"function": function, **fixed}, parameters, parameters)
 
 
 def _is_separable(function: FunctionType, tree: ast.FunctionDef) -> bool:

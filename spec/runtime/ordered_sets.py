@@ -17,6 +17,9 @@ from clusterproof.state_class import View, is_state_class
 
 T_co = TypeVar("T_co", covariant=True)
 
+_MIN_SHARED = 8
+"""Smaller sets keep their own members, because sharing them would take longer than it saves."""
+
 
 class OrderedSet(frozenset[T_co]):
     """A frozenset that is iterated and printed in the order of its members."""
@@ -122,6 +125,8 @@ def with_shared_members(value: OrderedSet[Any], identity: tuple[Any, ...]) -> Or
 
     identity: the `plain_identity` of the set.
     """
+    if len(value) < _MIN_SHARED:
+        return value
     own = set(map(id, frozenset.__iter__(value)))
     others = [token.value for token in identity[1:] if id(token.value) not in own]
     return OrderedSet(frozenset(others).union(value)) if others else value  # of equal members, the left one stays

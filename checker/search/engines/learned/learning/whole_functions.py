@@ -54,7 +54,7 @@ class WholeProperty:
         """Evaluate the property."""
         cache, finding, is_step = self.statements.cache, self.finding, self.finding.kind == "step"
         by = self.statements.actors[registers[cache.actor]] if is_step else None
-        reads = (cache.actor,) if finding.wants_step else ()
+        reads: tuple[int, ...] = (cache.actor,) if finding.wants_step else ()
         notes: list[Any]
         try:
             judgement = self.learner.judgement(finding, row, after if is_step else None, by)

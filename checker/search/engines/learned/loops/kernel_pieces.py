@@ -97,7 +97,7 @@ class Successors(NamedTuple):
 @subroutine
 def bucket_of(table: NDArray[np.int64], key: int) -> int:
     """The bucket that has a key, or else the free one for it."""
-    mask = table.shape[0] - 1
+    mask = int(table.shape[0]) - 1
     bits = np.uint64(key) * np.uint64(0x9E3779B97F4A7C15)
     bits = (bits ^ (bits >> np.uint64(32))) * np.uint64(0xBF58476D1CE4E5B9)
     bucket = int(np.int64(bits >> np.uint64(32))) & mask

@@ -411,7 +411,7 @@ class _PropertyStatement(_Statement):
 
 
 def _each(clauses: Iterable[Any]) -> Generator[Any, None, Any]:
-    return (yield from clauses)  # type: ignore[misc]
+    return (yield from clauses)
 
 
 def _drained(claims: Generator[Any, None, Any], notes: list[Any]) -> Any:

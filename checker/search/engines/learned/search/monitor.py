@@ -192,7 +192,9 @@ class TreeMonitor:
     def check_steps(self, level: NDArray[Any], expansion: Expansion, watchdog: Watchdog) -> None:
         """Evaluate the step properties that were cut, on the steps of a chunk. Raises Cut."""
         learner, judgements, first = self.learner, self.learner.step_judgements, self.trail.first[-1]
-        taken = expansion.taken() if any(map(self._is_in_pieces, learner.step_findings)) else ()
+        if not any(map(self._is_in_pieces, learner.step_findings)):
+            return
+        taken = expansion.taken()
         for start in range(0, len(taken), MAX_ROWS):
             findings = [finding for finding in learner.step_findings if self._is_in_pieces(finding)]
             if not findings:

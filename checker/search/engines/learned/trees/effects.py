@@ -83,7 +83,9 @@ class PassingEffects(NamedTuple):
     writes: NDArray[np.int32]
 
 
-NO_PASSING_EFFECTS = PassingEffects(*[np.zeros(0, np.int32)] * 3, np.zeros((0, 2), np.int32))
+NO_PASSING_EFFECTS = PassingEffects(
+    np.zeros(0, np.int32), np.zeros(0, np.int32), np.zeros(0, np.int32), np.zeros((0, 2), np.int32)
+)
 
 
 @define(eq=False)
