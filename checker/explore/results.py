@@ -21,7 +21,7 @@ from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.result import Exploration as Explored
-from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
+from clusterproof.checker.results.stop_reason import StopReason, quoting
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.building import build_run
@@ -83,7 +83,7 @@ def _explored(tally: Tally, cut: StopReason | None) -> Explored:
         stuttering=0,
         depth=0,
         seconds=0.0,
-        cut=StopReason(f"a sample, {cut}", stopped_by(cut) or StoppedBy.OTHER),
+        cut=quoting("a sample, ", cut, by=cut.by) if cut else StopReason("a sample"),
         exhausted=tuple(tally.exhausted),
     )
 
@@ -128,8 +128,8 @@ def _result(exploration: Exploration, key: Key, statuses: Sequence[PropertyStatu
 
 def _no_counterexample(exploration: Exploration) -> str:
     walks = sum(tally.walks for tally in exploration.tallies.values())
-    sample = f"no counterexample in {walks:,} walks, {exploration.seen:,} states ({exploration.cut})"
-    return joined_reasons([sample, PROVES_NOTHING])
+    sample = f"no counterexample in {walks:,} walks, {exploration.seen:,} states"
+    return joined_reasons([quoting(f"{sample} (", exploration.cut, ")") if exploration.cut else sample, PROVES_NOTHING])
 
 
 def _with_traces(

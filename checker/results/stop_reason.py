@@ -36,11 +36,41 @@ class StopReason(str):
         reason.by = by
         return reason
 
+    def with_seconds(self, _seconds: float) -> StopReason:
+        """The same reason, with this bound on seconds if it names one."""
+        return self
+
 
 class BoundReached(StopReason):
     """A reason that names one of the bounds of a search, with its value."""
 
     __slots__ = ()
+
+    def with_seconds(self, seconds: float) -> StopReason:
+        """This bound on seconds instead of another one."""
+        return seconds_bound(seconds) if self.by is StoppedBy.SECONDS else self
+
+
+class _Quoting(StopReason):
+    __slots__ = ("after", "before", "quoted")
+    before: str
+    quoted: str
+    after: str
+
+    def with_seconds(self, seconds: float) -> StopReason:
+        return quoting(self.before, with_bound(self.quoted, seconds), self.after, by=self.by)
+
+
+def quoting(before: str, quoted: str, after: str = "", *, by: StoppedBy = StoppedBy.OTHER) -> StopReason:
+    """A reason with words around another one, which it keeps for `with_seconds`."""
+    made = _Quoting(f"{before}{quoted}{after}", by)
+    made.before, made.quoted, made.after = before, quoted, after
+    return made
+
+
+def with_bound(reason: str, seconds: float) -> str:
+    """A reason with this time limit instead of another one."""
+    return reason.with_seconds(seconds) if isinstance(reason, StopReason) else reason
 
 
 INTERRUPTED = StopReason("interrupted", StoppedBy.USER)

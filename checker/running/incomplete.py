@@ -9,7 +9,7 @@ from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.check.selection import result_for
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.results.stop_reason import StopReason
+from clusterproof.checker.results.stop_reason import quoting
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.runtime.compiled import Compiled
 
@@ -22,7 +22,7 @@ def without_proofs(result: CheckResult, why: str) -> CheckResult:
             attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=why) if one.rests_on_every_state else one
             for one in result.properties
         ),
-        explorations=tuple(attrs.evolve(one, cut=one.cut or StopReason(why)) for one in result.explorations),
+        explorations=tuple(attrs.evolve(one, cut=one.cut or quoting("", why)) for one in result.explorations),
     )
 
 

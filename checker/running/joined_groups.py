@@ -14,10 +14,10 @@ from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult, Exploration
 from clusterproof.checker.results.statistics import joined_statistics
-from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
+from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, quoting, stopped_by, with_bound
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.incomplete import without_proofs
-from clusterproof.checker.running.joined_properties import joined, with_bound
+from clusterproof.checker.running.joined_properties import joined
 from clusterproof.data_classes import frozen
 
 NOT_INDEPENDENT = (
@@ -41,7 +41,7 @@ class GroupResult:
         """The result for this group. A group without initial states counts as a search that saw nothing."""
         if subject.unstarted:
             nothing = Exploration(
-                states=0, transitions=0, stuttering=0, depth=0, seconds=0.0, cut=StopReason(subject.incomplete)
+                states=0, transitions=0, stuttering=0, depth=0, seconds=0.0, cut=quoting("", subject.incomplete)
             )
             result = attrs.evolve(result, explorations=(nothing,))
         states = 0 if subject.unstarted else len(subject.system.initial_states)

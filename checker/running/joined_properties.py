@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
-from typing import TypeVar
 
 import attrs
 
 from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.results.stop_reason import StopReason, seconds_bound
+from clusterproof.checker.results.stop_reason import with_bound
 from clusterproof.checker.results.verdict import combined
-
-_Reason = TypeVar("_Reason", bound=str)
 
 
 def joined(result: CheckResult) -> CheckResult:
@@ -51,14 +47,6 @@ def with_whole_bound(result: CheckResult, seconds: float | None) -> CheckResult:
         result,
         properties=tuple(attrs.evolve(one, reason=whole(one.reason)) for one in result.properties),
         explorations=tuple(
-            attrs.evolve(one, cut=one.cut and with_bound(one.cut, seconds)) for one in result.explorations
+            attrs.evolve(one, cut=one.cut and one.cut.with_seconds(seconds)) for one in result.explorations
         ),
     )
-
-
-def with_bound(reason: _Reason, seconds: float) -> _Reason:
-    """A reason with this time limit instead of another one."""
-    text = re.sub(r"the bound of [0-9.e+-]+ seconds", seconds_bound(seconds), reason)
-    if text == reason:
-        return reason
-    return type(reason)(text, reason.by) if isinstance(reason, StopReason) else type(reason)(text)

@@ -8,7 +8,13 @@ import re
 import pytest
 from support.harness.checkout import Checkout, parse
 
-FOLDERS = ("checker/drill", "checker/reports", "models/kubernetes/explain/catalogue")
+FOLDERS = (
+    "checker/drill",
+    "checker/reports",
+    "checker/running",
+    "models/kubernetes/explain/catalogue",
+    "models/kubernetes/explain/diagnosis",
+)
 READS_USERS_WORDS = {"checker/reports/acceptance.py"}
 SEARCHES = {
     "startswith",

@@ -20,10 +20,10 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import no
 from clusterproof.models.kubernetes.decisions.scheduling.node_name import node_name
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import node_ports
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
-    SEPARATOR,
     STANDARD_RESOURCES,
     capacity_of,
     fits_request,
+    lack_of,
     pod_requests,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import (
@@ -204,7 +204,7 @@ class _Packing:
         for name, free in self._free.items():
             is_open = name in pods.usable and not node_ports(pods.pod, self._info(name, near), ())
             if is_open and (short := fits_request(pods.pod.spec, free, ())):
-                return SEPARATOR.join(each.reason for each in short)
+                return lack_of(short)
         return ""
 
     def _fits(self, pods: _PodGroup, name: str) -> bool:

@@ -22,7 +22,7 @@ from clusterproof.checker.inputs.clusters.inputs import (
 from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
-from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
+from clusterproof.checker.results.stop_reason import quoting
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.check_scope import Scope
@@ -193,10 +193,8 @@ def _why_incomplete(found: StableStates, preparation: Preparation, *, sampled: b
     """Why not all initial states are known; empty if they are."""
     if not found.complete and not preparation.cut:  # no bound of the user would help
         return f"the search for the initial states gave up after {found.visited:,} states; add --start apply"
-    if not found.complete:
-        why = preparation.cut
-        bound = stopped_by(preparation.cut) or StoppedBy.STATES
-        return StopReason(f"{why}, reached during the search for the initial states", bound)
+    if not found.complete and (why := preparation.cut):
+        return quoting("", why, ", reached during the search for the initial states", by=why.by)
     if not found.states or found.endless:
         never = "may never stop" if found.states else "never stops"
         return f"after kubectl apply the cluster {never} changing; add --start apply to see why"

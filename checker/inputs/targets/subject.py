@@ -9,7 +9,14 @@ from typing import Any
 from attrs import field
 
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason, seconds_bound, states_bound
+from clusterproof.checker.results.stop_reason import (
+    INTERRUPTED,
+    StoppedBy,
+    StopReason,
+    quoting,
+    seconds_bound,
+    states_bound,
+)
 from clusterproof.data_classes import define, frozen
 from clusterproof.system import Bounds, System
 
@@ -161,5 +168,5 @@ class Preparation:
         elif self.bounds.states is not None and states > self.bounds.states:
             self.cut = states_bound(self.bounds.states)
         elif self.bounds.seconds is not None and now - self._looking_since > self.bounds.seconds * SHARE_OF_SECONDS:
-            self.cut = StopReason(f"its share of {seconds_bound(self.bounds.seconds)}", StoppedBy.SECONDS)
+            self.cut = quoting("its share of ", seconds_bound(self.bounds.seconds), by=StoppedBy.SECONDS)
         return self.cut is None

@@ -10,8 +10,9 @@ from clusterproof.models.kubernetes.components.scheduler import placed, taints_o
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import node_affinity
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import node_ports
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import node_resources_fit
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo
-from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import UNTOLERATED
+from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import untolerated
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
@@ -19,7 +20,7 @@ from clusterproof.models.kubernetes.state.names import NodeId, PodId
 PREDICATES = (node_resources_fit, node_ports, node_affinity)
 
 
-def why_rejected(c: Cluster, n: NodeId, p: PodId, pod: Pod) -> str | None:
+def why_rejected(c: Cluster, n: NodeId, p: PodId, pod: Pod) -> Refusal | None:
     """Why the kubelet rejects a pod that names its node itself; None if it admits it."""
     if not c.scope.template(p, pod.owner).spec.node_name:
         return None
@@ -28,5 +29,5 @@ def why_rejected(c: Cluster, n: NodeId, p: PodId, pod: Pod) -> str | None:
     node = NodeInfo(spec=c.scope.nodes[n], pods=tuple(placed(c, q, c.pods[q]) for q in running))
     reasons = (predicate(incoming, node, (node,)) for predicate in PREDICATES)
     taint = find_untolerated_taint(taints_of(c, n), incoming.spec.tolerations, ("NoExecute",))
-    by_taint = None if taint is None else f"{UNTOLERATED} {{{taint.key}: {taint.value}}}"
+    by_taint = None if taint is None else untolerated(taint)
     return next((reason for reason in reasons if reason is not None), by_taint)

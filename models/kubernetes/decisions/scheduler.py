@@ -16,34 +16,31 @@ from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.decisions.last_call import cache_last_call
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import (
     AFFINITY,
-    ANTI_AFFINITY,
     inter_pod_affinity,
     term_matches,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import (
-    NOT_SELECTED,
     node_affinity,
 )
-from clusterproof.models.kubernetes.decisions.scheduling.node_name import OTHER_NODE, node_name
-from clusterproof.models.kubernetes.decisions.scheduling.node_ports import PORT_TAKEN, node_ports, ports_conflict
+from clusterproof.models.kubernetes.decisions.scheduling.node_name import node_name
+from clusterproof.models.kubernetes.decisions.scheduling.node_ports import node_ports, ports_conflict
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
-    SEPARATOR,
     capacity_of,
     fits_request,
     node_resources_fit,
 )
-from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import UNSCHEDULABLE, node_unschedulable
+from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import node_unschedulable
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import (
     LABEL_MISSING,
-    TOO_SKEWED,
     constraint_selector,
     hard_constraints,
     pod_topology_spread,
 )
-from clusterproof.models.kubernetes.decisions.scheduling.scheduling_gates import GATED, scheduling_gates
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
+from clusterproof.models.kubernetes.decisions.scheduling.scheduling_gates import scheduling_gates
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import Filter, NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import UNTOLERATED, taint_toleration
-from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import VOLUME_REASONS, volume_binding
+from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import taint_toleration
+from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import volume_binding
 
 __all__ = [
     "FILTERS",
@@ -56,7 +53,6 @@ __all__ = [
     "fit_error",
     "is_constrained_by",
     "may_run_on",
-    "responsible_fields",
     "static_feasible",
     "status_code",
 ]
@@ -79,7 +75,7 @@ Source: pkg/scheduler/apis/config/v1/default_plugins.go
 """
 
 
-def feasible(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeInfo]) -> str | None:
+def feasible(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeInfo]) -> Refusal | None:
     """The reason of the first filter that refuses this node for the pod; None if the pod fits.
 
     Source: pkg/scheduler/framework/runtime/framework.go, RunFilterPlugins
@@ -100,66 +96,32 @@ def find_nodes_that_fit(pod: PlacedPod, all_nodes: Sequence[NodeInfo]) -> list[s
     return [node.spec.name for node in all_nodes if feasible(pod, node, all_nodes) is None]
 
 
-def explain(pod: PlacedPod, all_nodes: Sequence[NodeInfo]) -> dict[str, str]:
+def explain(pod: PlacedPod, all_nodes: Sequence[NodeInfo]) -> dict[str, Refusal]:
     """The reason for every node that refuses the pod."""
     reasons = {node.spec.name: feasible(pod, node, all_nodes) for node in all_nodes}
     return {name: reason for name, reason in reasons.items() if reason is not None}
 
 
-def fit_error(reasons: Mapping[str, str], node_count: int) -> str:
+def fit_error(reasons: Mapping[str, Refusal], node_count: int) -> str:
     """The message of the event for a pod that fits nowhere, from the reasons that `explain` returns.
 
     The sentence about preemption, which upstream appends, is left out.
     Source: pkg/scheduler/framework/types.go, FitError.Error
     """
-    counts = Counter(part for reason in reasons.values() for part in reason.split(SEPARATOR))
+    counts = Counter(part for reason in reasons.values() for part in reason.parts)
     histogram = sorted(f"{count} {reason}" for reason, count in counts.items())
     message = f"0/{node_count} nodes are available:"
     return f"{message} {', '.join(histogram)}." if histogram else message
 
 
-_FIELDS = {
-    **dict.fromkeys(VOLUME_REASONS, "volumes"),
-    GATED: "schedulingGates",
-    OTHER_NODE: "nodeName",
-    UNTOLERATED: "tolerations",
-    UNSCHEDULABLE: "tolerations",
-    NOT_SELECTED: "nodeSelector and affinity.nodeAffinity",
-    PORT_TAKEN: "containers[].ports[].hostPort",
-    TOO_SKEWED: "topologySpreadConstraints",
-    AFFINITY: "affinity.podAffinity",
-    ANTI_AFFINITY: "affinity.podAntiAffinity",
-}
-"""The field of a pod's spec that each filter uses, by the beginning of its reason."""
-
-
-def responsible_fields(reason: str) -> tuple[str, ...]:
-    """The fields of a pod's spec that caused the refusal of a filter."""
-    if reason.startswith(tuple(_FIELDS)):
-        return (next(field for beginning, field in _FIELDS.items() if reason.startswith(beginning)),)
-    short = (part.removeprefix("Insufficient ") for part in reason.split(SEPARATOR) if part.startswith("Insufficient "))
-    return tuple(f"containers[].resources.requests.{resource}" for resource in short)
-
-
-def status_code(reason: str | None) -> str:
+def status_code(reason: Refusal | None) -> str:
     """Upstream's code for a filter's answer: Success, Unschedulable or UnschedulableAndUnresolvable.
 
     The last means that removing other pods would not help, so preemption is not tried there.
-    Source: the Filter methods of the plugins
     """
     if reason is None:
         return "Success"
-    fixed = (
-        GATED,
-        UNSCHEDULABLE,
-        OTHER_NODE,
-        UNTOLERATED,
-        NOT_SELECTED,
-        LABEL_MISSING,
-        AFFINITY,
-        *VOLUME_REASONS,
-    )
-    return "UnschedulableAndUnresolvable" if reason.startswith(fixed) else "Unschedulable"
+    return "UnschedulableAndUnresolvable" if reason.is_unresolvable else "Unschedulable"
 
 
 def static_feasible(pod: PodSpec, node: NodeSpec, lasting_taints: Sequence[Taint] | None = None) -> str | None:

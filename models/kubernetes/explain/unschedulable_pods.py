@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from clusterproof.models.kubernetes.components import kubelet_admission, node_objects, scheduler, volumes
-from clusterproof.models.kubernetes.decisions.scheduler import explain, responsible_fields
+from clusterproof.models.kubernetes.decisions.scheduler import explain
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import PodId
@@ -28,10 +29,10 @@ def unschedulable_pods(c: Cluster) -> list[str]:
     return lines
 
 
-def _fields(c: Cluster, p: PodId, pod: Pod, reasons: Iterable[str]) -> list[str]:
+def _fields(c: Cluster, p: PodId, pod: Pod, reasons: Iterable[Refusal]) -> list[str]:
     """The fields to check in the manifests, if they are known."""
     workload = workload_of(c.scope, p, pod.owner)
-    fields = list(dict.fromkeys(field for reason in reasons for field in responsible_fields(reason)))
+    fields = list(dict.fromkeys(field for reason in reasons for field in reason.fields))
     if workload is None or not fields:
         return []
     shown = ", ".join(f"{workload.pod_spec}.{field}" for field in fields)

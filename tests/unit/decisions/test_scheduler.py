@@ -26,12 +26,20 @@ from clusterproof.models.kubernetes.decisions.scheduler import (
     find_nodes_that_fit,
     fit_error,
     is_constrained_by,
-    responsible_fields,
     static_feasible,
     status_code,
 )
-from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import EXISTING_ANTI_AFFINITY
-from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import TOO_MANY_PODS
+from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import (
+    AFFINITY,
+    ANTI_AFFINITY,
+    EXISTING_ANTI_AFFINITY,
+)
+from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import NOT_SELECTED
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
+    TOO_MANY_PODS,
+    InsufficientResource,
+    lack_of,
+)
 
 CONTROL_PLANE = Taint(key="node-role.kubernetes.io/control-plane")
 ROOM = {"cpu": 1000, "memory": 1000, "pods": 3}
@@ -97,10 +105,10 @@ def test_fit_error_counts_the_reasons_as_the_scheduler_prints_them() -> None:
 def test_status_code_tells_whether_preemption_could_help() -> None:
     """The status code says whether removing other pods could help."""
     assert status_code(None) == "Success"
-    assert status_code("Insufficient cpu") == "Unschedulable"
-    assert status_code("node(s) didn't match pod anti-affinity rules") == "Unschedulable"
-    assert status_code("node(s) didn't match pod affinity rules") == "UnschedulableAndUnresolvable"
-    assert status_code("node(s) didn't match Pod's node affinity/selector") == "UnschedulableAndUnresolvable"
+    assert status_code(lack_of([InsufficientResource("cpu", 2, 0, 1)])) == "Unschedulable"
+    assert status_code(ANTI_AFFINITY) == "Unschedulable"
+    assert status_code(AFFINITY) == "UnschedulableAndUnresolvable"
+    assert status_code(NOT_SELECTED) == "UnschedulableAndUnresolvable"
 
 
 def test_a_taint_that_may_be_removed_is_no_static_reason() -> None:
@@ -244,12 +252,12 @@ def test_every_reason_leads_to_a_field(incoming: PlacedPod, nodes: list[NodeInfo
     """Each reason names a field of the manifest, unless other pods or their number are the reason."""
     for reason in explain(incoming, nodes).values():
         others = reason.startswith((TOO_MANY_PODS, EXISTING_ANTI_AFFINITY))
-        assert responsible_fields(reason) or others
+        assert reason.fields or others
 
 
 def test_all_that_a_node_is_short_of_is_named() -> None:
     """If a node lacks several resources, the requests for all of them are named."""
-    assert responsible_fields("Insufficient cpu, Insufficient memory") == (
+    assert lack_of([InsufficientResource(name, 2, 0, 1) for name in ("pods", "cpu", "memory")]).fields == (
         "containers[].resources.requests.cpu",
         "containers[].resources.requests.memory",
     )

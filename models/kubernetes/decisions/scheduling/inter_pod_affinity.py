@@ -12,17 +12,18 @@ from attrs import evolve
 
 from clusterproof.models.kubernetes.api import Labels, LabelSelector, PodAffinityTerm, Requirement
 from clusterproof.models.kubernetes.api.selectors import matches
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 
-AFFINITY = "node(s) didn't match pod affinity rules"
-ANTI_AFFINITY = "node(s) didn't match pod anti-affinity rules"
-EXISTING_ANTI_AFFINITY = "node(s) didn't satisfy existing pods anti-affinity rules"
+AFFINITY = Refusal("node(s) didn't match pod affinity rules", fields=("affinity.podAffinity",), is_unresolvable=True)
+ANTI_AFFINITY = Refusal("node(s) didn't match pod anti-affinity rules", fields=("affinity.podAntiAffinity",))
+EXISTING_ANTI_AFFINITY = Refusal("node(s) didn't satisfy existing pods anti-affinity rules")
 
 NAMESPACE_NAME_LABEL = "kubernetes.io/metadata.name"
 """Every namespace carries it. Source: https://kubernetes.io/docs/reference/labels-annotations-taints/"""
 
 
-def inter_pod_affinity(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeInfo]) -> str | None:
+def inter_pod_affinity(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeInfo]) -> Refusal | None:
     """Refuse a node by the pod's affinity, then by its anti-affinity, then by that of the pods already there."""
     if not _satisfies_affinity(pod, node, all_nodes):
         return AFFINITY

@@ -12,16 +12,21 @@ from collections.abc import Sequence
 from clusterproof.models.kubernetes.api import NodeSelectorTerm, NodeSpec, PodSpec, Requirement
 from clusterproof.models.kubernetes.api.selectors import matches_labels, parse_int64, requirement_matches
 from clusterproof.models.kubernetes.decisions.scheduling.normalize_score import default_normalize_score
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 
-NOT_SELECTED = "node(s) didn't match Pod's node affinity/selector"
+NOT_SELECTED = Refusal(
+    "node(s) didn't match Pod's node affinity/selector",
+    fields=("nodeSelector and affinity.nodeAffinity",),
+    is_unresolvable=True,
+)
 
 
 LABEL_VALUE = re.compile(r"(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?")
 """Source: staging/src/k8s.io/apimachinery/pkg/util/validation/validation.go, labelValueFmt"""
 
 
-def node_affinity(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> str | None:
+def node_affinity(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> Refusal | None:
     """Refuse a node that the pod's own node rules do not select."""
     return None if required_node_affinity_matches(pod.spec, node.spec) else NOT_SELECTED
 

@@ -9,9 +9,12 @@ from collections.abc import Iterator, Sequence
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import PodSpec
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 
-PORT_TAKEN = "node(s) didn't have free ports for the requested pod ports"
+PORT_TAKEN = Refusal(
+    "node(s) didn't have free ports for the requested pod ports", fields=("containers[].ports[].hostPort",)
+)
 
 ANY_ADDRESS = "0.0.0.0"  # noqa: S104 - compared, never bound
 
@@ -25,7 +28,7 @@ class HostPort:
     port: int
 
 
-def node_ports(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> str | None:
+def node_ports(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> Refusal | None:
     """Refuse a node where another pod holds one of the pod's host ports."""
     wanted = tuple(host_ports(pod.spec))
     taken = [each for other in node.pods for each in host_ports(other.spec)] if wanted else []

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import NodeSpec, PodSpec
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests as pod_requests  # noqa: PLC0414
 from clusterproof.models.kubernetes.decisions.scheduling.requests import sum_requests
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import MAX_NODE_SCORE, NodeInfo, PlacedPod
@@ -19,9 +20,6 @@ STANDARD_RESOURCES = ("cpu", "memory", "ephemeral-storage")
 
 SCORED_RESOURCES = ("cpu", "memory")
 """The resources that scores look at, each with weight 1. Source: apis/config/v1/defaults.go, defaultResourceSpec"""
-
-SEPARATOR = ", "
-"""The separator between the reasons of one node; no resource name contains it."""
 
 
 CONTROL_PLANE_REQUESTS: Mapping[str, int] = {"cpu": 650, "memory": 100 * 2**20, "pods": 4}
@@ -52,10 +50,16 @@ def capacity_of(node: NodeSpec) -> Mapping[str, int]:
     return {name: max(0, amount - taken.get(name, 0)) for name, amount in node.allocatable.items()}
 
 
-def node_resources_fit(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> str | None:
+def node_resources_fit(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> Refusal | None:
     """Refuse a node that lacks capacity, naming every resource that is short."""
     short = _insufficient(pod.requests, capacity_of(node.spec), node.requested, len(node.pods))
-    return SEPARATOR.join(each.reason for each in short) or None
+    return lack_of(short) if short else None
+
+
+def lack_of(short: Sequence[InsufficientResource]) -> Refusal:
+    """The refusal because of some resources."""
+    fields = tuple(f"containers[].resources.requests.{each.resource}" for each in short if each.resource != "pods")
+    return Refusal(*(each.reason for each in short), fields=fields)
 
 
 def fits_request(

@@ -8,15 +8,16 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from clusterproof.models.kubernetes.api import Taint
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
 
-UNSCHEDULABLE = "node(s) were unschedulable"
+UNSCHEDULABLE = Refusal("node(s) were unschedulable", fields=("tolerations",), is_unresolvable=True)
 
 UNSCHEDULABLE_TAINT = Taint(key="node.kubernetes.io/unschedulable", effect="NoSchedule")
 
 
-def node_unschedulable(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> str | None:
+def node_unschedulable(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> Refusal | None:
     """Refuse a node with spec.unschedulable."""
     if not node.unschedulable:
         return None

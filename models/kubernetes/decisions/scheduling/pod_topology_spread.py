@@ -21,15 +21,20 @@ from clusterproof.models.kubernetes.api import (
 )
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 
-TOO_SKEWED = "node(s) didn't match pod topology spread constraints"
+TOO_SKEWED = Refusal("node(s) didn't match pod topology spread constraints", fields=("topologySpreadConstraints",))
 EVERYTHING = LabelSelector()
-LABEL_MISSING = "node(s) didn't match pod topology spread constraints (missing required label)"
+LABEL_MISSING = Refusal(
+    "node(s) didn't match pod topology spread constraints (missing required label)",
+    fields=("topologySpreadConstraints",),
+    is_unresolvable=True,
+)
 
 
-def pod_topology_spread(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeInfo]) -> str | None:
+def pod_topology_spread(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeInfo]) -> Refusal | None:
     """Refuse a node without the topology key, or whose domain would hold more than maxSkew above the emptiest."""
     return spread_filter(pod, all_nodes)(node) if pod.spec.topology_spread_constraints else None
 

@@ -7,11 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 
 GATED = "waiting for scheduling gates"
 
 
-def scheduling_gates(pod: PlacedPod, _node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> str | None:
+def scheduling_gates(pod: PlacedPod, _node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> Refusal | None:
     """Refuse every node while the pod has gates, naming them."""
-    return f"{GATED}: {' '.join(pod.spec.scheduling_gates)}" if pod.spec.scheduling_gates else None
+    gates = " ".join(pod.spec.scheduling_gates)
+    return Refusal(f"{GATED}: {gates}", fields=("schedulingGates",), is_unresolvable=True) if gates else None

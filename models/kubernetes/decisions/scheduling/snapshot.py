@@ -12,6 +12,7 @@ from attrs import Factory, field
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Labels, LabelSelector, NodeSpec, PodSpec, Taint
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.requests import NONZERO_REQUESTS, pod_requests, sum_requests
 
 MAX_NODE_SCORE = 100
@@ -23,7 +24,7 @@ class UsableNodes:
     """The nodes on which a volume can be used."""
 
     nodes: frozenset[str]
-    reason: str
+    reason: Refusal
     """The filter's reason for the other nodes."""
 
 
@@ -84,7 +85,7 @@ class NodeInfo:
         return self
 
 
-Filter = Callable[[PlacedPod, NodeInfo, Sequence[NodeInfo]], str | None]
+Filter = Callable[[PlacedPod, NodeInfo, Sequence[NodeInfo]], Refusal | None]
 """(incoming pod, node, all nodes) -> None where the pod fits, else why not."""
 
 Score = Callable[[PlacedPod, Sequence[NodeInfo], Sequence[NodeInfo]], list[int]]

@@ -9,19 +9,25 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from clusterproof.models.kubernetes.api import Taint
 from clusterproof.models.kubernetes.decisions.scheduling.normalize_score import default_normalize_score
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
-
-UNTOLERATED = "node(s) had untolerated taint"
 
 PREFERRING_EFFECTS = ("PreferNoSchedule",)
 
 
-def taint_toleration(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> str | None:
+def taint_toleration(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> Refusal | None:
     """Refuse a node with an untolerated taint, naming the first."""
     taint = find_untolerated_taint(node.taints, pod.spec.tolerations)
-    return None if taint is None else f"{UNTOLERATED} {{{taint.key}: {taint.value}}}"
+    return None if taint is None else untolerated(taint)
+
+
+def untolerated(taint: Taint) -> Refusal:
+    """The refusal because of a taint."""
+    text = f"node(s) had untolerated taint {{{taint.key}: {taint.value}}}"
+    return Refusal(text, fields=("tolerations",), is_unresolvable=True)
 
 
 def taint_toleration_score(pod: PlacedPod, nodes: Sequence[NodeInfo], _all_nodes: Sequence[NodeInfo]) -> list[int]:

@@ -8,16 +8,21 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 
-UNBOUND = "pod has unbound immediate PersistentVolumeClaims"
-NO_VOLUME = "node(s) didn't find available persistent volumes to bind"
-OTHER_PLACE = "node(s) had volume node affinity conflict"
-IN_USE = "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode"
+UNBOUND = Refusal("pod has unbound immediate PersistentVolumeClaims", fields=("volumes",), is_unresolvable=True)
+NO_VOLUME = Refusal(
+    "node(s) didn't find available persistent volumes to bind", fields=("volumes",), is_unresolvable=True
+)
+OTHER_PLACE = Refusal("node(s) had volume node affinity conflict", fields=("volumes",), is_unresolvable=True)
+IN_USE = Refusal(
+    "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode",
+    fields=("volumes",),
+    is_unresolvable=True,
+)
 
-VOLUME_REASONS = (UNBOUND, NO_VOLUME, OTHER_PLACE, IN_USE)
 
-
-def volume_binding(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> str | None:
+def volume_binding(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> Refusal | None:
     """Refuse a node that one of the pod's volumes cannot be used on."""
     return next((each.reason for each in pod.volumes if node.spec.name not in each.nodes), None)

@@ -28,7 +28,7 @@ def more_pods(target: Target) -> Fix | None:
     if quotas := raised_quotas(target, added=target.pods_needed - workload.replicas):
         found = attrs.evolve(found, patches=(*found.patches, *quotas))
         what_to_do += f", and raise ResourceQuota/{quotas[0]['metadata']['name']} for it"
-    question = "may two pods run at the same time? Nothing in the manifests says so."
+    question = "may two pods run at the same time?"
     if isinstance(workload, api.StatefulSet) and workload.volume_claim_templates:
         question = "do its pods copy their data to each other?"
     question = question if workload.replicas == 1 and twice.answer is Twice.UNKNOWN else ""

@@ -15,9 +15,9 @@ from clusterproof.models.kubernetes.decisions.scheduler import (
     explain,
     find_nodes_that_fit,
     fit_error,
-    responsible_fields,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import LABEL_MISSING
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import IN_USE, NO_VOLUME
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
@@ -60,13 +60,13 @@ def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
 
 
 def _changes(
-    workload: PodOwner | None, reasons: Sequence[str], pod: PlacedPod, nodes: Sequence[NodeInfo]
+    workload: PodOwner | None, reasons: Sequence[Refusal], pod: PlacedPod, nodes: Sequence[NodeInfo]
 ) -> Iterator[str]:
     """The changes to the pod's spec: each one that is enough alone, or else all that are needed together.
 
     The taint of control-plane nodes counts only if there is no other reason.
     """
-    fields = list(dict.fromkeys(field for reason in reasons for field in responsible_fields(reason)))
+    fields = list(dict.fromkeys(field for reason in reasons for field in reason.fields))
     if fields == ["tolerations"] and any(_is_away(node, pod) for node in nodes):
         yield "add a worker, or bring back the nodes that are down or cordoned"
         return
@@ -74,9 +74,7 @@ def _changes(
         return
     found = []
     for field in fields if len(fields) == 1 else (each for each in fields if each != "tolerations"):
-        special = [
-            fix for reason, fix in _BY_REASON.items() if reason in reasons and field in responsible_fields(reason)
-        ]
+        special = [fix for reason, fix in _BY_REASON.items() if reason in reasons and field in reason.fields]
         fixes = [fix for fix in PLACEMENT_FIXES if field.startswith(fix.field)]
         suffices = next((fix for fix in fixes if fix.is_enough(pod, nodes, workload.selector)), None)
         fix = None if special or not fixes else suffices or fixes[-1]

@@ -74,8 +74,8 @@ def advice(*fixes: Fix | None, kinds: Collection[str] = _WORKLOADS, adds_nodes: 
         other = "" if patch["kind"] in kinds else f"{patch['kind']}/{patch['metadata']['name']}, "
         parts.append(f"{fix.what_to_do} ({other}{yaml_line({path: value})[1:-1]})")
         fields += [] if other else [path]
-    questions = ", and ".join(each.question.partition("?")[0] for each in found if each.question)
-    text = (f"{questions}? If so, " if questions else "") + ", and ".join(parts)
+    questions = " And ".join(each.question for each in found if each.question)
+    text = (f"{questions} If so, " if questions else "") + ", and ".join(parts)
     return SuggestedChange(
         f"{text}, or add nodes" if adds_nodes else text, next(iter(fields), ""), adds_nodes=adds_nodes
     )
