@@ -13,8 +13,6 @@ from support.harness.cuts import cutting_early
 from clusterproof import Claims, Component, Map, SpecError, System, always, choose, claim, require, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.engines.learned.loops.kernel_pieces import WHOLE
-from clusterproof.checker.search.engines.learned.pieces.statements import Statements
 from clusterproof.runtime.schema import patch
 
 Node = NewType("Node", int)
@@ -198,13 +196,9 @@ def reads_more_under_renamings(s: Ring) -> Claims:
     yield claim(s.hour < 12 or s.leader != 2, "the last node does not lead late")
 
 
-@pytest.mark.parametrize(
-    ("prop", "is_whole"), [(the_last_does_not_lead_late, False), (reads_more_under_renamings, True)]
-)
-def test_late_asymmetry_of_a_property_is_noticed(prop: Any, is_whole: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("prop", [the_last_does_not_lead_late, reads_more_under_renamings])
+def test_late_asymmetry_of_a_property_is_noticed(prop: Any) -> None:
     """The property gets a search without merging, and the other one keeps its proof."""
-    if is_whole:
-        monkeypatch.setattr(Statements, "of_property", lambda *_: WHOLE)
     system = system_of(Ring(), tick, elect, load, properties=[prop, loads_are_small], symmetric=[Node])
     with cutting_early():
         result = check_system(system, engine="learned", symmetry=True, audit=False)

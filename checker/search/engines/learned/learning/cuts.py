@@ -105,20 +105,16 @@ class Cuts:
     def _is_due(self, function: Action[Any] | Property[Any] | None, forest: Forest, root: int, states: int) -> bool:
         """Whether a tree costs too much. Raises SymmetryLost if a search without merging would be faster."""
         learner, compiled = self.learner, self.learner.compiled
-        gives_up_merging = bool(self._undeclared) and can_be_cut(compiled) and merging_saves_little(compiled)
-        if (self._can_cut or gives_up_merging) and learner.options.reductions:
-            first = (CALLS_IF_MERGING if self.renamings else CALLS) // (1 + self.renamings)
-        else:
-            first = CALLS_IF_WHOLE
-        allowed = first + (CALLS_PER_INSTANCE * learner.roots_of[function] + states // STATES_PER_CALL) // (
-            1 + self.renamings
-        )
+        gives_up_merging = bool(self._undeclared) and self._may_cut and merging_saves_little(compiled)
+        weight = 1 + self.renamings
+        first = CALLS_IF_MERGING if self.renamings else CALLS
+        first = first if gives_up_merging or self._can_cut(function) else CALLS_IF_WHOLE * weight
+        allowed = (first + CALLS_PER_INSTANCE * learner.roots_of[function] + states // STATES_PER_CALL) // weight
         is_tested = function is None or compiled.evaluator.purity.has_finished(function.function)
-        if not (root in forest.too_wide or (learner.calls_of[function] > allowed and is_tested)):
-            return False
-        if gives_up_merging and learner.options.reductions:
+        is_due = root in forest.too_wide or (learner.calls_of[function] > allowed and is_tested)
+        if is_due and gives_up_merging:
             raise SymmetryLost(self._undeclared, "testing it takes longer than searching all states")
-        return True
+        return is_due
 
     @property
     def _undeclared(self) -> frozenset[Any]:
@@ -127,13 +123,19 @@ class Cuts:
         return frozenset(each.hint for each in (() if classes is None else classes.of) if not each.declared)
 
     @property
-    def _can_cut(self) -> bool:
-        return self.learner.options.reductions and can_be_cut(self.learner.compiled) and not self._undeclared
+    def _may_cut(self) -> bool:
+        return self.learner.options.reductions and can_be_cut(self.learner.compiled)
+
+    def _can_cut(self, function: Action[Any] | Property[Any] | None) -> bool:
+        """Whether a function may run in statements. A property may tell declared ids apart, so each path is tested."""
+        is_tested_whole = self.renamings if isinstance(function, Property) else self._undeclared
+        return self._may_cut and not is_tested_whole
 
     def cut_action(self, root: int) -> None:
         """Drop the tree of an action, and run it in pieces."""
         self.learner.record(journal.CUT_ACTION, root)
-        first = self.statements.of_action(self.learner.instances[root]) if self._can_cut else pieces.WHOLE
+        instance = self.learner.instances[root]
+        first = self.statements.of_action(instance) if self._can_cut(instance.action) else pieces.WHOLE
         self._actions[root] = first, self.cache.add(WholeAction(self.learner, root, self.cache.notes))
         self.learner.actions.abandon(root)
 
@@ -141,7 +143,7 @@ class Cuts:
         """Run the property with this index among the learner's findings in pieces."""
         self.learner.record(journal.CUT_PROPERTY, number)
         finding = self.learner.findings[number]
-        first = self.statements.of_property(finding.instance) if self._can_cut else pieces.WHOLE
+        first = self.statements.of_property(finding.instance) if self._can_cut(finding.instance.prop) else pieces.WHOLE
         self.findings[finding] = first, self.cache.add(WholeProperty(self.learner, finding, self.statements))
 
     # ---------------------------------------------------------------- actions
