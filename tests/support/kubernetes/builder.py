@@ -6,6 +6,8 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
+import yaml
+
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
@@ -21,6 +23,36 @@ RECREATE = {"type": "Recreate"}
 def as_text(*objects: Object | str) -> str:
     """Return a file with one line for each object. A text is taken as it is."""
     return "\n---\n".join(each if isinstance(each, str) else json.dumps(each) for each in objects)
+
+
+def as_yaml(manifest: Object) -> str:
+    """Return an object as YAML, with a line for each of its fields and each field of its spec.
+
+    A message about such a text names the line of the field, and not only that of the object.
+    """
+    metadata = {key: value for key, value in manifest["metadata"].items() if value}
+    lines = []
+    for key, value in (manifest | {"metadata": metadata}).items():
+        if key == "spec" and value:
+            lines += ["spec:", *(f"  {_line(*field)}" for field in value.items())]
+        else:
+            lines.append(_line(key, value))
+    return "\n" + "\n".join(lines) + "\n"
+
+
+def _line(key: str, value: object) -> str:
+    text: str = yaml.dump({key: value}, Dumper=yaml.CSafeDumper, default_flow_style=True, sort_keys=False, width=-1)
+    return text.strip()[1:-1]
+
+
+def flow(fields: str) -> Object:
+    """Return fields that are written as in a flow mapping of YAML, such as "replicas: 2, paused: true"."""
+    return block(f"{{{fields}}}")
+
+
+def block(fields: str) -> Object:
+    """Return fields that are written as lines of YAML."""
+    return yaml.load(fields, yaml.CSafeLoader) or {}
 
 
 def read(*objects: Object | str) -> Manifests:
@@ -91,11 +123,19 @@ def bare_pod(name: str = "web", container: Fields | None = None, *, app: str = "
     return with_metadata(thing("Pod", name, spec={"containers": containers, **spec}), labels={"app": app or name})
 
 
-def job(name: str = "migrate", container: Fields | None = None, *, app: str = "", pod: Fields | None = None) -> Object:
-    """Return a Job."""
-    one = bare_pod(name, container, app=app, restartPolicy="Never", **(pod or {}))
+def job(
+    name: str = "migrate", container: Fields | None = None, *, app: str = "", pod: Fields | None = None, **spec: object
+) -> Object:
+    """Return a Job. container, pod, spec: further fields."""
+    one = bare_pod(name, container, app=app, **{"restartPolicy": "Never", **(pod or {})})
     template = {"metadata": {"labels": one["metadata"]["labels"]}, "spec": one["spec"]}
-    return thing("Job", name, "batch/v1", spec={"template": template})
+    return thing("Job", name, "batch/v1", spec={"template": template, **spec})
+
+
+def cron_job(of: Object, schedule: str, **spec: object) -> Object:
+    """Return a CronJob that runs a Job, and has its name."""
+    whole = {"schedule": schedule, "jobTemplate": {"spec": of["spec"]}, **spec}
+    return thing("CronJob", of["metadata"]["name"], "batch/v1", spec=whole)
 
 
 def postgres(instances: object, name: str = "db", marks: Fields | None = None, **spec: object) -> Object:
@@ -205,9 +245,9 @@ def scaled_object(**spec: object) -> Object:
     return thing("ScaledObject", "web", "keda.sh/v1alpha1", spec={"scaleTargetRef": {"name": "web"}, **spec})
 
 
-def quota(hard: Fields) -> Object:
+def quota(hard: Fields, **spec: object) -> Object:
     """Return ResourceQuota/team."""
-    return thing("ResourceQuota", "team", spec={"hard": hard})
+    return thing("ResourceQuota", "team", spec={"hard": hard, **spec})
 
 
 def limit_range(**limits: object) -> Object:

@@ -1,4 +1,7 @@
-"""Small clusters of a few hundred to a few thousand states, for tests of the Kubernetes model."""
+"""Small clusters of a few hundred to a few thousand states, for tests of the Kubernetes model.
+
+Their manifests come from `builder`, with fixed names and without probes, which would add states.
+"""
 
 from __future__ import annotations
 
@@ -6,6 +9,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 import attrs
+from support.kubernetes import builder
+from support.kubernetes.builder import as_yaml, block, flow, with_metadata
 
 from clusterproof import Action, Map, Property, System, Table, evolve
 from clusterproof.checker.search.shared.memo import remember
@@ -18,7 +23,6 @@ from clusterproof.models.kubernetes.components import application
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.manifests.backends import read_backends
 from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.setup.initial.deployed import canonical_steps
 from clusterproof.models.kubernetes.state import Cluster
@@ -41,6 +45,7 @@ WORKER, WORKER2 = NodeId("kind-worker"), NodeId("kind-worker2")
 WEB, DB, AGENT, PI = DeploymentId("web"), StatefulSetId("db"), DaemonSetId("agent"), JobId("Job/pi")
 TICK = CronJobId("tick")
 BACKGROUND, FOREGROUND, ORPHAN = PropagationPolicy
+_CONTAINER: builder.Object = {"name": "web", "image": "web"}
 
 
 # ---------------------------------------------------------------- manifests
@@ -60,89 +65,41 @@ def deployment(
 
     more: further fields of its own (YAML).
     """
-    further = f", {container}" if container else ""
-    return f"""
-apiVersion: apps/v1
-kind: Deployment
-metadata: {{name: web}}
-spec:
-  replicas: {replicas}
-  minReadySeconds: {min_ready_seconds}
-  strategy: {strategy}
-  selector: {{matchLabels: {{app: web}}}}
-  template:
-    metadata: {{labels: {{app: web}}}}
-    spec: {pod_spec(f"image: '{image}'{further}", spec)}
-{_indented(more)}"""
-
-
-def pod_spec(container: str = "image: web", spec: str = "") -> str:
-    """Return the spec of a pod with one container, as flow YAML."""
-    return f"{{containers: [{{name: web, {container}}}]{f', {spec}' if spec else ''}}}"
+    own = {"replicas": replicas, "minReadySeconds": min_ready_seconds, "strategy": block(strategy), **block(more)}
+    return _workload("Deployment", "web", {"image": image, **flow(container)}, spec, own)
 
 
 def replica_set(replicas: int = 1) -> str:
     """Return ReplicaSet/solo, which no Deployment owns."""
-    return f"""
-apiVersion: apps/v1
-kind: ReplicaSet
-metadata: {{name: solo}}
-spec:
-  replicas: {replicas}
-  selector: {{matchLabels: {{app: solo}}}}
-  template: {{metadata: {{labels: {{app: solo}}}}, spec: {pod_spec()}}}
-"""
+    return _workload("ReplicaSet", "solo", {}, "", {"replicas": replicas})
 
 
 def stateful_set(replicas: int = 2, *, image: str = "db:1", spec: str = "", pod: str = "") -> str:
     """Return StatefulSet/db; `spec` are further fields of its own (flow YAML), `pod` of its pods."""
-    return f"""
-apiVersion: apps/v1
-kind: StatefulSet
-metadata: {{name: db}}
-spec:
-  replicas: {replicas}
-  serviceName: db
-  selector: {{matchLabels: {{app: db}}}}
-  template: {{metadata: {{labels: {{app: db}}}}, spec: {pod_spec(f"image: '{image}'", pod)}}}
-{_indented(spec)}"""
+    own = {"replicas": replicas, "serviceName": "db", **block(spec)}
+    return _workload("StatefulSet", "db", {"image": image}, pod, own)
 
 
 def daemon_set(*, image: str = "agent:1", spec: str = "", pod: str = "") -> str:
     """Return DaemonSet/agent; `spec` are further fields of its own (flow YAML), `pod` of its pods."""
-    return f"""
-apiVersion: apps/v1
-kind: DaemonSet
-metadata: {{name: agent}}
-spec:
-  selector: {{matchLabels: {{app: agent}}}}
-  template: {{metadata: {{labels: {{app: agent}}}}, spec: {pod_spec(f"image: '{image}'", pod)}}}
-{_indented(spec)}"""
+    return _workload("DaemonSet", "agent", {"image": image}, pod, block(spec))
+
+
+def _workload(kind: str, name: str, container: builder.Object, pod: str, own: builder.Object) -> str:
+    main = _CONTAINER | builder.NO_PROBE | container
+    return as_yaml(builder.workload(name, main, kind=kind, pod=flow(pod), **own))
 
 
 def job(spec: str = "", *, pod: str = "restartPolicy: Never") -> str:
     """Return Job/pi; `spec` are further fields of its own (flow YAML), `pod` of its pods."""
-    return f"""
-apiVersion: batch/v1
-kind: Job
-metadata: {{name: pi}}
-spec:
-  template: {{metadata: {{labels: {{app: pi}}}}, spec: {pod_spec("image: 'pi:1'", pod)}}}
-{_indented(spec)}"""
+    return as_yaml(builder.job("pi", _CONTAINER | {"image": "pi:1"}, pod=flow(pod), **block(spec)))
 
 
 def cron_job(spec: str = "", *, job: str = "", pod: str = "restartPolicy: Never") -> str:
     """Return CronJob/tick, every five minutes; `spec` are further fields of its own, `job` of its Jobs (flow YAML)."""
-    template = f"{{spec: {pod_spec('image: tick', pod)}}}"
-    further = f", {job}" if job else ""
-    return f"""
-apiVersion: batch/v1
-kind: CronJob
-metadata: {{name: tick}}
-spec:
-  schedule: "*/5 * * * *"
-  jobTemplate: {{spec: {{template: {template}{further}}}}}
-{_indented(spec)}"""
+    run = builder.job("tick", _CONTAINER | {"image": "tick"}, pod=flow(pod), **flow(job))
+    del run["spec"]["template"]["metadata"]
+    return as_yaml(builder.cron_job(run, "*/5 * * * *", **block(spec)))
 
 
 def indexed_job(spec: str = "", *, completions: int = 2) -> str:
@@ -150,62 +107,50 @@ def indexed_job(spec: str = "", *, completions: int = 2) -> str:
     return job(f"completionMode: Indexed\ncompletions: {completions}\nparallelism: {completions}\n{spec}")
 
 
-def _indented(lines: str) -> str:
-    return "".join(f"  {line}\n" for line in lines.splitlines())
-
-
 SURGE = "updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}"
 """The update strategy of a DaemonSet that creates new pods before it deletes the old ones."""
 
 
-def pod(spec: str = "", *, name: str = "bare", app: str = "web") -> str:
+def pod(spec: str = "", *, name: str = "bare", app: str = "web", **labels: str) -> str:
     """Return a bare pod."""
-    metadata = f"{{name: {name}, labels: {{app: {app}}}}}"
-    return f"{{apiVersion: v1, kind: Pod, metadata: {metadata}, spec: {pod_spec(spec=spec)}}}"
+    bare = builder.bare_pod(name, _CONTAINER, **flow(spec))
+    return as_yaml(with_metadata(bare, labels={"app": app, **labels}))
 
 
 def service(further: str = "") -> str:
     """Return Service/web, with a node port."""
-    ports = f"[{{port: 80, nodePort: {NODE_PORT}}}]"
-    spec = f"{{type: NodePort, selector: {{app: web}}, ports: {ports}{f', {further}' if further else ''}}}"
-    return f"{{apiVersion: v1, kind: Service, metadata: {{name: web}}, spec: {spec}}}"
+    ports = [{"port": 80, "nodePort": NODE_PORT}]
+    return as_yaml(builder.service(type="NodePort", ports=ports, **flow(further)))
+
+
+def internal_service(further: str = "") -> str:
+    """Return Service/web of the type ClusterIP."""
+    return as_yaml(builder.service(**flow(further)))
 
 
 def load_balancer(annotations: str = "", *, policy: str = "Cluster") -> str:
     """Return Service/web of the type LoadBalancer; `annotations` are flow YAML."""
-    spec = f"{{type: LoadBalancer, externalTrafficPolicy: {policy}, selector: {{app: web}}, ports: [{{port: 80}}]}}"
-    return f"{{apiVersion: v1, kind: Service, metadata: {{name: web, annotations: {{{annotations}}}}}, spec: {spec}}}"
+    return as_yaml(builder.service(marks=flow(annotations), type="LoadBalancer", externalTrafficPolicy=policy))
 
 
 def ingress(class_name: str = "nginx", annotations: str = "") -> str:
     """Return Ingress/web, which leads www.example.org to Service/web; `annotations` are flow YAML."""
-    path = "{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}"
-    return f"""
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata: {{name: web, annotations: {{{annotations}}}}}
-spec:
-  ingressClassName: {class_name}
-  rules: [{{host: www.example.org, http: {{paths: [{path}]}}}}]
-"""
+    return as_yaml(builder.ingress(host="www.example.org", marks=flow(annotations), ingressClassName=class_name))
 
 
 def namespace(labels: str = "") -> str:
     """Return Namespace/default; `labels` are flow YAML."""
-    return f"{{apiVersion: v1, kind: Namespace, metadata: {{name: default, labels: {{{labels}}}}}}}"
+    return as_yaml(with_metadata(builder.thing("Namespace", "default"), labels=flow(labels)))
 
 
 def disruption_budget(spec: str = "maxUnavailable: 1") -> str:
     """Return PodDisruptionBudget/web."""
-    selector = "selector: {matchLabels: {app: web}}"
-    return f"""
-{{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {{name: web}}, spec: {{{spec}, {selector}}}}}
-"""
+    return as_yaml(builder.budget(**flow(spec)))
 
 
-def limit_range(item: str) -> str:
-    """Return LimitRange/usual of the namespace default with one item (flow YAML)."""
-    return f"{{apiVersion: v1, kind: LimitRange, metadata: {{name: usual}}, spec: {{limits: [{{{item}}}]}}}}"
+def limit_range(*items: str) -> str:
+    """Return LimitRange/usual of the namespace default with these items (flow YAML)."""
+    return as_yaml(builder.thing("LimitRange", "usual", spec={"limits": [flow(item) for item in items]}))
 
 
 CPU = "resources: {requests: {cpu: 200m}}"
@@ -216,36 +161,20 @@ def autoscaler(
     minimum: int = 1, maximum: int = 3, spec: str = "", *, target: str = "Deployment", name: str = "web"
 ) -> str:
     """Return HorizontalPodAutoscaler/web, at half of the requested CPU; `spec` are further fields (flow YAML)."""
-    cpu = "{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 50}}}"
-    return f"""
-apiVersion: autoscaling/v2
-kind: HorizontalPodAutoscaler
-metadata: {{name: web}}
-spec:
-  scaleTargetRef: {{apiVersion: apps/v1, kind: {target}, name: {name}}}
-  minReplicas: {minimum}
-  maxReplicas: {maximum}
-  metrics: [{cpu}]
-{_indented(spec)}"""
+    cpu = flow("type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 50}}")
+    scaled = {"apiVersion": "apps/v1", "kind": target, "name": name}
+    return as_yaml(builder.autoscaler(minimum, maximum, scaleTargetRef=scaled, metrics=[cpu], **block(spec)))
 
 
 def quota(hard: str, further: str = "") -> str:
     """Return ResourceQuota/all; `hard` is flow YAML, as are further fields of its spec."""
-    spec = f"{{hard: {{{hard}}}{f', {further}' if further else ''}}}"
-    return f"{{apiVersion: v1, kind: ResourceQuota, metadata: {{name: all}}, spec: {spec}}}"
+    return as_yaml(with_metadata(builder.quota(flow(hard), **flow(further)), name="all"))
 
 
 def webhook(further: str = "", *, service: str = "web", resources: str = "pods", operations: str = "CREATE") -> str:
     """Return ValidatingWebhookConfiguration/policy, which a Service answers; further fields are flow YAML."""
-    rule = f"{{apiGroups: ['*'], apiVersions: ['*'], operations: [{operations}], resources: [{resources}]}}"
-    client = f"clientConfig: {{service: {{namespace: default, name: {service}, port: 80}}}}"
-    spec = f"name: policy.example.com, {client}, rules: [{rule}], sideEffects: None, admissionReviewVersions: [v1]"
-    return f"""
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingWebhookConfiguration
-metadata: {{name: policy}}
-webhooks: [{{{spec}{f", {further}" if further else ""}}}]
-"""
+    rule = flow(f"apiGroups: ['*'], apiVersions: ['*'], operations: [{operations}], resources: [{resources}]")
+    return as_yaml(builder.webhook(service, rules=[rule], **flow(further)))
 
 
 OTHERS_ONLY = "objectSelector: {matchExpressions: [{key: app, operator: NotIn, values: [web]}]}"
@@ -254,8 +183,7 @@ OTHERS_ONLY = "objectSelector: {matchExpressions: [{key: app, operator: NotIn, v
 
 def config_map(**data: str) -> str:
     """Return ConfigMap/settings."""
-    written = ", ".join(f"{key}: '{value}'" for key, value in data.items())
-    return f"{{apiVersion: v1, kind: ConfigMap, metadata: {{name: settings}}, data: {{{written}}}}}"
+    return as_yaml(builder.thing("ConfigMap", "settings", data=data))
 
 
 CLAIMED = """volumeClaimTemplates:
@@ -267,20 +195,18 @@ CLAIMED = """volumeClaimTemplates:
 USED = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]"
 """Additional fields of a pod that uses the claim `data`."""
 
-EARLY = "{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: fast}, provisioner: ebs.csi.aws.com}"
+EARLY = as_yaml(builder.thing("StorageClass", "fast", "storage.k8s.io/v1", provisioner="ebs.csi.aws.com"))
 """A StorageClass that creates volumes before a pod uses them."""
 
 
 def claim(spec: str = "", *, name: str = "data", modes: str = "ReadWriteOnce") -> str:
     """Return a PersistentVolumeClaim; `spec` are further fields of its spec."""
-    further = f", {spec}" if spec else ""
-    written = f"{{accessModes: [{modes}], resources: {{requests: {{storage: 1Gi}}}}{further}}}"
-    return f"{{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {{name: {name}}}, spec: {written}}}"
+    return as_yaml(builder.claim(name, **flow(f"accessModes: [{modes}]"), **flow(spec)))
 
 
 def manifests(*documents: str) -> api.Manifests:
     """Return what `kubectl apply -f` would read from these documents."""
-    return load_document_texts([("web.yaml", "\n---\n".join(documents))])
+    return builder.read(*documents)
 
 
 # ---------------------------------------------------------------- clusters

@@ -24,6 +24,7 @@ from support.kubernetes.clusters import (
     daemon_set,
     deployment,
     disruption_budget,
+    internal_service,
     manifests,
     pod,
     replica_set,
@@ -352,9 +353,7 @@ def test_services_and_their_slices() -> None:
 )
 def test_addresses_that_are_asked_for(further: str, addresses: list[str]) -> None:
     """A Service gets the address that it asks for, or none if it asks for none."""
-    written = service(further)
-    if "None" in further:
-        written = written.replace("type: NodePort, ", "").replace(", nodePort: 30000", "")
+    written = internal_service(further) if "None" in further else service(further)
 
     assert (
         only(services(Instant(cluster=running_cluster(written, pod(), mapped=False))))["spec"]["clusterIPs"]

@@ -33,9 +33,7 @@ def test_servers_beside_the_work_and_commands_that_wait_never_exit(containers: s
     """A container with ports, a readiness probe, or a known server or waiting command never exits, unless it is the
     only one.
     """
-    document = job(pod=f"restartPolicy: Never, containers: [{containers}]").replace(
-        "containers: [{name: web, image: 'pi:1'}], ", ""
-    )
+    document = job(pod=f"restartPolicy: Never, containers: [{containers}]")
     found = endless_container(manifests(document).jobs[0].template.spec)
 
     assert (found and found.name) == server

@@ -222,7 +222,7 @@ ADVICE = {
         DRAIN,
     ),
     "a Job with a proxy": Advice(
-        (job(pod=f"restartPolicy: Never, {PROXY}").replace("containers: [{name: web, image: 'pi:1'}], ", ""),),
+        (job(pod=f"restartPolicy: Never, {PROXY}"),),
         "make proxy a sidecar: an init container with restartPolicy: Always",
         (job(pod="restartPolicy: Never, initContainers: [{name: proxy, image: p, restartPolicy: Always}]"),),
         {"properties": ["jobs-finish"]},

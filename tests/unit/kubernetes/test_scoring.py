@@ -290,7 +290,7 @@ ORDERED = "the pods of a StatefulSet are created one after the other, before or 
         (
             (
                 replica_set(2),
-                pod("restartPolicy: Always", app="solo, tier: back"),
+                pod("restartPolicy: Always", app="solo", tier="back"),
                 service().replace("app: web", "tier: back"),
             ),
             "some pods are spread by a Service that may be created after them",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.kubernetes import builder
 
 from clusterproof.models.kubernetes.api.autoscalers import CpuMetric, ScalingPolicy
 from clusterproof.models.kubernetes.decisions.autoscaler_behavior import DEFAULT_SCALE_UP
@@ -12,8 +13,8 @@ TARGET = "scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}"
 
 def autoscaler(spec: str = "maxReplicas: 3", version: str = "v2") -> str:
     """Return an autoscaler of Deployment/web with further fields (flow YAML)."""
-    kind = f"apiVersion: autoscaling/{version}, kind: HorizontalPodAutoscaler"
-    return f"{{{kind}, metadata: {{name: web}}, spec: {{{TARGET}, {spec}}}}}\n"
+    fields = builder.flow(f"{TARGET}, {spec}")
+    return builder.as_yaml(builder.thing("HorizontalPodAutoscaler", "web", f"autoscaling/{version}", spec=fields))
 
 
 def metric(target: str, kind: str = "Resource", resource: str = "cpu") -> str:

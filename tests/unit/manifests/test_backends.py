@@ -3,7 +3,15 @@
 from __future__ import annotations
 
 import pytest
-from support.kubernetes.clusters import deployment, ingress, load_balancer, manifests, namespace, service
+from support.kubernetes.clusters import (
+    deployment,
+    ingress,
+    internal_service,
+    load_balancer,
+    manifests,
+    namespace,
+    service,
+)
 
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.manifests.backends import read_backends
@@ -11,7 +19,7 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
 AWS, GATEWAY_API = "service.beta.kubernetes.io/aws-load-balancer", "gateway.networking.k8s.io/v1"
 NGINX = "registry.k8s.io/ingress-nginx/controller:v1.13.0"
-INSIDE = service().replace("type: NodePort, ", "").replace(", nodePort: 30000", "")
+INSIDE = internal_service()
 TO_WEB = "rules: [{backendRefs: [{name: web, port: 80}]}]"
 BY_HEADER = "rules: [{matches: [{headers: [{name: Host, value: b.org}]}], backendRefs: [{name: web}]}]"
 

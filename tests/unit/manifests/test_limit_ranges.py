@@ -12,7 +12,7 @@ def test_defaults_come_from_one_another(load):
     Source: pkg/apis/core/v1/defaults.go (SetDefaults_LimitRangeItem)
     """
     text = limit_range("type: Container, max: {cpu: 2}, default: {memory: 1Gi}, min: {ephemeral-storage: 1}")
-    (read,) = load(text + "\n").limit_ranges
+    (read,) = load(text).limit_ranges
     (item,) = read.items
 
     assert item.default == {"cpu": 2000, "memory": 2**30}
@@ -21,10 +21,8 @@ def test_defaults_come_from_one_another(load):
 
 def test_what_is_not_looked_at_is_known_by_name(load):
     """Limits of volumes, and ratios, are listed only by name."""
-    both = (
-        "type: Pod, max: {cpu: 2}, maxLimitRequestRatio: {cpu: 2}}, {type: PersistentVolumeClaim, max: {storage: 1Gi}"
-    )
-    (read,) = load(limit_range(both) + "\n").limit_ranges
+    ratio = "type: Pod, max: {cpu: 2}, maxLimitRequestRatio: {cpu: 2}"
+    (read,) = load(limit_range(ratio, "type: PersistentVolumeClaim, max: {storage: 1Gi}")).limit_ranges
 
     assert [(item.type, dict(item.maximum), dict(item.default)) for item in read.items] == [("Pod", {"cpu": 2000}, {})]
     assert read.other_limits == ("maxLimitRequestRatio of a Pod", "limits of a PersistentVolumeClaim")
@@ -46,4 +44,4 @@ def test_what_is_not_looked_at_is_known_by_name(load):
 )
 def test_what_the_api_server_would_refuse_is_refused(refusal, item, message):
     """A LimitRange that the API server would refuse is refused in one line with the field and what to write."""
-    assert message in refusal(limit_range(item) + "\n")
+    assert message in refusal(limit_range(item))

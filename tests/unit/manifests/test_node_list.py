@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
+from support.kubernetes import builder
 
 from clusterproof.models.kubernetes.api import Taint
 from clusterproof.models.kubernetes.manifests import ManifestError
@@ -13,16 +14,10 @@ from clusterproof.models.kubernetes.manifests.node_list import read_nodes
 
 def node(name: str, *, labels=None, spec=None, version="v1.33.4-gke.1055000", **allocatable):
     """Return a Node as the API server sends it."""
-    return {
-        "apiVersion": "v1",
-        "kind": "Node",
-        "metadata": {"name": name, "uid": "0", "labels": {"kubernetes.io/hostname": name, **(labels or {})}},
-        "spec": spec or {},
-        "status": {
-            "allocatable": {"cpu": "1930m", "memory": "7097712Ki", "pods": "29", **allocatable},
-            "nodeInfo": {"kubeletVersion": version},
-        },
-    }
+    size = {"cpu": "1930m", "memory": "7097712Ki", "pods": "29", **allocatable}
+    found = builder.with_metadata(builder.node(name, labels, size, **(spec or {})), uid="0")
+    found["status"]["nodeInfo"] = {"kubeletVersion": version}
+    return found
 
 
 def read(*nodes):

@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 import pytest
+from support.kubernetes import builder
 
 from clusterproof.models.kubernetes.api import LabelSelector, Service, ServicePort
 
 
 def service(spec: str) -> str:
     """Return the text of a Service with this spec in flow style."""
-    return f"apiVersion: v1\nkind: Service\nmetadata: {{name: web}}\nspec: {spec}\n"
+    return builder.as_yaml(builder.thing("Service", "web", spec=builder.block(spec)))
 
 
 def budget(spec: str) -> str:
     """Return the text of a PodDisruptionBudget with this spec in flow style."""
-    return f"apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {{name: web}}\nspec: {spec}\n"
+    return builder.as_yaml(builder.thing("PodDisruptionBudget", "web", "policy/v1", spec=builder.block(spec)))
 
 
 def test_a_service_has_the_documented_defaults(load):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
+from support.kubernetes import builder
 
 from clusterproof.models.kubernetes.manifests import load_manifests
 
@@ -22,14 +23,13 @@ def stored(kind, name, spec, *, owner="", labels=None, api_version="apps/v1", **
     """Return an object with the fields that the API server adds; owner: kind and name of its controller."""
     owner_kind, _, owner_name = owner.partition("/")
     references = [{"kind": owner_kind, "name": owner_name, "controller": True, "uid": "1"}] if owner else []
-    metadata = {"name": name, "labels": labels or {}, "ownerReferences": references, **SERVER}
-    return {"apiVersion": api_version, "kind": kind, "metadata": metadata, "spec": spec, **more}
+    written = builder.thing(kind, name, api_version, spec=spec, **more)
+    return builder.with_metadata(written, labels=labels or {}, ownerReferences=references, **SERVER)
 
 
 def workload(kind, name, **more):
     """Return a workload with two pods."""
-    template = {"metadata": {"labels": {"app": name}}, "spec": CONTAINERS}
-    spec = {"replicas": 2, "selector": {"matchLabels": {"app": name}}, "template": template}
+    spec = builder.workload(name, builder.NO_PROBE, pod=CONTAINERS, replicas=2)["spec"]
     return stored(kind, name, spec, status={"replicas": 2}, **more)
 
 

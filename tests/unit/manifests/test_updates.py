@@ -68,7 +68,7 @@ def test_a_second_manifest_with_another_selector_is_refused() -> None:
         small_system(deployment(), second=[other], properties=())
 
     assert str(caught.value) == (
-        "web.yaml:9: spec.selector: may not be changed once the Deployment exists (web.yaml:9); write the same selector"
+        "web.yaml:6: spec.selector: may not be changed once the Deployment exists (web.yaml:6); write the same selector"
     )
 
 
