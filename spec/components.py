@@ -305,7 +305,7 @@ class Component(_Named):
             message = f"{action}: within_seconds={seconds!r} is no whole number of seconds.\n"
             raise SpecError(message + "  write 0, 1, 2...")
         if any(other.name == action.name for other in self.actions):
-            raise SpecError(f"{action} is defined twice.\n  give the second one another name")
+            raise SpecError(f"{action} is defined twice.\n  delete one of the two, or give it another name")
         self.actions.append(action)
         return action
 

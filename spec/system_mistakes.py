@@ -65,6 +65,11 @@ def _refuse_budgets(components: Iterable[Component], budgets: Mapping[Any, Any])
     for action, budget in budgets.items():
         if action not in actions:
             given: Any = action
+            if isinstance(given, Action) and any(each.name == given.component.name for each in components):
+                message = (
+                    f"budgets: {given} belongs to another component that is also called {given.component.name!r}.\n"
+                )
+                raise SpecError(f"{message}  create the component once, above its actions")
             message = f"budgets: {getattr(given, '__name__', given)} is not an action of this system's components.\n"
             added = f"write components=[..., {given.component.name}]" if isinstance(given, Action) else ""
             raise SpecError(f"{message}  {added or 'write the function below @component.fault, not its name'}")

@@ -72,7 +72,7 @@ class SearchSummary:
         return cls(
             explorations=explorations,
             diagnostics=list(run.diagnostics),
-            warnings=part.schema.types.warnings,
+            warnings=[*part.schema.types.warnings, *_without_actions(part)],
             fired={f"{instance.component}.{instance.name}" for instance in run.fired},
             marks=set(run.marks),
             possible_marks=set(run.possible_marks),
@@ -87,6 +87,14 @@ class SearchSummary:
 
 def _is_too_large(run: EngineRun) -> bool:
     return not run.first_look and stopped_by(run.cut) in (StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.STATES)
+
+
+def _without_actions(part: Compiled) -> list[str]:
+    """A warning if the system has components but no action, as when a component is created again below its actions."""
+    components = list(part.system.components)
+    if not components or any(component.actions for component in components):
+        return []
+    return ["no component has an action, so the state never changes; create each component once, above its actions"]
 
 
 def _promised_symmetry(part: Compiled, run: EngineRun) -> list[str]:

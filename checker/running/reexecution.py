@@ -73,7 +73,10 @@ def execute_again(recorded: Trace, path: Path, target: str = "") -> Reexecuted:
         recorded = _in_whole_system(recorded, whole) if run.get("sliced") else recorded
         found, trace = _replay(recorded, whole)
     except ReplayError as problem:
-        raise ReplayError(f"the manifests have changed: {changed}; {problem}" if changed else str(problem)) from None
+        why = (
+            f"the manifests have changed: {changed}" if changed else "the trace does not match the system as it is now"
+        )
+        raise ReplayError(f"{why}; {problem}") from None
     trace = attrs.evolve(trace, starved=recorded.starved, why=_with_notes(trace.why, recorded.why))
     return Reexecuted(
         recorded=recorded,

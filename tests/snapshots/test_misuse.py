@@ -228,6 +228,7 @@ MISUSES: dict[str, Callable[[], object]] = {
     "a domain in a set": compiled(paint, domains={Colour: {"red"}}),
     "a fault without budget": fault_without_budget,
     "a budget for a stranger": lambda: System(HOUSE, budgets={Component("x").action(knock): 1}),
+    "a component twice": lambda: System(HOUSE, components=[Component("x")], budgets={Component("x").action(knock): 1}),
     "an action twice": compiled(knock, knock),
     "two components of one name": lambda: System(HOUSE, components=[Component("x"), Component("x")]),
     "a component without a list": lambda: System(HOUSE, components=Component("x")),  # type: ignore[arg-type]
