@@ -42,6 +42,16 @@ def test_classics_have_their_known_counts(command: Command, words: list[str], st
 
 
 @pytest.mark.usefixtures("bridge")
+def test_a_proof_without_any_action_has_a_warning(command: Command, here: Path) -> None:
+    """A component that is created again below its actions has none, and the report says so beside the proof."""
+    text = (here / "bridge.py").read_text()
+    (here / "idle.py").write_text(text.replace("\nsystem = ", '\ntraffic = Component("traffic")\nsystem = '))
+
+    assert "no component has an action" in command("check", "idle.py:system", "--property", "one-at-a-time").out
+    assert "no component has an action" not in command("check", "bridge.py:system").out
+
+
+@pytest.mark.usefixtures("bridge")
 def test_json_has_the_keys_that_were_promised(command: Command, here: Path) -> None:
     """The JSON of a check has exactly the documented keys, and contains the traces."""
     ran = command("check", "bridge.py:system", "--json", "run.json")
@@ -130,7 +140,7 @@ def _no_request(data: Any) -> None:
 @pytest.mark.parametrize(
     ("change", "says"),
     [
-        (_other_state, "after step 1, crossing[c0] is True, but was False"),
+        (_other_state, "does not match the system as it is now; after step 1, crossing[c0] is True, but was False"),
         (_other_step, "step 2, traffic.leave(c1), is not enabled; enabled are"),
         (_unknown_step, "step 1, traffic.fly(c1), is not an action of this system with these arguments"),
         (_other_name, "step 1 is traffic.enter(c0), but was traffic.leave(c0)"),
