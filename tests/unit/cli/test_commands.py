@@ -43,9 +43,13 @@ def test_classics_have_their_known_counts(command: Command, words: list[str], st
 
 @pytest.mark.usefixtures("bridge")
 def test_a_proof_without_any_action_has_a_warning(command: Command, here: Path) -> None:
-    """A component that is created again below its actions has none, and the report says so beside the proof."""
-    text = (here / "bridge.py").read_text()
-    (here / "idle.py").write_text(text.replace("\nsystem = ", '\ntraffic = Component("traffic")\nsystem = '))
+    """A component that is created again has no actions, and the report says so beside the proof."""
+    (here / "idle.py").write_text(
+        "import bridge\n"
+        "from clusterproof import Component, System\n"
+        "busy = bridge.system()\n"
+        "system = System(busy.initial, components=[Component('traffic')], properties=busy.properties)\n"
+    )
 
     assert "no component has an action" in command("check", "idle.py:system", "--property", "one-at-a-time").out
     assert "no component has an action" not in command("check", "bridge.py:system").out
