@@ -188,15 +188,16 @@ def _one_statement(function: Any, constants: Sequence[Any], others: int) -> CutF
 
 def _is_separable(function: FunctionType, tree: ast.FunctionDef) -> bool:
     """Whether the statements of a function share only local variables, and use them only by name."""
-    code, given, nodes = function.__code__, tree.args, list(ast.walk(tree))
+    code, given = function.__code__, tree.args
+    trees = [tree, *filter(None, map(definition, user_functions([function])))]
     names = {*names_in(code), *code.co_varnames, *code.co_cellvars, *code.co_freevars}
     return not (
         given.vararg
         or given.kwarg
         or given.kwonlyargs
         or names & {*_SEE_FRAMES, _LOCALS, _UNBOUND, _TEST}
-        or any(isinstance(node, (ast.Global, ast.Nonlocal)) for node in nodes)
-        or sum(isinstance(node, ast.stmt) for node in nodes) > MAX_STATEMENTS
+        or any(isinstance(node, (ast.Global, ast.Nonlocal)) for each in trees for node in ast.walk(each))
+        or sum(isinstance(node, ast.stmt) for node in ast.walk(tree)) > MAX_STATEMENTS
     )
 
 

@@ -74,6 +74,63 @@ def choose_from_sets(s: Box) -> None:
     s.found = choose([*one, *other])
 
 
+STACK: list[int] = []
+LAST = 0
+
+
+class Scratch:
+    """A place outside the state."""
+
+    number = 0
+
+
+@state
+class Counter:
+    """Two numbers."""
+
+    source: int = 0
+    target: int = 0
+
+
+def count_up(s: Counter) -> None:
+    require(s.source < 3)
+    s.source += 1
+
+
+def remember(number: int) -> None:
+    global LAST  # noqa: PLW0603
+    LAST = number
+
+
+def through_a_list(s: Counter) -> None:
+    STACK.append(s.source)
+    s.target = STACK.pop()
+
+
+def through_a_class(s: Counter) -> None:
+    Scratch.number = s.source
+    s.target = Scratch.number
+
+
+def through_a_global(s: Counter) -> None:
+    remember(s.source)
+    s.target = LAST
+
+
+@pytest.mark.parametrize("copy", [through_a_list, through_a_class, through_a_global])
+def test_scratch_space_outside_the_state(copy: Callable[..., Any]) -> None:
+    """A function may be pure although one statement leaves something for the next in a global object."""
+
+    @always
+    def stays_small(s: Counter) -> Claims:
+        yield claim(s.target < 3, "it stays small")
+
+    with cutting_early():
+        result = check_system(system_of(Counter(), count_up, copy, properties=[stays_small]), engine="learned")
+
+    assert (result.verdict, len(result.properties[0].traces[0].states)) == (Verdict.REFUTED, 5)
+
+
 @pytest.mark.parametrize(
     "functions", [(make_ping, recognise_argument), (compare_nans,), (take_first_numbers,), (choose_from_sets,)]
 )

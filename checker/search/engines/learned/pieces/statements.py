@@ -25,6 +25,7 @@ from clusterproof.runtime.cutting import RETURNED, UNBOUND, CutFunction, Point, 
 from clusterproof.runtime.evaluation import Evaluator
 from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.runtime.outcomes import refuse_open_latches, refuse_writes_to_deleted, stored_value
+from clusterproof.runtime.outer_objects import OuterObjects
 from clusterproof.runtime.recorder import Disabled, PoolExhausted
 
 ASK_WHOLE = (1, WHOLE, 0)
@@ -102,7 +103,7 @@ class Statements:
     def _function(self, owner: Action[Any] | Property[Any], views: Sequence[Any], others: int) -> Function:
         if owner not in self._functions:
             source = cut(owner.function, views, others)
-            self._functions[owner] = Function(self, owner, source)
+            self._functions[owner] = Function(self, owner, source, OuterObjects(owner.function))
             self.cache.width = max(self.cache.width, self.cache.first_variable + len(source.variables))
         return self._functions[owner]
 
@@ -114,6 +115,7 @@ class Function:
     statements: Statements
     owner: Action[Any] | Property[Any]
     source: CutFunction
+    outer: OuterObjects
     calls: int = field(init=False, default=0)
     _pieces: dict[tuple[Point, bool], int] = field(init=False, factory=dict)
 
@@ -243,7 +245,9 @@ class _Statement:
             evaluator.before.row = evaluator.after.row = None
         folds = recorder.recorded_folds() if recorder.folds else None
         reads = recorder.reads if folds is None else folds.all_reads()
-        return reads, folds, ASK_WHOLE if evaluator.needs_whole_function(reads) else leaf
+        outer = self.function.outer
+        is_unusual = evaluator.needs_whole_function(reads) or (outer.watched and outer.have_changed())
+        return reads, folds, ASK_WHOLE if is_unusual else leaf
 
     def _run_all(self, registers: Sequence[int], leaf: list[int]) -> None:
         """Run the statement, and add its outcomes to a leaf."""
