@@ -9,7 +9,6 @@ import attrs
 from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.events import EVENTS, Event, with_place, with_zone_count
 from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.outcomes.cluster_drill import Sampling
 from clusterproof.checker.drill.outcomes.unsimulated import never_answering, too_large, with_dead_ends
 from clusterproof.checker.drill.plan.annotations import check_annotations
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
@@ -106,8 +105,6 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
             blocks=blocks,
         ),
         events=with_place(with_zone_count(inputs.topology.nodes, events), choice.node, choice.zone),
-        sampling=Sampling(seed=choice.seed or 0, placements=choice.placements),
-        are_named=bool(choice.events),
     )
     return plan.with_cuts(_expired(plan, [each.name for each in addresses]))
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import cached_property
 
-from attrs import Factory
+from attrs import Factory, evolve
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note
-from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, MissingPause, ProposedFix
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
@@ -58,8 +58,8 @@ class DrillResult:
     """Whether the run fails if something was not drilled."""
     played: Sequence[Event] = ()
     """All events that were played, including the further events that are not shown."""
-    with_all_cells: Mapping[str, ServiceResult] = Factory(dict)
-    """The rows with a cell for every played event, by name. It is empty if no event could be hidden."""
+    complete_rows: Mapping[str, ServiceResult] = Factory(dict)
+    """All rows by name, with a cell for every played event."""
     known_refusals: Sequence[Omission] = ()
     """The refused objects that were refused in the baseline, too."""
     is_change: bool = False
@@ -85,23 +85,18 @@ class DrillResult:
     @property
     def rows(self) -> list[ServiceResult]:
         """The answers for each Service."""
-        return [row for one in self.drilled for row in one.rows]
+        return [row for one in self.drilled for row in one.rows if not row.is_address]
 
     @property
     def entry_points(self) -> list[ServiceResult]:
         """The answers for each address. Addresses that are named after an object come last."""
-        rows = (row for one in self.drilled for row in one.entry_points)
+        rows = (row for one in self.drilled for row in one.rows if row.is_address)
         return sorted(rows, key=lambda row: Ref.named(row.name).kind != ADDRESS)
 
     @property
     def all_rows(self) -> list[ServiceResult]:
         """The addresses, and then the Services."""
         return [*self.entry_points, *self.rows]
-
-    @property
-    def complete_rows(self) -> Mapping[str, ServiceResult]:
-        """All rows by name, with a cell for every played event."""
-        return self.with_all_cells or {row.name: row for row in self.all_rows}
 
     @cached_property
     def _objects(self) -> Mapping[str, WrittenObject]:
@@ -115,6 +110,16 @@ class DrillResult:
             for effect in fix.effects:
                 found.setdefault((effect.service, effect.event), []).append((fix, effect))
         return found
+
+    @cached_property
+    def fixed_rows(self) -> Mapping[str, ServiceResult]:
+        """The rows with all fixes, by name."""
+        return {row.name: row for one in self.drilled for row in one.fixed_rows}
+
+    def after(self, effect: Effect) -> Outcome:
+        """The outcome with a fix, including the proxies and the needed Services that still go down."""
+        left = self.fixed_rows[effect.service].outcomes[effect.event]
+        return left if left.fails_with and left.is_outage else evolve(effect.after, may_fail_with=left.may_fail_with)
 
     def places(self, workload: str, fix: ProposedFix | None = None) -> tuple[Source, Source]:
         """The place to edit and the place of the first field that a fix changes, or else that of the workload."""

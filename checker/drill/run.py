@@ -17,7 +17,7 @@ from clusterproof.checker.drill.fixes.trials import with_fixes
 from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
-from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Drill, Sampling, with_scenes
+from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Drill, with_scenes
 from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
 from clusterproof.checker.drill.outcomes.feared import with_feared
 from clusterproof.checker.drill.outcomes.merging import INTERRUPTED
@@ -47,9 +47,15 @@ class DrillPlan:
     facts: Facts
     """The inputs, which the rules look at, too."""
     events: Sequence[Event]
-    sampling: Sampling
-    are_named: bool = False
-    """Whether the user has named the events, so that each is shown."""
+
+    @property
+    def are_named(self) -> bool:
+        """Whether the user has named the events, so that each is shown."""
+        return bool(self.facts.choice.events)
+
+    def drill(self, events: Sequence[Event], runner: Runner) -> Drill:
+        """The drill of some events, in the placements that the user has asked for."""
+        return Drill(events, runner, self.facts.choice.seed or 0, self.facts.choice.placements)
 
     @property
     def cluster(self) -> DrilledCluster:
@@ -102,20 +108,18 @@ class DrillPlan:
         before_fixes: a callback that gets the answers before this search begins.
         """
         runner, player, simulated = runner or Runner(cores=cores()), Player(self.cluster), self.cluster.applications
-        drill = Drill(self.events, self.sampling, runner)
+        drill = self.drill(self.events, runner)
         found = drill.run(player) if simulated else ClusterResult(rows={})
         by_name = with_scenes(player, found.rows, runner) if has_scenes else found.rows
         by_name = with_feared(self.cluster, by_name, drill)
         complete = {row.name: row for row in self.cluster.unsimulated} | dict(by_name)
-        hides = not self.are_named and any(event.compared_with for event in self.events)
-        shown = shown_events(self.events, complete.values()) if hides else self.events
+        shown = self.events if self.are_named else shown_events(self.events, complete.values())
         rows = [with_only((by_name[s.name] for s in subjects_of(each)), shown) for each in simulated]
 
         def result(results: Sequence[ApplicationResult]) -> DrillResult:
-            whole = self._result(results, shown, found, runner)
-            all_rows = complete if hides else {row.name: row for row in whole.all_rows}
-            notes = notes_of(attrs.evolve(self.facts, events=self.events, rows=all_rows, evictions=found.evictions))
-            return self.with_notes(attrs.evolve(whole, with_all_cells=complete if hides else {}), notes)
+            notes = notes_of(attrs.evolve(self.facts, events=self.events, rows=complete, evictions=found.evictions))
+            whole = attrs.evolve(self._result(results, shown, found, runner), complete_rows=complete)
+            return self.with_notes(whole, notes)
 
         unfixed = [*map(application_result, simulated, rows)]
         if not has_fixes:
@@ -145,7 +149,7 @@ class DrillPlan:
         for name in (row.name for row in rows if not row.is_address):
             own = tuple(row for row in rows if name in (row.name, *row.services[:1]))
             yield ApplicationResult(
-                all_rows=own, all_fixed_rows=own, sources={each: sources[each] for each in own[0].workloads}
+                rows=own, fixed_rows=own, sources={each: sources[each] for each in own[0].workloads}
             )
 
     def _result(

@@ -97,7 +97,7 @@ def _traced(player: Player, origin: Origin) -> tuple[Trace, Run]:
 
 def _choice_to_json(plan: DrillPlan) -> dict[str, object]:
     """The options that decide from which state of a dump a run starts."""
-    choice, present = plan.facts.request.drill or DrillChoice(), plan.cluster.present
+    choice, present = plan.facts.choice, plan.cluster.present
     now = datetime.fromtimestamp(present.taken, UTC).isoformat() if present.status.pods else ""
     return {"healthy": choice.healthy, "now": now, "node": choice.node, "zone": choice.zone}
 

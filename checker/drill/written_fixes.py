@@ -165,11 +165,10 @@ def _tried(result: DrillResult, groups: Sequence[_Group], workers: int) -> Itera
 
 def _works(fix: ProposedFix, before: DrillResult, after: DrillResult) -> bool:
     """Whether every outcome that a fix improves is now as good as the report promised."""
-    promised = {row.name: row.outcomes for one in before.drilled for row in (*one.fixed_rows, *one.fixed_entry_points)}
-    rows = after.complete_rows
+    promised, rows = before.fixed_rows, after.complete_rows
     is_proposed_again = any((a.workload, a.rule) == (fix.workload, fix.rule) for o in after.drilled for a in o.fixes)
     return not is_proposed_again and all(
-        rows[e.service].outcomes[e.event].badness <= max(e.after.badness, promised[e.service][e.event].badness)
+        rows[e.service].outcomes[e.event].badness <= max(e.after.badness, promised[e.service].outcomes[e.event].badness)
         for e in fix.effects
         if e.service in rows and e.event in rows[e.service].outcomes
     )

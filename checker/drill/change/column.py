@@ -24,8 +24,7 @@ def with_column(
         return tuple(_extended(row, played.get(row.name), old.get(row.name)) for row in rows)
 
     drilled = [
-        attrs.evolve(one, all_rows=extended(one.all_rows), all_fixed_rows=extended(one.all_fixed_rows))
-        for one in result.drilled
+        attrs.evolve(one, rows=extended(one.rows), fixed_rows=extended(one.fixed_rows)) for one in result.drilled
     ]
     gone = old.keys() - {row.name for row in result.all_rows}
     others = dict.fromkeys((each.name for each in result.played), NOT_POSSIBLE)
@@ -35,14 +34,14 @@ def with_column(
         if row.name in gone and row.outcomes[CHANGE.name].is_outage
     ]
     sources = {full_name(each): each.source for each in workloads_of(before)}
-    drilled += (ApplicationResult(all_rows=(row,), all_fixed_rows=(row,), sources=sources) for row in more)
-    complete = (*extended(result.with_all_cells.values()), *more) if result.with_all_cells else ()
+    drilled += (ApplicationResult(rows=(row,), fixed_rows=(row,), sources=sources) for row in more)
+    complete = (*extended(result.complete_rows.values()), *more)
     return attrs.evolve(
         result,
         drilled=drilled,
         events=(CHANGE, *result.events),
         played=(CHANGE, *result.played),
-        with_all_cells={row.name: row for row in complete},
+        complete_rows={row.name: row for row in complete},
     )
 
 

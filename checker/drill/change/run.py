@@ -16,7 +16,7 @@ from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import FOREVER, ServiceResult
 from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.outcomes.cluster_drill import Drill, with_scenes
+from clusterproof.checker.drill.outcomes.cluster_drill import with_scenes
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.lost_names import LostName, Use, lost_names
@@ -108,7 +108,7 @@ class ChangePlan:
         calls = [each for each in cluster.dependencies if each.service in existed]
         player, rows = Player(attrs.evolve(cluster, unsimulated=silent, dependencies=calls)), dict[str, ServiceResult]()
         if cluster.applications:
-            rows |= Drill([CHANGE], plan.sampling, runner).run(player).rows
+            rows |= plan.drill([CHANGE], runner).run(player).rows
             rows |= with_scenes(player, rows, runner) if has_scenes else {}
         return rows | {row.name: row for row in dead}
 

@@ -21,9 +21,9 @@ from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_o
 class ApplicationResult:
     """The rows of one application before and after its fixes."""
 
-    all_rows: tuple[ServiceResult, ...]
+    rows: tuple[ServiceResult, ...]
     """The rows of its Services, workloads and addresses."""
-    all_fixed_rows: tuple[ServiceResult, ...]
+    fixed_rows: tuple[ServiceResult, ...]
     """The same rows with all `fixes` applied."""
     fixes: tuple[ProposedFix, ...] = ()
     sources: Mapping[str, api.Source] = Factory(dict)
@@ -33,26 +33,6 @@ class ApplicationResult:
     questions: tuple[ProposedFix, ...] = ()
     """Fixes that help but may do harm, so the user has to decide. `fixed_rows` does not include them."""
 
-    @property
-    def rows(self) -> tuple[ServiceResult, ...]:
-        """The rows of its Services and workloads."""
-        return tuple(row for row in self.all_rows if not row.is_address)
-
-    @property
-    def fixed_rows(self) -> tuple[ServiceResult, ...]:
-        """The same with all fixes."""
-        return tuple(row for row in self.all_fixed_rows if not row.is_address)
-
-    @property
-    def entry_points(self) -> tuple[ServiceResult, ...]:
-        """The rows of its addresses."""
-        return tuple(row for row in self.all_rows if row.is_address)
-
-    @property
-    def fixed_entry_points(self) -> tuple[ServiceResult, ...]:
-        """The same with all fixes."""
-        return tuple(row for row in self.all_fixed_rows if row.is_address)
-
 
 def application_result(
     application: Application, rows: tuple[ServiceResult, ...], found: Sequence[ProposedFix] = ()
@@ -61,8 +41,8 @@ def application_result(
     grown = {each.workload for each in found if RULES_BY_NAME[each.rule].is_for_operators}
     single = (each for each in application.workloads if replicas_of(each) == 1 and full_name(each) not in grown)
     return ApplicationResult(
-        all_rows=rows,
-        all_fixed_rows=rows,
+        rows=rows,
+        fixed_rows=rows,
         fixes=tuple(each for each in found if not each.question),
         questions=tuple(each for each in found if each.question),
         sources={full_name(each): each.source for each in application.workloads},

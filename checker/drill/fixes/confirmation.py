@@ -10,15 +10,17 @@ from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, Reach
 from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
-from clusterproof.checker.drill.fixes.shared_quotas import with_shared_quotas
 from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
+from clusterproof.checker.drill.plan.documents import key_of
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
+from clusterproof.models.kubernetes.api.admission import ResourceQuota
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, object_fix
+from clusterproof.models.kubernetes.explain.catalogue.resources import hard_limits
 from clusterproof.models.kubernetes.setup.workloads import bare_name
 
 MAX_ROUNDS = 5
@@ -49,7 +51,7 @@ def with_memory_requests(
         return results
 
     def helping(one: ApplicationResult, own: Iterable[tuple[str, Fix]]) -> Iterator[ProposedFix]:
-        before = [row.own for row in one.all_rows]
+        before = [row.own for row in one.rows]
         for name, fix in own:
             seen = [after[row.name].own for row in before if name in row.workloads and row.broken is None]
             if (effects := tuple(filter(helps, effects_between(before, seen)))) and not fix.question:
@@ -63,18 +65,40 @@ def confirmed(cluster: DrilledCluster, results: Sequence[ApplicationResult], dri
 
     A fix that may have made something worse becomes a question. After Ctrl-C, all fixes become questions.
     """
-    quotas = [quota for each in cluster.applications for quota in each.as_written.resource_quotas]
     found = _confirmed(cluster, list(results), drill)
-    fixes = with_shared_quotas([one.fixes for one in found], quotas)
-    return _with_remaining_outages([attrs.evolve(one, fixes=own) for one, own in zip(found, fixes, strict=True)])
+    if cluster.rest.resource_quotas:
+        quotas = _with_all_fixes(cluster, found).manifests.resource_quotas
+        found = [attrs.evolve(one, fixes=tuple(_with_quotas(each, quotas) for each in one.fixes)) for one in found]
+    return found
+
+
+def _with_all_fixes(cluster: DrilledCluster, results: Sequence[ApplicationResult]) -> DrilledCluster:
+    fixes = ([(each.workload, each) for each in one.fixes] for one in results)
+    return cluster.with_applications(map(_fixed, cluster.applications, fixes))
+
+
+def _with_quotas(fix: ProposedFix, quotas: Sequence[ResourceQuota]) -> ProposedFix:
+    """A patch sets the whole amount of a quota, so it gets the amount with which all fixes were confirmed."""
+
+    def raised(patch: Yaml) -> Yaml:
+        same = (
+            each
+            for each in quotas
+            if key_of(patch)[1:] == ("ResourceQuota", each.metadata.namespace, each.metadata.name)
+        )
+        hard = {name: each.hard[name] for each in same for name in patch["spec"]["hard"]}
+        return {**patch, "spec": hard_limits(hard)} if hard else patch
+
+    patches = tuple(map(raised, fix.patches))
+    is_shown = bool(patches) and patches[0]["kind"] == "ResourceQuota"
+    return attrs.evolve(fix, patches=patches, shown=object_fix(*patches).shown if is_shown else fix.shown)
 
 
 def _confirmed(cluster: DrilledCluster, results: list[ApplicationResult], drill: Drill) -> list[ApplicationResult]:
     for _ in range(MAX_ROUNDS):
         if not any(one.fixes for one in results):
             return results
-        fixes = ([(each.workload, each) for each in one.fixes] for one in results)
-        changed = cluster.with_applications(map(_fixed, cluster.applications, fixes))
+        changed = _with_all_fixes(cluster, results)
         rows = _rows(changed, drill)
         if rows is None:
             question = "does it help in the whole cluster, too? The drill was interrupted before it could try that."
@@ -87,7 +111,7 @@ def _confirmed(cluster: DrilledCluster, results: list[ApplicationResult], drill:
         seen = [_with_observed_outcomes(one, rows) for one in results]
         if all(len(new.fixes) == len(old.fixes) for new, old in zip(seen, results, strict=True)):
             return seen
-        results = [new if new.fixes else attrs.evolve(new, all_fixed_rows=new.all_rows) for new in seen]
+        results = [new if new.fixes else attrs.evolve(new, fixed_rows=new.rows) for new in seen]
     else:
         question = "does it help together with the other changes? The drill could not confirm that."
     return [_as_questions(one, one.fixes, question) for one in results]
@@ -95,8 +119,8 @@ def _confirmed(cluster: DrilledCluster, results: list[ApplicationResult], drill:
 
 def _rows(cluster: DrilledCluster, drill: Drill) -> Rows | None:
     """Random placements are skipped if capacity is ample, because the worst placements then find more."""
-    placements = drill.sampling.placements if cluster.competes_for_capacity else drill.sampling.placements or 0
-    return attrs.evolve(drill, sampling=attrs.evolve(drill.sampling, placements=placements)).rows(cluster)
+    placements = drill.placements if cluster.competes_for_capacity else drill.placements or 0
+    return attrs.evolve(drill, placements=placements).rows(cluster)
 
 
 def _fixed(application: Application, fixes: Iterable[tuple[str, Fix]]) -> Application:
@@ -108,8 +132,8 @@ def _fixed(application: Application, fixes: Iterable[tuple[str, Fix]]) -> Applic
 
 def _regressions(result: ApplicationResult, rows: Rows) -> list[Effect]:
     """The outages of an application that are new or clearly longer, and that its own trials did not show."""
-    seen = [rows[row.name].own for row in result.all_rows if row.own.broken is None]
-    before, tried = ([row.own for row in each] for each in (result.all_rows, result.all_fixed_rows))
+    seen = [rows[row.name].own for row in result.rows if row.own.broken is None]
+    before, tried = ([row.own for row in each] for each in (result.rows, result.fixed_rows))
     both = zip(effects_between(before, seen), effects_between(tried, seen), strict=True)
     return [pair[0] for pair in both if all(is_worse(each) and not _is_nearly_equal(each) for each in pair)]
 
@@ -161,17 +185,17 @@ def _as_questions(result: ApplicationResult, fixes: Sequence[ProposedFix], quest
         return result
     asked = (attrs.evolve(each, question=question) for each in fixes)
     left = tuple(each for each in result.fixes if each not in fixes)
-    return attrs.evolve(result, fixes=left, questions=(*asked, *result.questions), all_fixed_rows=result.all_rows)
+    return attrs.evolve(result, fixes=left, questions=(*asked, *result.questions), fixed_rows=result.rows)
 
 
 def _with_observed_outcomes(result: ApplicationResult, rows: Rows) -> ApplicationResult:
     """Replace the outcomes of the trials by those of the whole cluster, and drop the fixes that no longer help."""
-    cells = ((each, row.own.outcomes[event]) for row in result.all_rows for event, each in row.outcomes.items())
+    cells = ((each, row.own.outcomes[event]) for row in result.rows for event, each in row.outcomes.items())
     if not result.fixes and not any(each.fails_with or each != own for each, own in cells):
         return result  # otherwise the fix of a Service that it needs may have helped it
-    fixed_rows = tuple(rows[row.name] if row.own.broken is None else row for row in result.all_rows)
+    fixed_rows = tuple(rows[row.name] if row.own.broken is None else row for row in result.rows)
     fixes = (_with_true_effects(each, rows) for each in result.fixes)
-    return attrs.evolve(result, fixes=tuple(each for each in fixes if each), all_fixed_rows=fixed_rows)
+    return attrs.evolve(result, fixes=tuple(each for each in fixes if each), fixed_rows=fixed_rows)
 
 
 def _with_true_effects(fix: ProposedFix, rows: Rows) -> ProposedFix | None:
@@ -183,20 +207,3 @@ def _with_true_effects(fix: ProposedFix, rows: Rows) -> ProposedFix | None:
         if is_true or helps(attrs.evolve(effect, after=seen)):
             effects.append(effect if is_true else attrs.evolve(effect, after=seen))
     return attrs.evolve(fix, effects=tuple(effects)) if effects or not fix.effects else None
-
-
-def _with_remaining_outages(drilled: Sequence[ApplicationResult]) -> list[ApplicationResult]:
-    """Record in each effect the outage that remains because a proxy or a needed Service still goes down."""
-    changed = {row.name: row for one in drilled for row in (*one.fixed_rows, *one.fixed_entry_points)}
-
-    def completed(effect: Effect) -> Effect:
-        left = changed[effect.service].outcomes[effect.event]
-        after = attrs.evolve(effect.after, may_fail_with=left.may_fail_with)
-        return attrs.evolve(effect, after=after, remains=left if left.fails_with and left.is_outage else None)
-
-    def all_completed(fixes: Sequence[ProposedFix]) -> tuple[ProposedFix, ...]:
-        return tuple(attrs.evolve(fix, effects=tuple(map(completed, fix.effects))) for fix in fixes)
-
-    return [
-        attrs.evolve(one, fixes=all_completed(one.fixes), questions=all_completed(one.questions)) for one in drilled
-    ]

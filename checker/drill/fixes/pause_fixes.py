@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
 import attrs
 
@@ -13,7 +13,6 @@ from clusterproof.checker.drill.model.proposals import MissingPause
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Sender, Traffic
 from clusterproof.models.kubernetes.decisions.stop_race import listening_seconds
@@ -30,7 +29,7 @@ def missing_pauses(cluster: DrilledCluster, drilled: Sequence[ApplicationResult]
     suffering = {
         workload
         for one in drilled
-        for row in (*one.rows, *one.fixed_rows, *one.entry_points, *one.fixed_entry_points)
+        for row in (*one.rows, *one.fixed_rows)
         for event, outcome in row.outcomes.items()
         if outcome.grade is Grade.SOME and BY_NAME[event].kind in (Kind.ROLLOUT, Kind.DRAIN, Kind.SCALE_DOWN)
         for workload in row.workloads
@@ -44,46 +43,42 @@ def missing_pauses(cluster: DrilledCluster, drilled: Sequence[ApplicationResult]
         for workload in workloads_of(application.as_written)
         if full_name(workload) in suffering
         and full_name(workload) not in application.makers
-        and (pause := _pause(workload, [*_late_senders(application, workload, traffic, senders)], version))
+        and (pause := _pause(application, workload, traffic, senders, version))
     ]
     return sorted(found, key=lambda each: -each.failing_seconds)
 
 
-@frozen
-class _LateSender:
-    """A sender that goes on sending requests of a Service to a pod that has stopped, for some seconds."""
-
-    service: api.Service
-    sender: Sender
-    seconds: int
-
-
-def _late_senders(
-    application: Application, workload: Workload, traffic: Traffic, senders: Mapping[str, Sequence[Sender]]
-) -> Iterator[_LateSender]:
-    """The senders whose delay exceeds the time for which a deleted pod listens.
+def _pause(
+    application: Application,
+    workload: Workload,
+    traffic: Traffic,
+    senders: Mapping[str, Sequence[Sender]],
+    version: str,
+) -> MissingPause | None:
+    """The pause for the senders whose delay exceeds the time for which a deleted pod listens; None without any.
 
     With publishNotReadyAddresses a pod stays an endpoint while it stops, so no pause helps.
     """
+    late: list[tuple[api.Service, Sender, int]] = []
     for service in application.as_written.services:
         if selects(service, workload) and not service.publish_not_ready_addresses:
             listens = listening_seconds(service, template_of(workload).spec, traffic.keeps_listening)
             inside = [traffic.senders[KUBE_PROXY.name]] if service.cluster_ip != "None" else []
-            for sender in (*inside, *senders.get(name_of(service), ())):
-                if sender.delay > listens and (sender.targets == "pods" or service.external_traffic_policy == "Local"):
-                    yield _LateSender(service, sender, sender.delay - listens)
-
-
-def _pause(workload: Workload, late: Sequence[_LateSender], version: str) -> MissingPause | None:
+            late += (
+                (service, sender, sender.delay - listens)
+                for sender in (*inside, *senders.get(name_of(service), ()))
+                if sender.delay > listens and (sender.targets == "pods" or service.external_traffic_policy == "Local")
+            )
     if not late:
         return None
-    sender = max((each.sender for each in late), key=lambda each: each.delay)
-    fix = add_pause(workload, [each.service for each in late], sender.delay, version)
+    services, slow, seconds = zip(*late, strict=True)
+    sender = max(slow, key=lambda each: each.delay)
+    fix = add_pause(workload, services, sender.delay, version)
     return MissingPause(
         **attrs.asdict(fix, recurse=False),
         workload=full_name(workload),
         source=workload.source,
         sender=sender,
-        failing_seconds=max(each.seconds for each in late),
+        failing_seconds=max(seconds),
         pause_seconds=long_enough(sender.delay),
     )

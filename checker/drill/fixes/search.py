@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 
 import attrs
 from attrs import Factory
@@ -13,20 +14,19 @@ from clusterproof.checker.drill.model.events import EVENTS, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.data_classes import define, frozen
+from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.setup.workloads import full_name
 
-Try = Callable[[Application, Sequence[Event]], tuple[ServiceResult, ...]]
+Rows = tuple[ServiceResult, ...]
+Try = Callable[[Application, Sequence[Event]], Rows]
 """Drills an application with some events."""
 
 MUCH_SHORTER = 0.5
 """An outage is clearly shorter when no more than this part of it is left."""
 
 
-def find_fixes(
-    application: Application, rows: tuple[ServiceResult, ...], drill: Try
-) -> tuple[list[ProposedFix], tuple[ServiceResult, ...]]:
+def find_fixes(application: Application, rows: Rows, drill: Try) -> tuple[list[ProposedFix], Rows]:
     """Return the fixes that end or clearly shorten outages and make nothing worse, and the rows with all of them.
 
     The first pass accepts fixes that end an outage or a stuck event. The second accepts fixes that shorten the
@@ -48,7 +48,7 @@ class _Search:
     """An application with the fixes that were found so far, and its rows."""
 
     application: Application
-    rows: tuple[ServiceResult, ...]
+    rows: Rows
     drill: Try
     found: list[ProposedFix] = Factory(list)
     _rejected: set[object] = Factory(set)
@@ -60,18 +60,22 @@ class _Search:
         key = rule, workload, is_repeated, self._situation(workload)
         if key in self._rejected or any((each.rule, each.workload) == (rule.name, workload) for each in self.found):
             return
-        if (trial := _try_fix(self.application, self.rows, workload, rule, self.drill)) is None:
+        events = _targeted(rule, workload, self.rows)
+        is_its_kind = rule.is_for_operators == (workload in self.application.makers)
+        fix = rule.fix_for(self.application, workload) if events and is_its_kind else None
+        if not (fix and (fixed := patched(self.application, workload, fix))):
             return
-        helping = [each for each in effects_between(self.rows, trial.rows) if helps(each)]
+        tried = self.drill(fixed, events)
+        helping = [each for each in effects_between(self.rows, tried) if helps(each)]
         if only_ends and helping and not any(helps(each, only_ends=True) for each in helping):
             return  # it is for the second pass
-        result = _evaluate(self.rows, trial, self.drill, is_repeated=is_repeated)
-        if result is None or _repeats_question(trial.fix, result[0], self.found):
+        result = _evaluate(rule, fix, self.rows, tried, partial(self.drill, fixed), is_repeated=is_repeated)
+        if result is None or _repeats_question(fix, result[0], self.found):
             self._rejected.add(key)
             return
-        self.found.append(ProposedFix.of(trial.fix, rule.name, workload, result[0]))
-        if not trial.fix.question:
-            self.application, self.rows = trial.application, result[1]
+        self.found.append(ProposedFix.of(fix, rule.name, workload, result[0]))
+        if not fix.question:
+            self.application, self.rows = fixed, result[1]
 
     def _situation(self, workload: str) -> object:
         """The fixes of a workload and the harm to its Services. Fixes of other workloads count if they change that."""
@@ -91,54 +95,37 @@ def _repeats_question(fix: Fix, effects: Sequence[Effect], found: Sequence[Propo
     return bool(fix.question and effects) and all((e.service, e.event, e.after.badness) in promised for e in effects)
 
 
-@frozen(eq=False)
-class _Trial:
-    """A fix, and the rows with it, for the events that it may help with."""
-
-    rule: FixRule
-    fix: Fix
-    application: Application
-    """The application with the fix."""
-    events: Sequence[Event]
-    rows: tuple[ServiceResult, ...]
-
-
-def _try_fix(
-    application: Application, rows: Sequence[ServiceResult], workload: str, rule: FixRule, drill: Try
-) -> _Trial | None:
-    """Drill a fix with the events that harm its workload and that it may help with; None if there are none."""
+def _targeted(rule: FixRule, workload: str, rows: Rows) -> list[Event]:
+    """The events that harm a workload, and that a rule may help with."""
     outcomes = [(name, outcome) for row in rows if workload in row.workloads for name, outcome in row.outcomes.items()]
     wrong = {name for name, outcome in outcomes if outcome.is_outage or _stays_degraded(outcome)}
     if rule.finds_places:
         wrong |= {name for name, outcome in outcomes if outcome.lacks_pods}
-    targeted = [event for event in EVENTS if event.name in wrong and event.kinds.intersection(rule.helps)]
-    is_its_kind = rule.is_for_operators == (workload in application.makers)
-    fix = rule.fix_for(application, workload) if targeted and is_its_kind else None
-    fixed = fix and patched(application, workload, fix)
-    return _Trial(rule, fix, fixed, targeted, drill(fixed, targeted)) if fix and fixed else None
+    return [event for event in EVENTS if event.name in wrong and event.kinds.intersection(rule.helps)]
 
 
 def _evaluate(
-    rows: Sequence[ServiceResult], trial: _Trial, drill: Try, *, is_repeated: bool
-) -> tuple[tuple[Effect, ...], tuple[ServiceResult, ...]] | None:
+    rule: FixRule, fix: Fix, rows: Rows, tried: Rows, drill: Callable[[Sequence[Event]], Rows], *, is_repeated: bool
+) -> tuple[tuple[Effect, ...], Rows] | None:
     """Return the effects of a fix and the rows with it, or None if it helps nothing or makes something worse.
 
+    tried: the rows with the fix, for the events that it may help with. drill: plays further events with it.
     is_repeated: the rule was applied to another workload of the application. While a part of the requests fails for
     good, the rule is applied to the other workloads behind the Service too, because only the last of them ends that.
     """
-    first_effects = effects_between(rows, trial.rows)
+    first_effects = effects_between(rows, tried)
     if not any(helps(effect) or (is_repeated and _stays_degraded(effect.after)) for effect in first_effects):
         return None
     if any(map(loses_answer, first_effects)):
         return None
-    if any(after.lacks and not before.lacks for before, after in zip(rows, trial.rows, strict=True)):
+    if any(after.lacks and not before.lacks for before, after in zip(rows, tried, strict=True)):
         return None  # pods would wait for a node even before anything happens
-    if trial.fix.question:  # it is tried with all events once the user has answered
+    if fix.question:  # it is tried with all events once the user has answered
         if any(is_worse(each) and not helps(each) for each in first_effects):
             return None
-        return tuple(each for each in first_effects if helps(each)), trial.rows
-    others = [event for event in EVENTS if event not in trial.events and event.name in rows[0].outcomes]
-    everything = _joined(trial.rows, drill(trial.application, others))
+        return tuple(each for each in first_effects if helps(each)), tried
+    others = [event for event in EVENTS if event.name in rows[0].outcomes.keys() - tried[0].outcomes.keys()]
+    everything = _joined(tried, drill(others))
     effects = effects_between(rows, everything)
     if any(map(loses_answer, effects)):
         return None
@@ -146,7 +133,7 @@ def _evaluate(
     closed = {effect.service for effect in effects if effect.event == "rollout" and effect.before.stuck}
     opened = [effect for effect in effects if effect.event == "bad-release" and effect.service in closed]
     worse = [effect for effect in effects if is_worse(effect)]
-    longer = [each for each in worse if trial.rule.delays_readiness and each.before.grade is each.after.grade]
+    longer = [each for each in worse if rule.delays_readiness and each.before.grade is each.after.grade]
     if any(effect not in opened and effect not in longer for effect in worse):
         return None
     behind = {row.name: row.workloads for row in rows}
@@ -156,7 +143,7 @@ def _evaluate(
     return (*reported, *(each for each in worse if (behind[each.service], each.event) not in helped)), everything
 
 
-def _joined(some: Sequence[ServiceResult], others: Sequence[ServiceResult]) -> tuple[ServiceResult, ...]:
+def _joined(some: Sequence[ServiceResult], others: Sequence[ServiceResult]) -> Rows:
     """Rows with the events of both."""
     return tuple(attrs.evolve(a, outcomes={**a.outcomes, **b.outcomes}) for a, b in zip(some, others, strict=True))
 

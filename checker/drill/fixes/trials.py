@@ -11,13 +11,13 @@ from functools import partial
 import attrs
 
 from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, application_result
-from clusterproof.checker.drill.fixes.search import find_fixes, is_harm
+from clusterproof.checker.drill.fixes.search import Rows, find_fixes, is_harm
 from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Why
-from clusterproof.checker.drill.outcomes.cluster_drill import Drill, Sampling
+from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.outcomes.renaming import Renaming
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
@@ -34,9 +34,6 @@ from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_o
 SMALL_CLUSTER = 12
 """Up to this many nodes, a trial always includes the neighbours if room is short. In larger clusters that is slow."""
 DRAWN_WITH_NEIGHBOURS = 3
-
-
-Rows = tuple[ServiceResult, ...]
 
 
 @frozen(eq=False)
@@ -60,7 +57,7 @@ def with_fixes(player: Player, rows: Sequence[Rows], drill: Drill) -> list[Appli
                 shape = cluster.shape(part.application, has_sizes=not cluster.has_ample_capacity)
                 alike.setdefault((shape, harm), []).append(part)
     groups = sorted(alike.values(), key=lambda parts: _size(parts[0].application), reverse=True)
-    search = _Search(player, [event.name for event in drill.events], drill.sampling)
+    search = _Search(player, [event.name for event in drill.events], drill.seed)
     fixes: dict[int, list[ProposedFix]] = {}
     fixed: dict[str, ServiceResult] = {}
     for position, results in drill.runner.results(search.fixes, groups, "searches for fixes").items():
@@ -70,7 +67,7 @@ def with_fixes(player: Player, rows: Sequence[Rows], drill: Drill) -> list[Appli
     return [
         attrs.evolve(
             application_result(each, rows[n], fixes.get(n, ())),
-            all_fixed_rows=tuple(fixed.get(row.name, row) for row in rows[n]),
+            fixed_rows=tuple(fixed.get(row.name, row) for row in rows[n]),
         )
         for n, each in enumerate(cluster.applications)
     ]
@@ -106,9 +103,9 @@ def _size(application: Application) -> int:
 class _Search:
     """Searches the fixes of one group of equal parts after the other."""
 
-    def __init__(self, player: Player, events: Sequence[str], sampling: Sampling) -> None:
-        self._player, self._events, self._sampling = player, events, sampling
-        self._alone = _SmallCluster(player.cluster, sampling, has_neighbours=False)
+    def __init__(self, player: Player, events: Sequence[str], seed: int) -> None:
+        self._player, self._events, self._seed = player, events, seed
+        self._alone = _SmallCluster(player.cluster, seed, has_neighbours=False)
 
     def fixes(self, parts: Sequence[_Part]) -> list[tuple[list[ProposedFix], Rows]]:
         """The fixes of each part, and its rows with them. The neighbours of the first stand for those of all."""
@@ -137,7 +134,7 @@ class _Search:
         own = {p for each in part.application.workloads for p in world.pods_of[full_name(each)]}
         topology = attrs.evolve(whole.topology, nodes=tuple(world.sim.scope.nodes.values()))
         around = attrs.evolve(whole, topology=topology, background=tuple(world.sim.fixed_pods(lambda p: p not in own)))
-        return _SmallCluster(around, self._sampling, has_neighbours=True)
+        return _SmallCluster(around, self._seed, has_neighbours=True)
 
 
 def _missed(rows: Rows, baseline: Rows) -> list[Outcome]:
@@ -160,10 +157,10 @@ class _SmallCluster:
     has_neighbours: whether the trials use the nodes as they are. Otherwise they use a few large ones.
     """
 
-    def __init__(self, around: DrilledCluster, sampling: Sampling, *, has_neighbours: bool) -> None:
+    def __init__(self, around: DrilledCluster, seed: int, *, has_neighbours: bool) -> None:
         self._around, self._has_neighbours = around, has_neighbours
         is_drawn = has_neighbours and len(around.topology.nodes) <= SMALL_CLUSTER
-        self._sampling = attrs.evolve(sampling, placements=DRAWN_WITH_NEIGHBOURS if is_drawn else 0)
+        self._seed, self._drawn = seed, DRAWN_WITH_NEIGHBOURS if is_drawn else 0
         self._known: dict[object, tuple[Application, Mapping[str, ServiceResult]]] = {}
         self._last: Player | None = None  # a fix is tried with some events, then with the others
 
@@ -171,7 +168,7 @@ class _SmallCluster:
         """The rows of an application. They are always copies, so they do not depend on what a process did before."""
         key = self._around.shape(application, has_sizes=self._has_neighbours), tuple(each.name for each in events)
         if key not in self._known:
-            found = Drill(events, self._sampling, Runner(is_nested=True)).run(self._player(application))
+            found = Drill(events, Runner(is_nested=True), self._seed, self._drawn).run(self._player(application))
             self._known[key] = application, found.rows
         like, rows = self._known[key]
         renaming = Renaming(like, application)

@@ -72,11 +72,6 @@ class Event:
     """Whether its script needs the machines that replace the workers of the pools."""
 
     @property
-    def strikes_all(self) -> bool:
-        """Whether it hits every workload, and not only those in one place."""
-        return self.strikes == "all"
-
-    @property
     def kinds(self) -> frozenset[Kind]:
         """Its kind, and that of the event before it."""
         return frozenset({self.kind, *(BY_NAME[self.after].kinds if self.after else ())})
@@ -90,7 +85,7 @@ EVENTS: tuple[Event, ...] = (
         name="bad-release",
         kind=Kind.BAD_RELEASE,
         heading=("bad", "release"),
-        says="a new release never listens",
+        says="a new release never opens its port",
         scripts=lambda site: [workloads.release(site)],
         release="bad",
     ),

@@ -19,8 +19,6 @@ class Effect:
     service: str
     before: Outcome
     after: Outcome
-    remains: Outcome | None = None
-    """The outage that remains despite the fix, because a proxy or a needed Service goes down."""
 
 
 @frozen(kw_only=True)

@@ -10,11 +10,11 @@ from clusterproof.checker.drill.model.events import BY_NAME, Event, Kind
 from clusterproof.checker.drill.model.outcome import Origin, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import WITH_SIZES, Placement, Source
 from clusterproof.checker.drill.model.present import Eviction
-from clusterproof.checker.drill.outcomes.merging import Merging, PlacementResult
+from clusterproof.checker.drill.outcomes.merging import Merging
 from clusterproof.checker.drill.outcomes.player import Assignment, Player, earlier_events
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
+from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.data_classes import frozen
 
 MAX_DRAWN = 20
@@ -28,17 +28,6 @@ SEED_STRIDE = 100_000
 
 _PLACEMENT_INDEPENDENT = frozenset({Kind.CRASH, Kind.CONTROL_PLANE, Kind.BAD_RELEASE})
 """The outcome of these events does not depend on the placement, unless workloads are coupled."""
-
-
-@frozen(kw_only=True)
-class Sampling:
-    """The choice of placements to try."""
-
-    seed: int = 0
-    placements: int | None = None
-    """The number of random placements. None: it depends on the size of the cluster and on the first outcomes."""
-    skips_strikes: bool = True
-    """See `Assignment.skips_strikes`."""
 
 
 @frozen(kw_only=True)
@@ -56,29 +45,39 @@ class Drill:
     """The events to play on a cluster, in which placements, and where."""
 
     events: Sequence[Event]
-    sampling: Sampling
     runner: Runner
+    seed: int = 0
+    placements: int | None = None
+    """The number of random placements. None: it depends on the size of the cluster and on the first outcomes."""
 
     def run(self, player: Player) -> ClusterResult:
         """Drill the cluster of a player. Raises KeyboardInterrupt if Ctrl-C precedes all results."""
-        played, cluster = _Placements(player, self), player.cluster
-        chosen, first, max_drawn = _placements(cluster, played.subjects, self.sampling)
+        cluster = player.cluster
+        played = Merging(cluster, [event.name for event in self.events])
+        chosen, first, max_drawn = _placements(cluster, self.placements)
         if player.ignores_sizes and not (first or cluster.present.is_only_placement):  # random ones have the sizes
             chosen.append(WITH_SIZES)
-        drawn = [Placement(Source.RANDOM, self.sampling.seed * SEED_STRIDE + number) for number in range(max_drawn)]
+        drawn = [Placement(Source.RANDOM, self.seed * SEED_STRIDE + number) for number in range(max_drawn)]
         player.prepare(chosen[0])
-        played.play([*chosen, *drawn[:first]])
+        self._play(player, [*chosen, *drawn[:first]], played)
         if self.runner.interrupted and not played.found:
             raise KeyboardInterrupt
         rows = played.rows()
         cells = (each for row in rows.values() for each in row.own.outcomes.values())
         disagree = any(fact.likelihood for each in cells for fact in each.facts)
         if drawn[first:] and (disagree or not cluster.has_ample_capacity):
-            played.play(drawn[first:])
+            self._play(player, drawn[first:], played)
             rows = played.rows()
-        count = sum(each.source is Source.RANDOM for each in played.found)
-        evictions = [each for result in played.found.values() for each in result.evictions]
+        count = sum(each.placement.source is Source.RANDOM for each in played.found)
+        evictions = [each for result in played.found for each in result.evictions]
         return ClusterResult(rows=rows, drawn=count, evictions=evictions)
+
+    def _play(self, player: Player, placements: Sequence[Placement], into: Merging) -> None:
+        tasks = [each for placement in placements for each in _assignments(player.cluster, into.events, placement)]
+        results = self.runner.results(player.play, tasks, "simulations")
+        into.missing.update(name for number, each in enumerate(tasks) if number not in results for name in each.wanted)
+        for result in results.values():
+            into.add(result)
 
     def rows(self, cluster: DrilledCluster) -> Mapping[str, ServiceResult] | None:
         """The rows of a variant of the cluster; None after Ctrl-C, which the result then reports."""
@@ -89,19 +88,17 @@ class Drill:
         return None if self.runner.interrupted else rows
 
 
-def _placements(
-    cluster: DrilledCluster, subjects: Sequence[Subject], sampling: Sampling
-) -> tuple[list[Placement], int, int]:
+def _placements(cluster: DrilledCluster, wanted: int | None) -> tuple[list[Placement], int, int]:
     """Return the placements that are not random, the first number of random ones, and their maximum number."""
-    varies = cluster.is_coupled or any(each.pods not in (1, None) for each in subjects)
+    varies = cluster.is_coupled or any(each.pods not in (1, None) for each in all_subjects(cluster.applications))
     affordable = _affordable(cluster) if varies else 0
     if cluster.present.is_only_placement:
         return [Placement(Source.REAL)], 0, 0
     chosen = [*([Placement(Source.REAL)] if cluster.present.has_placement else []), Placement(Source.WORST)]
     if cluster.is_coupled or affordable:
         chosen.append(Placement(Source.WORST, 1))
-    if sampling.placements is not None:
-        return chosen, sampling.placements, sampling.placements
+    if wanted is not None:
+        return chosen, wanted, wanted
     return chosen, min(FIRST_DRAWN, affordable), affordable
 
 
@@ -111,56 +108,25 @@ def _affordable(cluster: DrilledCluster) -> int:
     return min(DRAWN_SIZE_BUDGET // size, MAX_DRAWN) if DRAWN_SIZE_BUDGET // size >= MIN_DRAWN else 0
 
 
-class _Placements:
-    """The results of the placements that were played so far."""
-
-    def __init__(self, player: Player, drill: Drill) -> None:
-        self.player, self.sampling, self.runner = player, drill.sampling, drill.runner
-        self.names = [event.name for event in drill.events]
-        self.subjects = all_subjects(player.cluster.applications)
-        self.found: dict[Placement, PlacementResult] = {}
-        self.missing: set[str] = set()
-
-    def play(self, placements: Sequence[Placement]) -> None:
-        """Play the events in some more placements."""
-        assignments = [each for placement in placements for each in self._assignments(placement)]
-        results = self.runner.results(self.player.play, assignments, "simulations")
-        for number, assignment in enumerate(assignments):
-            if number in results:
-                self.found.setdefault(assignment.placement, PlacementResult(assignment.placement)).add(results[number])
-            else:
-                self.missing |= assignment.wanted
-
-    def rows(self) -> dict[str, ServiceResult]:
-        """The row of each subject."""
-        merging = Merging(self.player.cluster, self.names, list(self.found.values()), self.missing)
-        return {each.name: merging.row(each) for each in self.subjects}
-
-    def _assignments(self, placement: Placement) -> list[Assignment]:
-        """Divide a placement into tasks: one for each first event if every strike is played, otherwise a single one."""
-        is_first = placement.is_first
-        is_coupled = self.player.cluster.is_coupled
-        is_all = is_first or is_coupled or not self.sampling.skips_strikes
-        wanted = [name for name in self.names if is_all or not BY_NAME[name].kinds <= _PLACEMENT_INDEPENDENT]
-        wanted = [name for name in wanted if is_first or not BY_NAME[name].compared_with]
-        served = {
-            event.name: frozenset(name for name in wanted if event.name in (name, *earlier_events(BY_NAME[name])))
-            for event in BY_NAME.values()
-            if not event.after
-        }
-        first = [name for name in served if served[name]]
-        first.sort(key=lambda name: bool(BY_NAME[name].also_after))  # the longest come first
-        parts = [[name] for name in first] if is_first else [first]
-        return [
-            Assignment(
-                placement=placement,
-                first=tuple(part),
-                wanted=frozenset().union(*(served[name] for name in part)),
-                skips_strikes=self.sampling.skips_strikes,
-            )
-            for part in parts
-            if part
-        ]
+def _assignments(cluster: DrilledCluster, events: Sequence[str], placement: Placement) -> list[Assignment]:
+    """Divide a placement into tasks: one for each first event if every strike is played, otherwise a single one."""
+    is_first = placement.is_first
+    is_all = is_first or cluster.is_coupled
+    wanted = [name for name in events if is_all or not BY_NAME[name].kinds <= _PLACEMENT_INDEPENDENT]
+    wanted = [name for name in wanted if is_first or not BY_NAME[name].compared_with]
+    served = {
+        event.name: frozenset(name for name in wanted if event.name in (name, *earlier_events(BY_NAME[name])))
+        for event in BY_NAME.values()
+        if not event.after
+    }
+    first = [name for name in served if served[name]]
+    first.sort(key=lambda name: bool(BY_NAME[name].also_after))  # the longest come first
+    parts = [[name] for name in first] if is_first else [first]
+    return [
+        Assignment(placement=placement, first=tuple(part), wanted=frozenset().union(*(served[name] for name in part)))
+        for part in parts
+        if part
+    ]
 
 
 def with_scenes(player: Player, rows: Mapping[str, ServiceResult], runner: Runner) -> dict[str, ServiceResult]:

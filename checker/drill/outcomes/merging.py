@@ -16,7 +16,7 @@ from clusterproof.checker.drill.outcomes.excuses import with_excuses
 from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE, Fact
 from clusterproof.checker.drill.simulate.calls import Share
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.drill.simulate.subjects import Subject
+from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.refs import Ref
 
@@ -85,12 +85,21 @@ class Merging:
 
     cluster: DrilledCluster
     events: Sequence[str]
-    found: Sequence[PlacementResult]
-    missing: Collection[str] = ()
+    found: list[PlacementResult] = Factory(list)
+    missing: set[str] = Factory(set)
     """The events that an interruption has cut short."""
 
-    def row(self, subject: Subject) -> ServiceResult:
-        """The complete row of a subject."""
+    def add(self, result: PlacementResult) -> None:
+        """Merge in a result. Those of one placement have to follow each other."""
+        if not self.found or self.found[-1].placement != result.placement:
+            self.found.append(PlacementResult(result.placement))
+        self.found[-1].add(result)
+
+    def rows(self) -> dict[str, ServiceResult]:
+        """The complete row of each subject."""
+        return {each.name: self._row(each) for each in all_subjects(self.cluster.applications)}
+
+    def _row(self, subject: Subject) -> ServiceResult:
         name, calls = subject.name, self.cluster.calls
         defect, is_broken = self._defect(name), self._is_broken(name)
         own = subject.row(self._cells(name, Fact.OWN, ()))

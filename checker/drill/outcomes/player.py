@@ -44,8 +44,6 @@ class Assignment:
     """The events that strike the deployed cluster."""
     wanted: frozenset[str]
     """The events whose outcomes count. An event that follows one of `first` is played after it."""
-    skips_strikes: bool = True
-    """If False, every worker and zone is struck in every state, and each pod crashes alone. Tests compare the two."""
 
 
 def earlier_events(event: Event) -> list[str]:
@@ -189,9 +187,7 @@ class _AssignmentRun:
         world, pod_nodes = self.world, self.world.pod_nodes()
         is_again = bool(path) and path[-1][0] in event.also_after
         self.found.events |= {event.name} & self.assignment.wanted
-        for number, strike in enumerate(
-            strikes_of(event, world, pod_nodes, one_by_one=not self.assignment.skips_strikes)
-        ):
+        for number, strike in enumerate(strikes_of(event, world, pod_nodes)):
             if not self._is_worth_playing(event, strike, is_again=is_again):
                 continue
             here = (*path, (event.name, number))
@@ -213,7 +209,7 @@ class _AssignmentRun:
         """
         if strike.is_part:
             return event.name in self.assignment.wanted
-        if not self.assignment.skips_strikes or event.strikes in ("all", "pod"):
+        if event.strikes in ("all", "pod"):
             return True
         is_wanted = self.world.cluster.is_coupled or (self.assignment.placement.is_first and not is_again)
         return not strike.is_repetition and (is_wanted or bool(strike.exposed))

@@ -7,29 +7,18 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.grouping import Application, runs_permanently
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.targets.omissions import choices, fixtures, headline, sentence, summary, unit_rows
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import makes_pods
-from clusterproof.models.kubernetes.setup.workloads import workloads_of
+from clusterproof.models.kubernetes.manifests.kinds import READERS
+from clusterproof.models.kubernetes.setup.workloads import FIELDS, full_name, workloads_of
 from clusterproof.wording import counted, listed
 
-MAX_DETAILS = 3
-WITHOUT_PODS = {
-    "ConfigMap",
-    "HorizontalPodAutoscaler",
-    "Job",
-    "CronJob",
-    "LimitRange",
-    "Namespace",
-    "Secret",
-    "Service",
-}
-WITHOUT_PODS |= {"PersistentVolume", "PersistentVolumeClaim", "PodDisruptionBudget", "PriorityClass", "ResourceQuota"}
-WITHOUT_PODS |= {"MutatingWebhookConfiguration", "StorageClass", "ValidatingWebhookConfiguration"}
+WITHOUT_PODS = {kind for _, kind in READERS} - {*FIELDS.values()}
 """A missing object of these kinds is no missing workload."""
 
 
@@ -47,8 +36,8 @@ class Coverage:
     """The kinds of objects that may make pods."""
     jobs: int = 0
     """The number of Jobs, CronJobs and pods that run to completion. No drill includes them."""
-    idle: int = 0
-    """The number of load generators and workloads without replicas. No drill includes them."""
+    idle: Sequence[str] = ()
+    """The names of the load generators and of the workloads without replicas. No drill includes them."""
     folders: Sequence[Deployed] = ()
     """The contents of the folders that the user named."""
 
@@ -103,13 +92,13 @@ class Coverage:
             self.unknown_kinds
         )
         others = [counted(self.jobs, "Job")] * bool(self.jobs)
-        others += [f"{counted(self.idle, 'workload')} without replicas or for load tests"] * bool(self.idle)
-        return " ".join([*parts, *([f"Not counted or drilled: {' and '.join(others)}."] if others else [])])
+        others += [f"{listed(self.idle)} (a load test, or 0 replicas)"] * bool(self.idle)
+        return " ".join([*parts, *([f"Left out on purpose: {' and '.join(others)}."] if others else [])])
 
-    def first_lines(self, *, verbose: bool) -> Iterator[str]:
+    def first_lines(self) -> Iterator[str]:
         """The numbers, the refused objects, and the choices that were made in folders."""
         yield from filter(None, (self.headline, self.text))
-        yield from _some([f"Refused: {sentence(each)}" for each in self.refused], verbose=verbose)
+        yield from (f"Refused: {sentence(each)}" for each in self.refused)
         yield from filter(None, (" ".join(choices(each)) for each in self.folders))
 
     def notes(self, *, verbose: bool) -> Iterator[str]:
@@ -122,8 +111,7 @@ class Coverage:
         own = [
             each for each in self.omitted if (verbose and each.reason is not Reason.REFUSED) or each.reason not in said
         ]
-        own = [each for each in own if sentence(each) not in self.headline]
-        yield from _some([f"Not drilled: {sentence(each)}" for each in own], verbose=verbose)
+        yield from (f"Not drilled: {text}" for text in map(sentence, own) if text not in self.headline)
         for reason, why in () if verbose else plain.items():
             names = [
                 f"{o.kind}/{o.name}" if o.kind[0].isupper() else o.name for o in self.omitted if o.reason is reason
@@ -171,20 +159,13 @@ def coverage_of(manifests: Manifests, applications: Sequence[Application], folde
             omitted.append(Omission(kind=each.kind, name=name, reason=Reason.OPERATOR, source=each.source))
         elif has_pods is None:
             unknown.append(each.kind)
-    drilled = sum(len(each.workloads) for each in applications)
+    drilled = {full_name(each) for one in applications for each in one.workloads}
     once = sum(each.spec.restart_policy != "Always" for each in manifests.pods)
     return Coverage(
-        drilled=drilled,
+        drilled=len(drilled),
         omitted=omitted,
         unknown_kinds=[*dict.fromkeys(unknown)],
         jobs=len(manifests.jobs) + len(manifests.cron_jobs) + once,
-        idle=len([*workloads_of(manifests)]) - drilled - once,
+        idle=[e.metadata.name for e in workloads_of(manifests) if full_name(e) not in drilled and runs_permanently(e)],
         folders=folders,
     )
-
-
-def _some(lines: Sequence[str], *, verbose: bool) -> Iterator[str]:
-    shown = lines if verbose or len(lines) <= MAX_DETAILS + 1 else lines[:MAX_DETAILS]
-    yield from shown
-    if len(shown) < len(lines):
-        yield f"and {len(lines) - len(shown)} more; -v shows all"

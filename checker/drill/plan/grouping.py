@@ -134,7 +134,7 @@ def applications(
     scaled = scalers(manifests)
     written = with_limit_ranges(with_min_replicas(manifests, scaled), ranges_of([manifests]))
     served = services_by_workload(written)
-    running = [each for each in workloads_of(written) if replicas_of(each) != 0 and _runs_permanently(each)]
+    running = [each for each in workloads_of(written) if replicas_of(each) != 0 and runs_permanently(each)]
     index = WorkloadIndex(each for each in running if served[full_name(each)] or not is_load_generator(each))
     left_out = {*services_of_members(written), *services_of_peers(written)}
     services = [each for each in written.services if f"Service/{name_of(each)}" not in left_out]
@@ -260,5 +260,6 @@ def with_min_replicas(manifests: api.Manifests, scaled: Mapping[str, Scaler]) ->
     return with_each_workload(attrs.evolve(manifests, autoscalers=()), sized)
 
 
-def _runs_permanently(workload: Workload) -> bool:
+def runs_permanently(workload: Workload) -> bool:
+    """Whether it is no pod that runs to completion."""
     return not isinstance(workload, api.Pod) or workload.spec.restart_policy == "Always"

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 
+from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.selectors import matches, matches_labels
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, workloads_of
 
@@ -54,7 +54,7 @@ def services_without_workload(manifests: api.Manifests) -> list[str]:
     """The full names of Services whose selectors no workload matches: by mistake, or its pods are made elsewhere."""
     index = WorkloadIndex(workloads_of(manifests))
     return [
-        _full_name(service)
+        service_name(service)
         for service in manifests.services
         if service.selector and service.type != "ExternalName" and not selected(service, index)
     ]
@@ -74,7 +74,7 @@ def services_of_members(manifests: api.Manifests) -> list[str]:
     found: list[str] = []
     services = services_by_workload(manifests)
     for workload in manifests.stateful_sets:
-        chosen = {_full_name(each): pods_selected(each, workload) for each in services[full_name(workload)]}
+        chosen = {service_name(each): pods_selected(each, workload) for each in services[full_name(workload)]}
         alone = {name: pods.index(True) for name, pods in chosen.items() if pods.count(True) == 1 < len(pods)}
         if len(set(alone.values())) == workload.replicas:
             found += alone
@@ -86,10 +86,6 @@ def services_of_peers(manifests: api.Manifests) -> list[str]:
     needed: dict[str, bool] = {}
     for services in services_by_workload(manifests).values():
         headless = [each for each in services if each.cluster_ip == "None" and each.publish_not_ready_addresses]
-        for name in map(_full_name, headless):
+        for name in map(service_name, headless):
             needed[name] = needed.get(name, False) or len(headless) == len(services)
     return [name for name, is_needed in needed.items() if not is_needed]
-
-
-def _full_name(service: api.Service) -> str:
-    return f"Service/{qualified(service.metadata.namespace, service.metadata.name)}"

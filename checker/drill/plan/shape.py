@@ -34,6 +34,7 @@ _NO_DIFFERENCE = {
     "source",
     "annotations",
     "image",
+    "handler",  # a probe succeeds whenever the container listens on its port
     "path",
     "liveness_probe",  # it fails only with a need or a slow start, which `DrilledCluster.shape` adds
     "node_port",

@@ -81,15 +81,7 @@ def _simple(container: api.Container, *, keeps_settings: bool) -> api.Container:
         environment={},
         config_map_key_refs=container.config_map_key_refs if keeps_settings else (),
         config_map_env_from=(),
-        readiness_probe=_simple_probe(container.readiness_probe),
-        liveness_probe=_simple_probe(container.liveness_probe),
-        startup_probe=_simple_probe(container.startup_probe),
     )
-
-
-def _simple_probe(probe: api.Probe | None) -> api.Probe | None:
-    """A probe without its handler and path, because it succeeds whenever the container listens on its port."""
-    return probe and attrs.evolve(probe, handler="exec" if probe.port is None else "tcpSocket", path="")
 
 
 def _simple_grace(spec: api.PodSpec) -> int:

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.drill.model.notes import Note
-from clusterproof.checker.drill.model.outcome import FOREVER, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, MissingPause, ProposedFix
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.report.findings import Finding, Harm, Ranking
@@ -80,9 +80,11 @@ class Wording:
             first = f"{title}: {'; '.join(diagnosis_of(harm.cause).happened).rstrip('.')}."
             return " ".join([first, *self._reach(harm)]) if harm.row.broken else first
         is_same = harm.cause is not None and Ref.named(harm.row.name).name == Ref.named(harm.workload).name
+        is_its_service = harm.cause is not None and harm.row.sort == "Service"
+        shown = "It" if is_same else f"Its Service {shown}" if is_its_service else shown
         found = [
             *[f"{title}."] * bool(harm.cause),
-            f"{outage_text('It' if is_same else shown, harm.event, harm.outcome)}.",
+            f"{outage_text(shown, harm.event, harm.outcome)}.",
         ]
         if harm.row.needed > 1 and harm.outcome.seconds:
             found.append(f"It is assumed to need a quorum of {harm.row.needed} pods.")
@@ -126,7 +128,7 @@ class Wording:
         twice = f"--twice {self.who(harm)}"
         match harm.cause:
             case ProposedFix() as fix if _asks_for_a_second_pod(fix):
-                return "Question", f"may two pods run at once? If so, add a pod ({twice} tries it)."
+                return "Question", f"may two pods run at once? If so, add a pod. {twice} drills it with two."
             case ProposedFix() as fix if fix.question:
                 return "Question", f"{fix.question} If so, {fix.what_to_do}."
             case ProposedFix() as fix:
@@ -160,7 +162,7 @@ class Wording:
         gains: dict[tuple[str, str], list[str]] = {}
         for event in self._result.events:
             if own := [effect for effect in fix.effects if effect.event == event.name]:
-                gains.setdefault(_gain(own), []).append(" ".join(event.heading))
+                gains.setdefault(_gain(own, [*map(self._result.after, own)]), []).append(" ".join(event.heading))
         parts = [f"{gain} ({', '.join(names)}){but}" for (gain, but), names in gains.items()]
         is_complete = not fix.question and all(each.after.badness <= each.before.badness for each in fix.effects)
         return f"it {'; '.join(parts)}.{' Nothing gets worse.' * is_complete}" if parts else ""
@@ -183,19 +185,19 @@ def _evidence(edge: Dependency) -> str:
     who = bare_name(edge.workload)
     if edge.is_certain:
         return f"{who} needs it {NEEDED_FOR[edge.purpose]}"
-    words = {Origin.NAME: "guessed by its name", Origin.CONFIGURATION: f"{who} names it in {edge.evidence}"}
+    words = {Origin.NAME: "a guess from their names", Origin.CONFIGURATION: f"{who} names it in {edge.evidence}"}
     return words.get(edge.origin, f"{who}: {edge.evidence}")
 
 
-def _gain(effects: Sequence[Effect]) -> tuple[str, str]:
+def _gain(effects: Sequence[Effect], left: Sequence[Outcome]) -> tuple[str, str]:
     """What a fix does in one event, and the words for the needed Services that are still down."""
     worst = max(effects, key=lambda each: each.after.badness)
     if worst.after.badness[0]:
         verb = "worsens" if worst.after.badness > worst.before.badness else "shortens"
         return f"{verb} {length(worst.before)} to {length(worst.after)}", ""
-    if needed := some_names(bare_name(name) for each in effects if each.remains for name in each.remains.fails_with):
+    if needed := some_names(bare_name(name) for each in left if each.is_outage for name in each.fails_with):
         return "ends its own outages", f", but it still fails with {needed}"
-    if guessed := some_names(bare_name(name) for each in effects for name in each.after.may_fail_with):
+    if guessed := some_names(bare_name(name) for each in left for name in each.may_fail_with):
         return "ends its own outages", f", but it may still fail with {guessed}"
     return "brings all pods back" if all(each.before.lacks_pods for each in effects) else "ends the outages", ""
 
@@ -212,7 +214,7 @@ def general_advice(harms: Sequence[Harm], pauses: Sequence[MissingPause]) -> Ite
     for harm in harms[:1]:
         after = (e.after for e in (harm.fix.effects if harm.fix else ()) if e.before == harm.outcome)
         gain = f"{length(harm.outcome)} to {length(next(after, harm.outcome))}"
-        yield f"For {_who(harms)}: replacing pods 30s after their node fails (tolerations) shortens {gain}."
+        yield f"For {_who(harms)}: leaving a lost node sooner (tolerationSeconds: 30) shortens {gain}."
     if pauses:
         seconds = duration(pauses[0].failing_seconds)
         yield f"For {_who(pauses)}: a preStop pause ends the errors (up to {seconds}) whenever a pod stops."

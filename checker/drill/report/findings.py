@@ -120,7 +120,7 @@ class Ranking:
 
     def _before_any_event(self, one: ApplicationResult) -> Iterator[Harm]:
         """A row that only suffers from another row's problem has no finding of its own."""
-        for row in (*one.entry_points, *one.rows):
+        for row in one.rows:
             why = row.broken or row.lacks
             behind = [self._rows[name] for name in row.services if name in self._rows]
             if (
@@ -141,9 +141,9 @@ class Ranking:
     def _remaining(self, one: ApplicationResult) -> Iterator[Harm]:
         """The outages of a row's own making that no fix and no question ends."""
         asked = {(e.service, e.event) for fix in one.questions if fix.rule != GENERAL_FIX for e in fix.effects}
-        fixed = ChainMap({row.name: row for row in one.all_fixed_rows}, self._rows)
+        fixed = ChainMap({row.name: row for row in one.fixed_rows}, self._rows)
         seen: set[tuple[str, ...]] = set()
-        for left in (*one.fixed_rows, *one.fixed_entry_points):
+        for left in one.fixed_rows:
             row = self._rows[left.name]
             single = next(
                 (one.single_pods[w] for w in row.workloads if w in one.single_pods and not row.is_address), None
@@ -164,7 +164,7 @@ class Ranking:
     def _harm(self, cause: Cause, one: ApplicationResult, cells: Sequence[_Cell]) -> Harm:
         row, event, outcome = self._typical([each for each in cells if not each[0].is_address] or cells)
         workload = next((name for name in row.workloads if name in one.single_pods), row.workloads[0])
-        hit = [row.name, *(each.name for each in one.rows if each.workloads == row.workloads)]
+        hit = [row.name, *(each.name for each in one.rows if each.workloads == row.workloads and not each.is_address)]
 
         def reached(index: Mapping[tuple[str, str], Sequence[ServiceResult]]) -> list[ServiceResult]:
             found = {each.name: each for name in hit for each in index.get((event, name), ()) if each.name not in hit}

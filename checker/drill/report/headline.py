@@ -59,9 +59,9 @@ def _outage(rows: Sequence[ServiceResult], harms: Sequence[Harm], ranking: Ranki
 
 def _down(down: Sequence[ServiceResult], of: Sequence[ServiceResult], event: Event, names: Mapping[str, str]) -> str:
     """An event and the rows that it takes down, to follow "when". of: all rows of their sort."""
-    every = "both" if len(of) == 2 else f"all {len(of)}" if event.strikes_all else f"each of the {len(of)}"
+    every = "both" if len(of) == 2 else f"all {len(of)}" if event.strikes == "all" else f"each of the {len(of)}"
     who = f"{every if len(down) == len(of) else f'{len(down)} of {len(of)}'} {plural(down[0].sort)}"
-    verb = "can be" if len(of) > 1 and not event.strikes_all else "are" if len(down) > 1 else "is"
+    verb = "can be" if len(of) > 1 and event.strikes != "all" else "are" if len(down) > 1 else "is"
     outcomes = [row.outcomes[event.name] for row in down]
     seconds, until = how_long(outcomes)
     endless = f", and {sum(each.grade is Grade.NEVER for each in outcomes)} of them" if seconds and until else ""

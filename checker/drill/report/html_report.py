@@ -59,7 +59,7 @@ def drill_document(result: DrillResult) -> Document:
         heading="Findings, the worst first",
         cards=(*_notes_that_come_first(result), *_findings(ranking, stories), *_pauses(result)),
         facts=(
-            ("Covered", tuple(result.coverage.first_lines(verbose=True))),
+            ("Covered", tuple(result.coverage.first_lines())),
             ("Accepted", tuple(accepted_lines(result.answers))),
             ("Notes", (*result.coverage.notes(verbose=True), *notes)),
         ),

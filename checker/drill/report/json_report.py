@@ -27,7 +27,7 @@ def json_report(result: DrillResult) -> dict[str, Any]:
     return {
         "format": FORMAT,
         "exit_code": result.exit_code,
-        "events": {event.name: event.says for event in result.played or result.events},
+        "events": {event.name: event.says for event in result.played},
         "shown_events": [event.name for event in result.events],
         "not_drilled": result.not_drilled,
         "placements": result.drawn,
@@ -150,7 +150,7 @@ def _fix(fix: ProposedFix, result: DrillResult) -> dict[str, Any]:
                 "service": effect.service,
                 "event": effect.event,
                 "before": _outcome(effect.before),
-                "after": _outcome(effect.remains or effect.after),
+                "after": _outcome(result.after(effect)),
             }
             for effect in fix.effects
         ],

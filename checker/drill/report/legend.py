@@ -29,7 +29,7 @@ def legend(rows: Sequence[ServiceResult], cells: Sequence[Outcome], *, verbose: 
         "STUCK: the rollout or upgrade never ends.": Grade.UNFINISHED in grades,
         "-: cannot happen.": Grade.NOT_POSSIBLE in grades,
         f"?: no answer ({'; '.join(unknown if verbose else unknown[:1])}).": Grade.NO_ANSWER in grades,
-        "*: may fail, as a guessed dependency is down.": any(o.may_fail_with and not o.is_outage for o in cells),
+        "*: a Service that it probably calls is down.": any(o.may_fail_with and not o.is_outage for o in cells),
         "An outage with ? depends on a guess: see the questions.": any(each.feared for each in cells),
         "now: with the pods where they are now, but not in every placement.": any(each.now for each in often),
         f"{seen.count}/{seen.drawn}: {how_often(seen)} of the pods, drawn at random." if seen else "": seen,

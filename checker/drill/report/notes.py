@@ -44,14 +44,8 @@ _STATES: Mapping[Severity, State] = {
     Severity.WARNING: "warning",
     Severity.QUESTION: "question",
 }
-_LABELS = {
-    Severity.ERROR: "Error",
-    Severity.MISTAKE: "Mistake",
-    Severity.WARNING: "Warning",
-    Severity.QUESTION: "Question",
-    Severity.ASSUMPTION: "Assumed",
-    Severity.UNCHECKED: "Not checked",
-}
+_LABELS = {Severity.ASSUMPTION: "Assumed", Severity.UNCHECKED: "Not checked"}
+"""The other severities stand under their own names."""
 
 
 def joined(notes: Iterable[Note]) -> list[list[Note]]:
@@ -76,7 +70,9 @@ def fix(*notes: Note) -> str:
 def sentences(*notes: Note) -> str:
     """The severity, the place, the text and the fix of one note or a group."""
     first = notes[0]
-    label = "" if RULES[first.rule].comes_first else f"{_LABELS[first.severity]}: "
+    label = (
+        "" if RULES[first.rule].comes_first else f"{_LABELS.get(first.severity, first.severity.value.capitalize())}: "
+    )
     place = printable(f"{first.source}: ") if first.source and first.severity in _STATES else ""
     return f"{label}{place}{says(*notes)} {fix(*notes)}".rstrip()
 

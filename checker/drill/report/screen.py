@@ -1,5 +1,6 @@
 """The report for the terminal. By default it fits one screen; `-v` and `--explain` leave nothing out."""
 
+import re
 import sys
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Sequence
@@ -33,6 +34,8 @@ MAX_LINES = 40
 SMALL = 4
 """Up to this number of Services, the default report tells stories and shows YAML."""
 INDENT = 3
+_LONG_WORD = re.compile(r"(\S{10})\S{4,}(\S{80})")
+"""A word that is longer than a line keeps its end, where a path has the file and the line."""
 ALWAYS_SHOWN = ("defaults", "date", "memory-headroom")
 """The rules whose assumptions the default report has, too."""
 
@@ -98,9 +101,9 @@ class Screen:
         return "\n\n".join("\n".join(lines) for lines in map(list, sections) if lines) + "\n"
 
     def _paragraph(self, text: str, first: str = "", indent: int = 0, last: str = "") -> list[str]:
-        """A text in lines, between `first` and `last`. Only the full report keeps long words whole."""
+        """A text in lines, between `first` and `last`. Only the full report keeps very long paths whole."""
         return wrap(
-            printable(text) + last,
+            (printable(text) if self._is_full else _LONG_WORD.sub(r"\1...\2", printable(text))) + last,
             max(self._width, 40),
             initial_indent=first.ljust(indent),
             subsequent_indent=" " * indent,
@@ -201,7 +204,7 @@ class Screen:
             yield from self._code(wording.yaml(harm.fix))
             yield from self._paragraph((tried := wording.tried(harm.fix)) and f"Tried: {tried}", indent=INDENT)
         elif number <= limits["fixes"] and may_be_fine:
-            yield from self._paragraph(f"If this is fine, pass {acceptance(harm)}.", indent=INDENT)
+            yield from self._paragraph(f"If its outages are fine, pass {acceptance(harm)}.", indent=INDENT)
         # The default report says how to repeat a rollout or a drain only for a real cluster.
         is_real = any(note.rule == "date" for note in self._result.notes) and number <= limits["stories"]
         is_wanted = (self._is_full or is_real) and all(each.row != harm.row for each in earlier)
@@ -245,7 +248,7 @@ class Screen:
             unchecked = dict.fromkeys(RULES[group[0].rule].title for group in self._notes(Severity.UNCHECKED))
             yield from self._paragraph(f"Not checked: {', '.join(unchecked)}." * bool(unchecked))
             name = self._ranking.names[self._shown[0][0].row.name] if self._shown and not self._limits["fixes"] else ""
-            explain = f"--explain {name if len(name) <= 30 else 'NAME'} tells the story and shows the YAML. "
+            explain = f"--explain {name if len(name) <= 30 else 'NAME'} shows the timeline and the YAML. "
             yield from self._paragraph(f"{explain * bool(name)}-v shows everything.")
 
     def _more(self, count: int, noun: str, first: str) -> list[str]:

@@ -10,8 +10,7 @@ from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_
 
 def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:
     """The rows that survive each fault of an event alone, but not both. If the user names it, it has cells instead."""
-    is_named = facts.request.drill is not None and facts.request.drill.events
-    for event in (each for each in facts.events if each.name == name and not is_named):
+    for event in (each for each in facts.events if each.name == name and not facts.choice.events):
         suspects = {full_name(each) for each in facts.cluster.site.workloads if event.suspect and event.suspect(each)}
         for row in facts.services:
             is_new = not any(row.outcomes[other].is_outage for other in event.compared_with)

@@ -51,7 +51,7 @@ def doubtful_value(facts: Facts) -> Iterator[Note]:
     return _remarks(facts, Flaw.DOUBTFUL_VALUE)
 
 
-@warning("A part of the input was skipped or completed", _QUOTED)
+@warning("Something in the files is skipped, repeated or missing", _QUOTED)
 def input_(facts: Facts) -> Iterator[Note]:
     """The warnings of readers and renderers that are not about one field."""
     recorded = {one_line(str(each)) for each in facts.manifests.remarks}

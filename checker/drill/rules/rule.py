@@ -17,7 +17,7 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.lost_names import LostName
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.reports.accepted import Accepted
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, NodeSpec
@@ -53,6 +53,11 @@ class Facts:
     rows: Mapping[str, ServiceResult] = Factory(dict)
     """The rows of all addresses, Services and workloads by name, with a cell for each of `events`."""
     evictions: Sequence[Eviction] = ()
+
+    @property
+    def choice(self) -> DrillChoice:
+        """The options of the drill."""
+        return self.request.drill or DrillChoice()
 
     @property
     def present(self) -> Present:

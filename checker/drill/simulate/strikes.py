@@ -35,8 +35,8 @@ class Strike:
     """Whether it rolls out only one workload, so that no other workload frees capacity for it."""
 
 
-def strikes_of(event: Event, world: World, pod_nodes: PodNodes, *, one_by_one: bool = False) -> list[Strike]:
-    """Every way in which an event can happen to the cluster now. one_by_one: every pod is struck, and alone."""
+def strikes_of(event: Event, world: World, pod_nodes: PodNodes) -> list[Strike]:
+    """Every way in which an event can happen to the cluster now."""
     if world.cluster.site.only_nodes and event.release != "none":
         return []  # the question is about the pods where they are now
     pods = {name: [p for p in own if p in pod_nodes] for name, own in world.pods_of.items()}
@@ -46,8 +46,7 @@ def strikes_of(event: Event, world: World, pod_nodes: PodNodes, *, one_by_one: b
         own = () if event.release == "none" else _alone(event, world, site)
         return [*(Strike(script=script) for script in scripts), *(Strike(script=each, is_part=True) for each in own)]
     if event.strikes == "pod":
-        rounds = [[(p, each)] for p in pod_nodes for each in (APPLICATION, SIDECARS)] if one_by_one else _rounds(world)
-        return [Strike(script=_on_pods(script, each)) for script in scripts for each in rounds]
+        return [Strike(script=_on_pods(script, each)) for script in scripts for each in _rounds(world)]
     if event.strikes == "worker":
         scripts = [_on(script, n) for script in scripts for n in site.struck(workers_of(site.nodes))]
     strikes = list(_on_nodes(scripts, world, pod_nodes))

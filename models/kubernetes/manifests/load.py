@@ -290,7 +290,7 @@ class _Loader:
             unknown = OtherObject(kind=kind, api_version=version, metadata=read.metadata, source=read.source)
             self.read[written.key] = unknown, written
             return False
-        self.warnings.append(one_line(f"{read.source}: {twice}; this one counts."))
+        self.warnings.append(one_line(f"{read.source}: {twice}; only the later one is used."))
         return True
 
     def _refuse_taken_node_port(self, top: Fields, service: Service) -> None:

@@ -329,20 +329,20 @@ QUOTAS = {
     "it refuses pods": ([web(3), quota({"pods": 1})], [{"pods": 4}]),
     "a namesake stays": (
         [workload(), with_metadata(quota({"pods": 9}), namespace="test"), quota({"pods": 1})],
-        [{"pods": 2}, {"pods": 3}],
+        [{"pods": 3}] * 2,
     ),
     "the defaults of a LimitRange": (
         [workload(), limit_range(default={"memory": "1Gi"}), quota({"limits.memory": "1Gi"})],
-        [{"limits.memory": "2Gi"}, {"limits.memory": "3Gi"}],
+        [{"limits.memory": "3Gi"}] * 2,
     ),
-    "a DaemonSet": ([workload(), workload("agent", kind="DaemonSet"), quota({"pods": 3})], [{"pods": 4}, {"pods": 5}]),
+    "a DaemonSet": ([workload(), workload("agent", kind="DaemonSet"), quota({"pods": 3})], [{"pods": 5}] * 2),
     "it is large enough": ([workload(), workload("agent", kind="DaemonSet"), quota({"pods": 5})], []),
 }
 
 
 @pytest.mark.parametrize(("objects", "expected"), QUOTAS.values(), ids=QUOTAS)
 def test_a_quota_is_raised_for_all_pods_and_a_rollout(objects: list[Any], expected: list[Any]) -> None:
-    """Every pod of the namespace counts, with what a LimitRange gives it."""
+    """Every pod of the namespace counts, with what a LimitRange gives it. All fixes set the same amount."""
     assert amounts(*objects) == expected
 
 

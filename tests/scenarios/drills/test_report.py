@@ -88,7 +88,7 @@ def test_explain_tells_the_story_of_one_service() -> None:
     )
 
     assert ("stops answering\n" in short.out, "db stops answering\n" in explained.out) == (False, True)
-    assert "--explain db tells the story" in short.out
+    assert "--explain db shows the timeline" in short.out
     assert "a has one pod" not in explained.out
     assert (explained.code, wrong.code) == (1, 2)
 

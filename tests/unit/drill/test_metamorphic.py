@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Callable, Sequence
-from functools import cache, partial
+from functools import cache
 from typing import Any
 
 import pytest
@@ -22,8 +22,8 @@ from support.kubernetes.builder import (
     workload,
 )
 from support.kubernetes.drills import Drill, drill, drill_cells
+from support.kubernetes.shortcuts import strike_everything
 
-from clusterproof.checker.drill import planning
 from clusterproof.checker.drill.plan import fewer_pods
 from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.checker.drill.simulate import building
@@ -97,7 +97,7 @@ def test_unrelated_pods(seed: int) -> None:
 def test_without_skipped_strikes(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     """Striking every worker, zone and pod finds nothing more, also for the Services that need others."""
     expected = original(seed)
-    monkeypatch.setattr(planning, "Sampling", partial(planning.Sampling, skips_strikes=False))
+    strike_everything(monkeypatch)
 
     assert cells(drilled(cluster(seed))) == expected
 

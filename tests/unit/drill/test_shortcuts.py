@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from functools import partial
 from typing import Any
 
 import pytest
@@ -23,6 +22,7 @@ from support.kubernetes.builder import (
     workload,
 )
 from support.kubernetes.drills import Drill, drill_cells, workers
+from support.kubernetes.shortcuts import strike_everything
 
 from clusterproof.checker.drill import planning
 from clusterproof.checker.drill.model.events import EVENTS
@@ -48,11 +48,6 @@ def cells(found: Drill) -> dict[tuple[str, str], object]:
     """Return the outcome, its length, its likelihood and its causes for each Service and event."""
     keys = "outcome", "seconds", "likelihood", "fails_with"
     return {(name, e): [o[key] for key in keys] for name, row in found.rows.items() for e, o in row["events"].items()}
-
-
-def strike_everything(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Let the next drills skip no worker, zone or pod."""
-    monkeypatch.setattr(planning, "Sampling", partial(planning.Sampling, skips_strikes=False))
 
 
 @pytest.mark.slow

@@ -32,9 +32,7 @@ def screen(cells: Mapping[str, Mapping[str, Outcome]], *, verbose: bool = False)
         ServiceResult(name=name if "/" in name else f"Service/{name}", workloads=(f"Pod/{name}",), pods=1, outcomes=own)
         for name, own in cells.items()
     )
-    one = ApplicationResult(
-        all_rows=rows, all_fixed_rows=rows, sources={f"Pod/{name}": Source("a", 1) for name in cells}
-    )
+    one = ApplicationResult(rows=rows, fixed_rows=rows, sources={f"Pod/{name}": Source("a", 1) for name in cells})
     result = DrillResult(drilled=[one], events=[BY_NAME[name] for name in rows[0].outcomes], answers=())
     return Screen(result=result, terminal=Terminal(), verbose=verbose).text()
 

@@ -39,7 +39,7 @@ def pod_topology_spread(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[Node
     return spread_filter(pod, all_nodes)(node) if pod.spec.topology_spread_constraints else None
 
 
-def spread_filter(pod: PlacedPod, all_nodes: Sequence[NodeInfo]) -> Callable[[NodeInfo], str | None]:
+def spread_filter(pod: PlacedPod, all_nodes: Sequence[NodeInfo]) -> Callable[[NodeInfo], Refusal | None]:
     """The filter as a function of a node, which counts the pods only once. Source: filtering.go, PreFilter"""
     counted: list[tuple[str, Counter[str], int]] = []
     for constraint in hard_constraints(pod.spec):
@@ -49,7 +49,7 @@ def spread_filter(pod: PlacedPod, all_nodes: Sequence[NodeInfo]) -> Callable[[No
         itself = 1 if matches(selector, pod.labels) else 0
         counted.append((constraint.topology_key, counts, fewest + constraint.max_skew - itself))
 
-    def refuses(node: NodeInfo) -> str | None:
+    def refuses(node: NodeInfo) -> Refusal | None:
         for key, pods_in, most in counted:
             domain = node.spec.labels.get(key)
             if domain is None:

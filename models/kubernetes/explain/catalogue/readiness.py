@@ -52,7 +52,7 @@ def ask_earlier(target: Target) -> Fix | None:
     late = [{"name": each.name, **early} for each in template_of(target.workload).spec.containers if _is_late(each)]
     if not late:
         return None
-    cause = "The initial delay of the readiness probe keeps working pods out"
+    cause = "The initial delay of the readiness probe is longer than a start takes"
     return pod_fix(target.workload, {"containers": late}).saying(cause, "let the probe ask from the beginning")
 
 
