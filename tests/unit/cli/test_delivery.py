@@ -11,26 +11,13 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 import pytest
+from support.kubernetes import builder
 
 from clusterproof.checker.atomic_files import write_together
 from clusterproof.checker.drill.outcomes.player import Player
 
 Command = Callable[..., Any]
 
-APPLICATION = """\
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: NAME}
-spec:
-  replicas: PODS
-  selector: {matchLabels: {app: NAME}}
-  template:
-    metadata: {labels: {app: NAME}}
-    spec: {containers: [{name: main, image: main, readinessProbe: {tcpSocket: {port: 80}}}]}
----
-{apiVersion: v1, kind: Service, metadata: {name: NAME}, spec: {selector: {app: NAME}, ports: [{port: 80}]}}
----
-"""
 OPERATED = "{apiVersion: grafana.integreatly.org/v1beta1, kind: Grafana, metadata: {name: login}, spec: {}}"
 DRILL = ("drill", "--event=container-crash", "--cores=1")
 GOOD = ("check", "bridge.py:good")
@@ -51,7 +38,7 @@ interrupted = system(2, stopped)
 
 def application(name: str, pods: int) -> str:
     """Return a Deployment with its Service."""
-    return APPLICATION.replace("NAME", name).replace("PODS", str(pods))
+    return builder.app(name, {"name": "main", "image": "main"}, replicas=pods) + "\n---\n"
 
 
 @pytest.fixture

@@ -15,6 +15,7 @@ from threading import Thread
 from typing import Any
 
 import pytest
+from support.kubernetes import builder
 
 from clusterproof.checker.cli.arguments import parse
 from clusterproof.checker.cli.explorer.command import TOKEN, Explorer
@@ -24,21 +25,7 @@ from clusterproof.checker.cli.local_server import HOST
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import expanded, resolve
 
-CLUSTER = """
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web}
-spec:
-  selector: {matchLabels: {app: web}}
-  template:
-    metadata: {labels: {app: web}}
-    spec: {containers: [{name: web, image: "web:1"}]}
----
-apiVersion: v1
-kind: Service
-metadata: {name: web}
-spec: {selector: {app: web}, ports: [{port: 80}]}
-"""
+CLUSTER = builder.app("web", builder.NO_PROBE)
 
 
 class Page:

@@ -9,22 +9,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.kubernetes import builder
 
-WEB = """
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web, namespace: shop}
-spec:
-  selector: {matchLabels: {app: web}}
-  template:
-    metadata: {labels: {app: web}}
-    spec: {containers: [{name: web, image: "web:1"}]}
----
-apiVersion: v1
-kind: Service
-metadata: {name: web, namespace: shop}
-spec: {selector: {app: web}, ports: [{port: 80}]}
-"""
+WEB = builder.app("web", builder.NO_PROBE, namespace="shop")
 LOST_WORKER = ("-f", "web.yaml", "--workers", "1", "--fault", "crash-node=1", "--property", "service-available")
 
 
@@ -71,7 +58,7 @@ def test_a_drill_as_a_page(command: Callable[..., Any]) -> None:
 
 def test_a_page_begins_with_what_never_answers(web: Path, command: Callable[..., Any]) -> None:
     """The headline of a drill names a Service that never answers before it says that there is no other outage."""
-    web.write_text(WEB.replace("selector: {app: web}", "selector: {app: wep}"))
+    web.write_text(builder.app("web", builder.NO_PROBE, namespace="shop", service={"selector": {"app": "wep"}}))
     command("drill", "-f", "web.yaml", "--event", "container-crash", "--html", "out.html")
 
     assert data_of("out.html")["headline"] == "web never answers. No other outage: 1 workload keeps running."

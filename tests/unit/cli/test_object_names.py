@@ -8,23 +8,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.kubernetes import builder
 
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.object_names import the_object
 
 KNOWN = ("Deployment/web", "Deployment/shop/web", "Deployment/shop/cart", "Deployment/a/db", "StatefulSet/b/db")
-QUEUE = """\
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: queue}
-spec:
-  selector: {matchLabels: {app: queue}}
-  template:
-    metadata: {labels: {app: queue}}
-    spec: {containers: [{name: queue, image: queue, readinessProbe: {tcpSocket: {port: 80}}}]}
----
-{apiVersion: v1, kind: Service, metadata: {name: queue}, spec: {selector: {app: queue}, ports: [{port: 80}]}}
-"""
+QUEUE = builder.as_text(builder.workload("queue"), builder.service("queue"))
 
 
 @pytest.mark.parametrize(

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.kubernetes import builder
 
 from clusterproof.checker.cli.arguments import parse, request_of
 from clusterproof.checker.inputs.clusters.inputs import read_inputs
@@ -16,17 +17,8 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 
-WEB = """\
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: web, namespace: shop}
-spec:
-  replicas: 1
-  selector: {matchLabels: {app: web}}
-  template:
-    metadata: {labels: {app: web}}
-    spec: {containers: [{name: web, image: "nginx:1.27"}]}
-"""
+_CONTAINER = {"image": "nginx:1.27", **builder.NO_PROBE}
+WEB = builder.as_yaml(builder.with_metadata(builder.workload("web", _CONTAINER, replicas=1), namespace="shop"))
 
 SCRIPT = """\
 #!/bin/sh

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.kubernetes import builder
 
 from clusterproof.models.kubernetes.api.jobs import PodFailurePolicyRule, SuccessPolicyRule
 from clusterproof.models.kubernetes.manifests import ManifestError
@@ -14,9 +15,8 @@ CODES = "onExitCodes: {operator: In, values: [42]}"
 
 def job(spec: str = "", pod: str = "restartPolicy: Never") -> str:
     """Return the text of a small Job, with fields of its spec and of its pods (flow YAML)."""
-    template = f"{{spec: {{containers: [{{name: main, image: pi}}], {pod}}}}}"
-    fields = f"{spec}, " if spec else ""
-    return f"{{apiVersion: batch/v1, kind: Job, metadata: {{name: pi}}, spec: {{{fields}template: {template}}}}}"
+    template = {"spec": {"containers": [{"name": "main", "image": "pi"}], **builder.flow(pod)}}
+    return builder.as_yaml(builder.thing("Job", "pi", "batch/v1", spec={"template": template, **builder.flow(spec)}))
 
 
 def test_a_job_has_the_documented_defaults(load):
