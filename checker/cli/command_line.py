@@ -10,10 +10,10 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from clusterproof.checker.cli.arguments import COMMANDS, parse
-from clusterproof.checker.inputs.targets.errors import UsageError, one_line, shown
+from clusterproof.checker.inputs.targets.errors import Place, UsageError, one_line, shown
 from clusterproof.checker.reports.output import NOT_WRITTEN, standard_output
 from clusterproof.checker.reports.workflow_log import guarded_log, is_github, send_command
-from clusterproof.checker.running.errors import USAGE_ERROR, message_and_code
+from clusterproof.checker.running.errors import USAGE_ERROR, message_and_code, place_of
 
 INTERRUPTED = 3
 BROKEN_PIPE = 141  # the exit code of a program that this signal ends: 128 + SIGPIPE
@@ -57,17 +57,17 @@ def _run(argv: Sequence[str] | None, began: float) -> int:
     except Exception as error:  # noqa: BLE001  (users see any error in one line)
         if options.debug or os.environ.get("CLUSTERPROOF_DEBUG"):
             traceback.print_exc()
-        return complain(*message_and_code(error))
+        return complain(*message_and_code(error), place_of(error))
     return code
 
 
-def complain(text: str, code: int) -> int:
-    """Print an error on standard error."""
+def complain(text: str, code: int, place: Place | None = None) -> int:
+    """Print an error on standard error. place: the line that it is about."""
     text = "\n".join(map(shown, text.split("\n")))
     with suppress(OSError):  # there is no way to report it
         print(f"clusterproof: {text}", file=sys.stderr)
         if code == USAGE_ERROR and is_github():
             from clusterproof.checker.reports.github import error_line  # slow to import
 
-            send_command(error_line(text))
+            send_command(error_line(text, place))
     return code

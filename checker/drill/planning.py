@@ -32,7 +32,7 @@ from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
 from clusterproof.checker.inputs.targets.builtins import built_in_request
-from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.errors import Place, UsageError, dashed, unknown
 from clusterproof.checker.inputs.targets.object_names import the_object
 from clusterproof.checker.inputs.targets.omissions import refusal, sentence, summary
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
@@ -202,7 +202,10 @@ def _applications(request: Request, inputs: Inputs, choice: DrillChoice) -> Sequ
 
 def nothing_to_drill(coverage: Coverage) -> UsageError:
     """The error for manifests without a workload to drill."""
-    return refusal(_why_nothing(coverage), coverage.folders)
+    error = refusal(_why_nothing(coverage), coverage.folders)
+    if coverage.refused and (source := coverage.refused[0].source):
+        error.place = Place.of(source.file, source.line)
+    return error
 
 
 def _why_nothing(coverage: Coverage) -> str:

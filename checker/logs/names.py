@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.errors import UsageError, inside, unknown
 from clusterproof.checker.logs.events import NOT_LOGGED, Event
 from clusterproof.checker.logs.values import fits, key_names
 from clusterproof.components import Action
@@ -33,7 +33,7 @@ class Names:
             return found
         excluded = [each for each, budget in self._machine.system.budgets.items() if budget == 0]
         if any(action is each or name in (each.name, str(each)) for each in excluded):
-            raise UsageError(f"{place}: the budget of {action} is 0, so it never happens; give it a budget")
+            raise UsageError.at(place, f"the budget of {action} is 0, so it never happens; give it a budget")
         raise unknown("action", str(action), (each.name for each in calls), place)
 
     def of_event(self, event: Event, place: str = "") -> tuple[Call, ...]:
@@ -55,7 +55,7 @@ class Names:
     def check(self, event: Event, place: str) -> None:
         """Refuse an event with an unknown action, argument or field."""
         self.of_event(event, place)
-        self._check_fields(self._schema.root, event.after, f"{place}: after")
+        self._check_fields(self._schema.root, event.after, inside(place, ": after"))
 
     def _matching(self, event: Event, place: str) -> tuple[Call, ...]:
         calls = self._machine.calls() if event.action is None else self.of_action(event.action, place)
@@ -63,29 +63,32 @@ class Names:
         for key, logged in event.args.items() if isinstance(event.args, Mapping) else enumerate(event.args):
             values = [(call, value) for call in calls for name, value in _arguments(call) if name == key]
             if not values and isinstance(key, int):
-                raise UsageError(f"{place}: {len(event.args)} arguments are too many for {whose}")
+                raise UsageError.at(place, f"{len(event.args)} arguments are too many for {whose}")
             if not values:
-                raise unknown("argument", str(key), (name for call in calls for name in call.args), f"{place}: {whose}")
+                raise unknown(
+                    "argument", str(key), (name for call in calls for name in call.args), inside(place, f": {whose}")
+                )
             calls = [call for call, value in values if fits(value, logged)]
             if not calls:
                 known = ids_text(dict.fromkeys(repr(v) if isinstance(v, str) else text_of(v) for _, v in values))
                 named = [*values[0][0].args][key] if isinstance(key, int) else key
-                raise UsageError(
-                    f"{place}: the argument {named} of {whose} is {logged!r}, but the specification has only {known}; "
-                    "add the value there, or translate it with --parse"
+                raise UsageError.at(
+                    place,
+                    f"the argument {named} of {whose} is {logged!r}, but the specification has only {known}; "
+                    "add the value there, or translate it with --parse",
                 )
         return tuple(calls)
 
     def _check_fields(self, shape: Shape, logged: Any, place: str) -> None:
         if shape.kind == "scalar" and self._schema.slots[shape.slot].role in ("serial", "held serial"):
-            raise UsageError(f"{place}: {shape.path} is a serial number, which has only an order; leave it out")
+            raise UsageError.at(place, f"{shape.path} is a serial number, which has only an order; leave it out")
         if shape.kind in ("scalar", "set") or not isinstance(logged, Mapping):
             return
         children = {name: child for key, child in shape.children.items() for name in key_names(key)}
         for key, inner in logged.items():
             if text_of(key) not in children:
                 kind = "field" if shape.kind == "object" else "id"
-                raise unknown(kind, text_of(key), children, f"{place}.{shape.path}" if shape.path else place)
+                raise unknown(kind, text_of(key), children, inside(place, f".{shape.path}") if shape.path else place)
             self._check_fields(children[text_of(key)], inner, place)
 
 

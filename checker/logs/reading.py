@@ -21,7 +21,7 @@ from typing import Any
 import attrs
 from attrs import field
 
-from clusterproof.checker.inputs.targets.errors import MAX_WORD_LENGTH, UsageError, one_line
+from clusterproof.checker.inputs.targets.errors import MAX_WORD_LENGTH, Place, UsageError, one_line
 from clusterproof.checker.logs.events import NOT_LOGGED, Event
 from clusterproof.checker.logs.names import Names
 from clusterproof.checker.logs.values import CLASS
@@ -58,7 +58,7 @@ def lines_of(file: str) -> Iterator[tuple[int, str]]:
         stack.callback(text.detach)
         for number, line in enumerate(iter(lambda: text.readline(MAX_LINE + 1), ""), start=1):
             if len(line) > MAX_LINE:
-                raise UsageError(f"{name_of(file)}:{number}: the line is longer than {MAX_LINE:,} characters")
+                raise UsageError.at(Place.of(name_of(file), number), f"the line is longer than {MAX_LINE:,} characters")
             if line.strip():
                 yield number, line.rstrip("\n").lstrip("\ufeff")  # concatenated files have a BOM each
 
@@ -71,7 +71,7 @@ def name_of(file: str) -> str:
 def records_of(file: str, parse: Parse | None) -> Iterator[tuple[int, Any]]:
     """The number and the record of each line, parsed as JSON or by the user's function."""
     for number, line in lines_of(file):
-        place = f"{name_of(file)}:{number}"
+        place = Place.of(name_of(file), number)
         record = _decoded(line, place) if parse is None else _parsed(parse, line, place)
         if record is not None or parse is None:
             yield number, record
@@ -79,13 +79,13 @@ def records_of(file: str, parse: Parse | None) -> Iterator[tuple[int, Any]]:
 
 def _decoded(line: str, place: str) -> Any:
     if _UNDECODED.search(line):
-        raise UsageError(f"{place}: the line is not text in UTF-8 or UTF-16; convert the file")
+        raise UsageError.at(place, "the line is not text in UTF-8 or UTF-16; convert the file")
     try:
         return json.loads(line)
     except (ValueError, RecursionError) as error:
         problem = f"{error.msg} (column {error.colno})" if isinstance(error, json.JSONDecodeError) else one_line(error)
         advice = "write one object on each line, or translate the lines with --parse FILE.py:function"
-        raise UsageError(f"{place}: the line is not JSON: {problem}; {advice}") from None
+        raise UsageError.at(place, f"the line is not JSON: {problem}; {advice}") from None
 
 
 def _parsed(parse: Parse, line: str, place: str) -> Any:
@@ -93,7 +93,7 @@ def _parsed(parse: Parse, line: str, place: str) -> Any:
         return plain(parse(line))
     except Exception as error:  # noqa: BLE001  (the line is at fault at least as often as the function)
         raised = UserCodeError(getattr(parse, "__name__", "--parse"), error, at(line_of(error)))
-        raise UsageError(f"{place}: {one_line(raised)}; return None for a line that is no event") from None
+        raise UsageError.at(place, f"{one_line(raised)}; return None for a line that is no event") from None
 
 
 def plain(value: Any, *, is_result: bool = False) -> Any:
@@ -129,7 +129,7 @@ class Reader:
 
     def event(self, line: int, record: Any) -> tuple[str | None, Event]:
         """The part to which a line belongs (None for all parts), and its event."""
-        place = f"{self.log}:{line}"
+        place = Place.of(str(self.log), line)
         if not isinstance(record, dict):
             raise UsageError(f'{place}: {short_text(record)} is no event; write an object, such as {{"action": "x"}}')
         self._check_keys(record, place)
@@ -141,7 +141,7 @@ class Reader:
         is_open = record.get("start") is not None and record.get("end") is None
         ok = record.get("ok", None if is_open and not {"result", "after"} & record.keys() else True)
         if ok is None and (record.get("result") is not None or record.get("after")):
-            raise UsageError(f"{place}: ok is null, which means no answer, but the line has one; write true or false")
+            raise UsageError.at(place, "ok is null, which means no answer, but the line has one; write true or false")
         start, end = _times(record, place, is_answered=ok is not None)
         event = Event(
             line=line,
@@ -163,17 +163,17 @@ class Reader:
     def _check_keys(self, record: Mapping[str, Any], place: str) -> None:
         for key, value in record.items():
             if key in _TYPES and value is not None and not isinstance(value, _TYPES[key][0]):
-                raise UsageError(f"{place}: {key} is {short_text(value)}; write {_TYPES[key][1]}")
+                raise UsageError.at(place, f"{key} is {short_text(value)}; write {_TYPES[key][1]}")
             if key not in KEYS and key != self.split_by and key not in self.ignored:
                 lacking = [each for each in KEYS if each not in record]
                 for near in difflib.get_close_matches(key[:MAX_WORD_LENGTH].lower(), lacking, 1, 0.8):
-                    raise UsageError(f"{place}: there is no key {key!r}; did you mean {near}?")
+                    raise UsageError.at(place, f"there is no key {key!r}; did you mean {near}?")
                 self.ignored += [key][: MAX_IGNORED - len(self.ignored)]
 
 
 def _times(record: Mapping[str, Any], place: str, *, is_answered: bool) -> tuple[float | None, float | None]:
     """The start and the end. A single time is an instant, which has no end. `time` stands in for a missing one."""
-    time, start, end = (_seconds(record.get(key), f"{place}: {key}") for key in _TIMES)
+    time, start, end = (_seconds(record.get(key), key, place) for key in _TIMES)
     if time is not None and start is None and end is not None and time < end:
         start = time
     if time is not None and end is None and start is not None and start < time and is_answered:
@@ -181,11 +181,11 @@ def _times(record: Mapping[str, Any], place: str, *, is_answered: bool) -> tuple
     if start is None:
         return time if end is None else end, None
     if end is not None and end < start:
-        raise UsageError(f"{place}: the call ends before it starts; correct start or end")
+        raise UsageError.at(place, "the call ends before it starts; correct start or end")
     return start, end
 
 
-def _seconds(value: Any, place: str) -> float | None:
+def _seconds(value: Any, key: str, place: str) -> float | None:
     if value is None:
         return None
     if type(value) in (int, float) and abs(value) < MAX_SECONDS and math.isfinite(value):
@@ -194,5 +194,5 @@ def _seconds(value: Any, place: str) -> float | None:
         moment = datetime.fromisoformat(value)
     except (TypeError, ValueError):
         advice = 'write seconds, such as 12.5, or a time such as "2030-01-31T12:00:00Z"'
-        raise UsageError(f"{place} is {short_text(value)}; {advice}") from None
+        raise UsageError.at(place, f"{key} is {short_text(value)}; {advice}") from None
     return moment.replace(tzinfo=moment.tzinfo or UTC).timestamp()

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing
 from typing import Any
 
-from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
 from clusterproof.checker.logs.clock import Clock
 from clusterproof.checker.logs.events import NOT_LOGGED, Event
 from clusterproof.checker.logs.names import Names
@@ -133,7 +133,9 @@ def _order_of(store: Store, log: str) -> Order:
     line = store.first_without_time()
     if line is not None and store.has_durations():
         advice = "write --order position, or --order time if it may have happened at any time"
-        raise UsageError(f"{log}:{line}: the line has no time, but others have a start and an end; {advice}")
+        raise UsageError.at(
+            Place.of(str(log), line), f"the line has no time, but others have a start and an end; {advice}"
+        )
     return "time" if line is None else "position"
 
 

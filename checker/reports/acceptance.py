@@ -13,7 +13,7 @@ from typing import Any
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import duration_seconds
@@ -33,7 +33,8 @@ def accepted_by(request: Request, written: Sequence[Any], own: Collection[str] =
     names = [*map(name_of, written)] if found else []
     found = [evolve(each, about=about) for each in found for about in _full_names(each.about, names)]
     for each in written:
-        place = f"{each.place(f'metadata.annotations.{ANNOTATION}')}: {ANNOTATION}"
+        source = each.place(f"metadata.annotations.{ANNOTATION}")
+        place = Place.of(source.file, source.line, shown_as=f"{source}: {ANNOTATION}")
         for text in each.metadata.annotations.get(ANNOTATION, "").splitlines():
             if text.strip():
                 found.append(evolve(_parse(text, place, own), about=name_of(each)))
@@ -55,9 +56,9 @@ def _parse(text: str, place: str, own: Collection[str]) -> Accepted:
     if name not in events and name not in own and name not in _properties() and name not in _rules():
         raise unknown("event or property", name, (*events, *own, *_properties(), *_rules()), place)
     if (name in events and not length.strip()) or (colon and not about):
-        raise UsageError(f"{place}: {text!r} is not EVENT<=DURATION; write for example worker-lost<=60s")
+        raise UsageError.at(place, f"{text!r} is not EVENT<=DURATION; write for example worker-lost<=60s")
     if sign and name not in events:
-        raise UsageError(f"{place}: {text!r}: a property has no duration; write {name}")
+        raise UsageError.at(place, f"{text!r}: a property has no duration; write {name}")
     return Accepted(
         name=name,
         about=about,
@@ -71,7 +72,7 @@ def _day(text: str, place: str) -> date:
     try:
         return date.fromisoformat(text)
     except ValueError:
-        raise UsageError(f"{place}: {text!r} is not a date; write for example until 2030-12-31") from None
+        raise UsageError.at(place, f"{text!r} is not a date; write for example until 2030-12-31") from None
 
 
 def _events() -> Sequence[str]:

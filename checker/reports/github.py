@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from clusterproof.checker.atomic_files import encoded
+from clusterproof.checker.inputs.targets.errors import Place
 from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.reports.answers import Alert, Answer, alerts
 from clusterproof.checker.reports.gaps import Gap
@@ -17,7 +18,6 @@ from clusterproof.checker.reports.repository import as_uri, in_repository
 from clusterproof.checker.reports.workflow_log import is_github, send_command
 from clusterproof.wording import counted
 
-_PLACE = re.compile(r"([^:]+):([0-9]{1,9}): ")
 MAX_ANNOTATIONS = 10
 """GitHub shows this many errors for a step, and as many warnings."""
 MAX_BYTES = 1_000_000
@@ -59,10 +59,9 @@ def _annotation(level: str, at: Answer | Gap, title: str, text: str) -> str:
     return f"::{level} {place}title={_property(title)}::{_data(text)}"
 
 
-def error_line(text: str) -> str:
-    """The annotation for wrong input, on its line if the message begins with a place such as `web.yaml:3: `."""
-    found = _PLACE.match(text)
-    file, line = in_repository(found[1], int(found[2])) if found else ("", 0)
+def error_line(text: str, place: Place | None) -> str:
+    """The annotation for wrong input, on its line if it has one."""
+    file, line = in_repository(place.file, place.line) if place else ("", 0)
     return f"::error file={_property(file)},line={line}::{_data(text)}" if file else f"::error::{_data(text)}"
 
 

@@ -6,7 +6,7 @@ import os
 import sys
 import traceback
 
-from clusterproof.checker.inputs.targets.errors import UsageError, one_line
+from clusterproof.checker.inputs.targets.errors import Place, UsageError, one_line
 from clusterproof.checker.results.verdict import exit_code_of_error
 from clusterproof.checker.search.shared.memory import address_limit, no_memory
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
@@ -27,8 +27,7 @@ FILE_ERRORS = {
 
 def message_and_code(error: BaseException) -> tuple[str, int]:
     """The message for an exception, in one line with its notes below, and the exit code."""
-    if isinstance(error, UserCodeError) and isinstance(error.__cause__, _file_errors()):
-        error = error.__cause__  # a Python target names a wrong file: the user has to correct that file
+    error = _to_report(error)
     if isinstance(error, (SpecError, UserCodeError)):
         kind = "impure" if isinstance(error, ImpureError) else "specification"
         return f"{kind}: {error}", exit_code_of_error(error)
@@ -43,6 +42,21 @@ def message_and_code(error: BaseException) -> tuple[str, int]:
         f"internal error: {type(error).__name__}: {one_line(error)} ({os.path.basename(where.filename)}:{where.lineno})"  # noqa: PTH119
     )
     return f"{text}; --debug shows more, please report it", INTERNAL_ERROR
+
+
+def place_of(error: BaseException) -> Place | None:
+    """The line of a file that an error is about; None if there is none."""
+    error = _to_report(error)
+    if isinstance(error, UsageError):
+        return error.place if isinstance(error.place, Place) else None
+    file, line = getattr(error, "file", ""), getattr(error, "line", 0)
+    return Place.of(file, line) if isinstance(error, _file_errors()) and file else None
+
+
+def _to_report(error: BaseException) -> BaseException:
+    """If a Python target names a wrong file, the user has to correct that file."""
+    cause = error.__cause__
+    return cause if isinstance(error, UserCodeError) and isinstance(cause, _file_errors()) else error
 
 
 def _file_errors() -> tuple[type[Exception], ...]:

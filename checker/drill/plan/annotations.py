@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 
 from clusterproof.checker.drill.plan import second_pods
 from clusterproof.checker.inputs.clusters.dependencies import declarations
-from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.errors import Place, UsageError
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.checker.reports import accepted
 from clusterproof.models.kubernetes import api
@@ -42,7 +42,8 @@ _VALUES = {
 def check_annotations(manifests: api.Manifests) -> None:
     """Raises UsageError for a wrong value."""
     for written, path, key, value in own_annotations(manifests):
-        _check(key, value, f"{written.place(f'{path}.{key}')}: {key}")
+        source = written.place(f"{path}.{key}")
+        _check(key, value, Place.of(source.file, source.line, shown_as=f"{source}: {key}"))
 
 
 def own_annotations(manifests: api.Manifests) -> Iterator[tuple[WrittenObject, str, str, str]]:
@@ -57,4 +58,4 @@ def _check(key: str, value: str, place: str) -> None:
     if key == FAILOVER:
         duration_seconds(value, place)
     elif key in _VALUES and not _VALUES[key][0].fullmatch(value):
-        raise UsageError(f"{place}: {value!r} means nothing here; write {_VALUES[key][1]}")
+        raise UsageError.at(place, f"{value!r} means nothing here; write {_VALUES[key][1]}")

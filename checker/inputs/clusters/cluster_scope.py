@@ -63,7 +63,7 @@ def cluster_scope(request: Request, inputs: Inputs) -> Scope:
         if name not in FAULTS:
             raise unknown("fault", name, FAULTS, request.place("faults", name))
         if not choice.heals and name not in HEALS:
-            raise UsageError(f"{request.place('faults', name)}: {name} never heals; leave heals out")
+            raise UsageError.at(request.place("faults", name), f"{name} never heals; leave heals out")
         budget = unbounded if choice.budget == "unbounded" else choice.budget
         faults[name] = FaultBudget(budget=budget, heals=choice.heals)
     settings = request.settings
@@ -119,7 +119,7 @@ def _scheduler(request: Request, topology: Topology) -> SchedulerChoice:
     why = why_not_scored(len(topology.nodes), topology.kubernetes_version)
     if given == "highest-score" and why:
         place = request.place("scope", "scheduler") or f"--set scheduler={given}"
-        raise UsageError(f"{place}: {why}; write any-feasible-node")
+        raise UsageError.at(place, f"{why}; write any-feasible-node")
     return given
 
 

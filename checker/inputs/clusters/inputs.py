@@ -81,7 +81,7 @@ def read_inputs(
     topology = read_topology(request)
     later = [choice for choice in request.actions if choice.action == "apply"]
     if len(later) > 1:
-        raise UsageError(f"{later[1].place}: one apply per check; put the manifests into one file or directory")
+        raise UsageError.at(later[1].place, "one apply per check; put the manifests into one file or directory")
     batches = [request.manifests, *([choice.object_name] for choice in later)]
     unread = (each for paths in batches for each in paths if each not in request.texts and each not in request.rendered)
     folders = {**request.rendered, **folders_among(unread, request.namespace)}
@@ -204,7 +204,7 @@ def _version(request: Request) -> str:
         return known_version(text)
     except ValueError as error:
         place = request.place("scope", "kubernetes_version") or f"--set kubernetes_version={text}"
-        raise UsageError(f"{place}: {error}") from None
+        raise UsageError.at(place, f"{error}") from None
 
 
 def modelled(manifests: Manifests) -> list[tuple[str, Any]]:

@@ -151,6 +151,6 @@ def _overrides(request: Request) -> dict[str, Any]:
     if "nodes_at_a_time" in settings:
         text = settings["nodes_at_a_time"]
         if not _AMOUNT.fullmatch(text) or not int(text.removesuffix("%")):
-            raise UsageError(f"{place('nodes_at_a_time')}: {text!r} is no number of nodes; write for example 2 or 10%")
+            raise UsageError.at(place("nodes_at_a_time"), f"{text!r} is no number of nodes; write for example 2 or 10%")
         found["nodes_at_a_time"] = _amount(text)
     return found

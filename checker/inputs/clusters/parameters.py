@@ -110,7 +110,7 @@ def _with_behaviour(spec: PodSpec, field: str, text: str, place: str) -> PodSpec
     try:
         return attrs.evolve(spec, memory_use=MemoryUse(anywhere=resource_amount("memory", text)))
     except ValueError as error:
-        raise UsageError(f"{place}: {text!r} {error}") from None
+        raise UsageError.at(place, f"{text!r} {error}") from None
 
 
 def _qualified(each: Any) -> str:
@@ -122,7 +122,7 @@ def _value(field: str, text: str, place: str) -> int | str:
     if _PERCENT.fullmatch(text) and field not in ("replicas", "partition", "minReadySeconds"):
         return text
     if not text.isascii() or not text.isdecimal() or len(text) > 9 or int(text) > MAX_REPLICAS:
-        raise UsageError(f"{place}: invalid {field} {text!r}; use a number up to {MAX_REPLICAS}")
+        raise UsageError.at(place, f"invalid {field} {text!r}; use a number up to {MAX_REPLICAS}")
     return int(text)
 
 
@@ -135,7 +135,7 @@ def with_workers(topology: Topology, request: Request) -> Topology:
     workers = [node for node in topology.nodes if node.role == "worker"]
     if not workers:
         place = request.place("scope", "workers") or f"--set workers={text}"
-        raise UsageError(f"{place}: the cluster has no workers, so their number cannot change")
+        raise UsageError.at(place, "the cluster has no workers, so their number cannot change")
     others = [node for node in topology.nodes if node.role != "worker"]
     prefix = "worker-" if topology.is_managed else f"{topology.name}-worker"
     copies = [_copy(workers[-1], f"{prefix}{number}") for number in range(len(workers) + 1, wanted + 1)]
@@ -156,7 +156,7 @@ def with_node_size(topology: Topology, request: Request) -> Topology:
         try:
             size[resource] = resource_amount(resource, text)
         except ValueError as error:
-            raise UsageError(f"{place}: {text!r} {error}") from None
+            raise UsageError.at(place, f"{text!r} {error}") from None
     nodes = (attrs.evolve(node, allocatable={**node.allocatable, **size}) for node in topology.nodes)
     return attrs.evolve(topology, nodes=tuple(nodes))
 
@@ -170,10 +170,10 @@ def with_zones(topology: Topology, request: Request) -> Topology:
     place = request.place("scope", "zones") or f"--zones {text}"
     workers = [node for node in topology.nodes if node.role == "worker"]
     if any(ZONE in node.labels for node in workers):
-        raise UsageError(f"{place}: the nodes already have zones; leave it out")
+        raise UsageError.at(place, "the nodes already have zones; leave it out")
     if zones > len(workers):
         present = counted(len(workers), "worker")
-        raise UsageError(f"{place}: the cluster has {present}; write at most {len(workers)}")
+        raise UsageError.at(place, f"the cluster has {present}; write at most {len(workers)}")
     zone_of = {node.name: f"zone-{number % zones + 1}" for number, node in enumerate(workers)}
     nodes = tuple(
         attrs.evolve(node, labels={**node.labels, ZONE: zone_of[node.name]}) if node.name in zone_of else node
@@ -185,7 +185,7 @@ def with_zones(topology: Topology, request: Request) -> Topology:
 def _count(request: Request, key: str, text: str, limit: int) -> int:
     if not text.isascii() or not text.isdecimal() or not 1 <= int(text[:9]) <= limit:
         place = request.place("scope", key) or f"--set {key}={text}"
-        raise UsageError(f"{place}: invalid number of {key} {text!r}; use 1 to {limit}")
+        raise UsageError.at(place, f"invalid number of {key} {text!r}; use 1 to {limit}")
     return int(text)
 
 

@@ -52,7 +52,7 @@ def user_actions(choices: Sequence[ActionChoice], known: Names, **drain_flags: b
                 allowed = limits.setdefault(limit, {})
                 allowed[name] = _allowed(choice, step.parameter, allowed.get(name))
                 if step.parameter is None and (wrong := command.refuses(name, allowed[name])):
-                    raise UsageError(f"{choice.place}: {wrong}")
+                    raise UsageError.at(choice.place, f"{wrong}")
     arguments: dict[str, Any] = {
         **limits,
         "drains": tuple(limits["drains"]),
@@ -72,7 +72,7 @@ def _allowed(choice: ActionChoice, parameter: Parameter | None, before: Any) -> 
     try:
         values = parameter.values(getattr(choice, parameter.field))
     except ValueError as error:
-        raise UsageError(f"{choice.place}: {parameter.name}: {error}") from None
+        raise UsageError.at(choice.place, f"{parameter.name}: {error}") from None
     return tuple(dict.fromkeys((*(before or ()), *values)))
 
 
@@ -87,9 +87,9 @@ def _step_of(choice: ActionChoice, command: Command, kind: str) -> Step:
         value = getattr(choice, parameter.field)
         what = parameter.name if isinstance(value, int) else f"{parameter.name}: {value}"
         others = " and ".join(f"{step.kind}s" for step in command.steps if step.parameter is parameter)
-        raise UsageError(
-            f"{choice.place}: {what} works only for {others}, and {choice.object_name} is not one; "
-            f"remove it to {parameter.without_it}"
+        raise UsageError.at(
+            choice.place,
+            f"{what} works only for {others}, and {choice.object_name} is not one; remove it to {parameter.without_it}",
         )
     return steps[0]
 
@@ -111,7 +111,7 @@ def _object_of(choice: ActionChoice, command: Command, known: Names) -> tuple[st
         return about[0], written
     if kind not in about or not slash:
         allowed = series(about, "or")
-        raise UsageError(f"{choice.place}: {written!r} is not a {allowed}; write for example deployment/NAME")
+        raise UsageError.at(choice.place, f"{written!r} is not a {allowed}; write for example deployment/NAME")
     return kind, name_among(kind, name, known[kind], choice.place) if kind in known else name
 
 

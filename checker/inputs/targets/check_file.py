@@ -25,7 +25,7 @@ from attrs import evolve, field
 
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS
 from clusterproof.checker.inputs.targets.check_file_keys import DRILL, ENVIRONMENT, FAULT, KEYS, SWITCH, UNDETERMINED
-from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.errors import Place, UsageError, dashed, unknown
 from clusterproof.checker.inputs.targets.request import (
     ActionChoice,
     DeclaredNeed,
@@ -194,7 +194,7 @@ class _Reader:
 
     def _record_place(self, key: str, fields: Any, name: str) -> None:
         if fields.has(name):
-            self.places[key] = f"{fields.document.file}:{fields.line_of(name)}: {fields.place(name)}"
+            self.places[key] = Place.of(fields.document.file, fields.line_of(name), fields.place(name))
 
     def _path(self, text: str, fields: Any, name: str) -> str:
         """A path as the user would type it. fields and name: where it is written."""
@@ -260,7 +260,7 @@ class _Reader:
             try:
                 found[name] = bound_value(name, text, name)
             except UsageError as error:
-                fields.fail(name, str(error).partition(": ")[2])
+                fields.fail(name, error.problem)
         return found
 
     def _faults(self) -> dict[str, FaultChoice]:
@@ -288,7 +288,7 @@ class _Reader:
         try:
             return parse_budget(str(given), name)
         except UsageError as error:
-            fields.fail(name, str(error).partition(": ")[2])
+            fields.fail(name, error.problem)
 
     def _actions(self) -> tuple[ActionChoice, ...]:
         return tuple(self._action(fields) for fields in self.top.items("actions"))
@@ -318,7 +318,7 @@ class _Reader:
             action=name,
             object_name=self._path(what, fields, name) if name == "apply" else what,
             budget=fields.integer("budget", 1, minimum=1),
-            place=f"{fields.document.file}:{fields.line_of(name)}: {fields.place(name)}",
+            place=Place.of(fields.document.file, fields.line_of(name), fields.place(name)),
             **given,
         )
 

@@ -14,8 +14,40 @@ MAX_NAMES = 12
 """If there are more names, only a few are listed."""
 
 
+class Place(str):
+    """A line of a file as messages name it, such as `web.yaml:3: replicas`. It keeps file and line for annotations."""
+
+    __slots__ = ("file", "line")
+    file: str
+    line: int
+
+    @classmethod
+    def of(cls, file: str, line: int, field: str = "", *, shown_as: str = "") -> Place:
+        """The place of a line, or of a field on it."""
+        made = cls(shown_as or f"{file}:{line}" + f": {field}" * bool(field))
+        made.file, made.line = file, line
+        return made
+
+
+def inside(place: str, more: str) -> str:
+    """A place with a more exact name appended. It stays a `Place` if it is one."""
+    return Place.of(place.file, place.line, shown_as=place + more) if isinstance(place, Place) else place + more
+
+
 class UsageError(Exception):
     """The command cannot be carried out as written; the text is one line."""
+
+    place: str = ""
+    """The option or the `Place` that is wrong, if `at` made the error."""
+    problem: str = ""
+    """The text after that place."""
+
+    @classmethod
+    def at(cls, place: str, problem: str) -> UsageError:
+        """The error about an option, or about a line of a file."""
+        error = cls(f"{place}: {problem}" if place else problem)
+        error.place, error.problem = place, problem
+        return error
 
 
 def unknown(kind: str, word: str, known: Iterable[str], place: str = "") -> UsageError:
@@ -31,7 +63,7 @@ def unknown(kind: str, word: str, known: Iterable[str], place: str = "") -> Usag
     few = f"there are: {', '.join(names) or 'none'}"
     many = f"there are {len(names)}, such as {', '.join(names[: MAX_NAMES // 3])}"
     hint = f"did you mean {near[0]}?" if near else few if len(names) <= MAX_NAMES else many
-    return UsageError(f"{place}: there is no {kind} {word!r}; {hint}".removeprefix(": "))
+    return UsageError.at(place, f"there is no {kind} {word!r}; {hint}")
 
 
 def dashed(name: str) -> str:

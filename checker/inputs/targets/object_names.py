@@ -48,7 +48,7 @@ def the_object(what: str, written: str, known: Collection[str], place: str) -> s
     """The one known object that the user means. what: the word for it in a message. Raises UsageError."""
     found = objects_called(written, known)
     if len(found) > 1:
-        raise UsageError(f"{place}: {written!r} could be {' or '.join(sorted(found))}; write one of these")
+        raise UsageError.at(place, f"{written!r} could be {' or '.join(sorted(found))}; write one of these")
     if not found:
         raise unknown(what, written, sorted(known), place)
     return found[0]

@@ -18,7 +18,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.check.assumptions import impurities_of
-from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.errors import Place, UsageError, dashed, unknown
 from clusterproof.checker.inputs.targets.request import FaultChoice, Request, is_number, times
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
@@ -39,7 +39,7 @@ def python_subject(title: str, request: Request, make: Any) -> Subject:
     system = with_exchanged_states(system, always=not request.reductions)
     _require_properties(system, request)
     if request.actions:
-        raise UsageError(f"{request.actions[0].place}: actions work only for clusters; {request.target} has its own")
+        raise UsageError.at(request.actions[0].place, f"actions work only for clusters; {request.target} has its own")
     if request.cluster or request.nodes or request.manifests:
         raise UsageError(f"{title} is not a cluster; leave out -f, --nodes and --cluster")
     facts = _facts(title, system, asked=request.faults)
@@ -140,7 +140,7 @@ def _load_file(path: Path) -> ModuleType:
     except SpecError:
         raise
     except SyntaxError as error:
-        raise UsageError(f"{error.filename}:{error.lineno}: {error.msg}") from None
+        raise UsageError.at(Place.of(str(error.filename), error.lineno or 0), error.msg) from None
     except (Exception, SystemExit) as error:
         raise UserCodeError(str(path), error) from error
     return module
@@ -243,7 +243,7 @@ def _value(title: str, request: Request, key: str, kind: type | None) -> object:
     if kind is None:
         return text
     wanted = "a whole number" if kind is int else "a number"
-    raise UsageError(f"{request.place_of_setting(key)}: {title} takes {wanted} here, not {text!r}")
+    raise UsageError.at(request.place_of_setting(key), f"{title} takes {wanted} here, not {text!r}")
 
 
 def _budgets(system: System[Any], request: Request) -> dict[Action[Any], Any]:
@@ -257,7 +257,7 @@ def _budgets(system: System[Any], request: Request) -> dict[Action[Any], Any]:
             raise unknown("fault", name, known, request.place("faults", name))
         if not choice.heals:
             place = request.place("faults", name)
-            raise UsageError(f"{place}: heals works only for clusters; leave it out")
+            raise UsageError.at(place, "heals works only for clusters; leave it out")
         budgets |= dict.fromkeys(known[name], _budget(choice))
     return budgets
 

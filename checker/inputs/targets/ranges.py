@@ -34,10 +34,10 @@ def _values(request: Request, key: str, text: str) -> list[str]:
     low, high = int(match[1]), int(match[2])
     if low > high:
         place = request.place_of_setting(key)
-        raise UsageError(f"{place}: {text!r}: write the smaller number first")
+        raise UsageError.at(place, f"{text!r}: write the smaller number first")
     if high - low >= MAX_SCOPES:
         place = request.place_of_setting(key)
-        raise UsageError(f"{place}: {text!r} contains more than {MAX_SCOPES} numbers; write a smaller range")
+        raise UsageError.at(place, f"{text!r} contains more than {MAX_SCOPES} numbers; write a smaller range")
     return [str(number) for number in range(low, high + 1)]
 
 
@@ -56,4 +56,4 @@ def refuse_ranges(request: Request) -> None:
     for key, text in request.settings.items():
         if _RANGE.fullmatch(text):
             place = request.place_of_setting(key)
-            raise UsageError(f"{place}: use one number; ranges work only with clusterproof explore")
+            raise UsageError.at(place, "use one number; ranges work only with clusterproof explore")

@@ -364,7 +364,7 @@ def parse_budget(text: str, place: str) -> Budget:
     if text == "unbounded":
         return "unbounded"
     if not is_number(text):
-        raise UsageError(f"{place}: {text!r} is not a number of times; write 0, 1, 2... or unbounded")
+        raise UsageError.at(place, f"{text!r} is not a number of times; write 0, 1, 2... or unbounded")
     return int(text)
 
 
@@ -409,5 +409,5 @@ def bound_value(name: str, text: str, place: str) -> float | None:
         value = 0
     if not 0 < value < float("inf"):
         what = "a size such as 8GiB or 500MB" if name == "memory" else "a number above 0"
-        raise UsageError(f"{place}: {text!r} is not a bound; write {what}, or unbounded")
+        raise UsageError.at(place, f"{text!r} is not a bound; write {what}, or unbounded")
     return value

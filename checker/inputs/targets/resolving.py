@@ -139,10 +139,10 @@ def _with_check_file(request: Request, path: Path) -> Request:
 def _merged(found: Request, over: Request) -> Request:
     if not over.target and found.target:
         if is_python(found.target):
-            raise UsageError(f"{found.place('target')}: {python_refusal('a check file', found.target)}")
+            raise UsageError.at(found.place("target"), f"{python_refusal('a check file', found.target)}")
         if Path(found.target).is_file():
-            raise UsageError(
-                f"{found.place('target')}: a check file cannot be the target of another one; name a system"
+            raise UsageError.at(
+                found.place("target"), "a check file cannot be the target of another one; name a system"
             )
     return _with_target(merged(found, over))
 
@@ -173,7 +173,7 @@ def _refuse_large_numbers(name: str, request: Request) -> None:
     for key, text in request.settings.items():
         if text.isdecimal() and (len(text) > 9 or int(text) > builtins.MAX_SIZE):
             place = request.place_of_setting(key)
-            raise UsageError(f"{place}: {name} takes at most {builtins.MAX_SIZE} here; write a smaller number")
+            raise UsageError.at(place, f"{name} takes at most {builtins.MAX_SIZE} here; write a smaller number")
 
 
 def resolve(request: Request, preparation: Preparation | None = None, *, title: str = "") -> Subject:

@@ -17,7 +17,7 @@ def duration_seconds(text: str, place: str) -> int:
     """A duration such as 10s, 1m30s or 1h, in seconds; a number without a unit counts seconds. Raises UsageError."""
     match = _DURATION.fullmatch(text)
     if not text or match is None:
-        raise UsageError(f"{place}: {text!r} is not a duration; write for example 10s or 2m")
+        raise UsageError.at(place, f"{text!r} is not a duration; write for example 10s or 2m")
     hours, minutes, seconds = (int(part or 0) for part in match.groups())
     return 3600 * hours + 60 * minutes + seconds
 
@@ -28,5 +28,5 @@ def startup_seconds(text: str, place: str) -> int:
         return 0
     seconds = duration_seconds(text, place)
     if not seconds:
-        raise UsageError(f"{place}: an application needs some time to start; write 1s or more")
+        raise UsageError.at(place, "an application needs some time to start; write 1s or more")
     return seconds

@@ -342,7 +342,7 @@ QUOTAS = {
 
 @pytest.mark.parametrize(("objects", "expected"), QUOTAS.values(), ids=QUOTAS)
 def test_a_quota_is_raised_for_all_pods_and_a_rollout(objects: list[Any], expected: list[Any]) -> None:
-    """Every pod of the namespace counts, with what a LimitRange gives it. All fixes set the same amount."""
+    """All fixes set one amount, in which every pod of the namespace counts with what a LimitRange gives it."""
     assert amounts(*objects) == expected
 
 

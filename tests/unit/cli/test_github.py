@@ -96,6 +96,17 @@ def test_elsewhere_github_is_told_nothing(
     assert not (repository / "summary.md").exists()
 
 
+@pytest.mark.parametrize("line", ["accept: [nothing]", "bounds: {states: many}", "scope: {workers: x}"])
+def test_a_wrong_check_file_is_shown_on_its_line(
+    line: str, repository: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    """The place reaches the annotation from the reader, and from the code that uses a value later."""
+    (repository / "k8s" / "clusterproof.yaml").write_text(f"manifests: [cart.yaml]\n{line}\n")
+
+    assert main(["drill"]) == 2
+    assert capsys.readouterr().err.splitlines()[1].startswith("::error file=k8s/clusterproof.yaml,line=2::")
+
+
 def test_wrong_input_is_shown_on_its_line(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """A mistake in a manifest is also shown as an annotation on its line."""
     path = repository / "k8s" / "cart.yaml"

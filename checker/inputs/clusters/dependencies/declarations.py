@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
-from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called, the_object
 from clusterproof.checker.inputs.targets.request import DeclaredNeed, Request
 from clusterproof.data_classes import frozen
@@ -50,7 +50,7 @@ def declarations(
 
 def _from_check_file(need: DeclaredNeed, workloads: Mapping[str, WrittenObject]) -> Declaration:
     source = Source(need.file, need.line)
-    place = f"{source}: needs"
+    place = Place.of(source.file, source.line, shown_as=f"{source}: needs")
     name = need.workload if need.workload in workloads else the_object("workload", need.workload, workloads, place)
     return Declaration(workload=name, service=need.service, purposes=_purposes(need.purposes, place), source=source)
 
@@ -62,7 +62,10 @@ def _from_annotations(name: str, workload: WrittenObject) -> Iterator[Declaratio
         for line in text.splitlines() if isinstance(text, str) else ():
             source = workload.place(f"{path}.{ANNOTATION}")
             services, colon, written = line.partition("#")[0].partition(":")
-            purposes = _purposes(written if colon else Purpose.REQUESTS.value, f"{source}: {ANNOTATION}")
+            purposes = _purposes(
+                written if colon else Purpose.REQUESTS.value,
+                Place.of(source.file, source.line, shown_as=f"{source}: {ANNOTATION}"),
+            )
             for service in _words(services):
                 yield Declaration(workload=name, service=service, purposes=purposes, source=source)
 
@@ -73,7 +76,7 @@ def _purposes(text: str, place: str) -> tuple[Purpose, ...]:
         if word not in (*_PURPOSES, NOTHING):
             raise unknown("purpose", word, (*_PURPOSES, NOTHING), place)
     if not words or (NOTHING in words and len(words) > 1):
-        raise UsageError(f"{place}: write what the Service is needed for ({', '.join(_PURPOSES)}), or only {NOTHING}")
+        raise UsageError.at(place, f"write what the Service is needed for ({', '.join(_PURPOSES)}), or only {NOTHING}")
     return tuple(_PURPOSES[word] for word in dict.fromkeys(words) if word != NOTHING)
 
 
