@@ -10,7 +10,7 @@ import pytest
 from differential.test_statements import all_cut, rows_after
 from support.harness.cuts import cutting_early
 
-from clusterproof import Claims, Component, Map, SpecError, System, always, choose, claim, require, state
+from clusterproof import Claims, Component, Map, SpecError, System, always, choose, claim, reachable, require, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.runtime.schema import patch
@@ -129,6 +129,20 @@ def test_scratch_space_outside_the_state(copy: Callable[..., Any]) -> None:
         result = check_system(system_of(Counter(), count_up, copy, properties=[stays_small]), engine="learned")
 
     assert (result.verdict, len(result.properties[0].traces[0].states)) == (Verdict.REFUTED, 5)
+
+
+def test_goals_with_one_text_are_no_difference() -> None:
+    """The whole function numbers such goals, and the comparison with its statements knows that."""
+
+    @reachable
+    def counts(s: Counter) -> Claims:
+        for number in (2, 3):
+            yield claim(s.source == number, "the number is reached")
+
+    with cutting_early(compared_every=1):
+        result = check_system(system_of(Counter(), count_up, properties=[counts]), engine="learned")
+
+    assert result.verdict is Verdict.PROVED
 
 
 @pytest.mark.parametrize(

@@ -160,9 +160,8 @@ class Cuts:
         found = Followed(*(each.copy() for each in found)) if sample else found
         for row, root in sample:
             whole = self._whole_result(rows, row, starts[root], pause)
-            if found.results[row, root] != whole and self._outcomes(found, row, root) != self._learned(
-                -2 - whole, rows[row]
-            ):
+            is_same_leaf = found.results[row, root] == whole
+            if not is_same_leaf and self._outcomes(found, row, root) != self._learned(-2 - whole, rows[row]):
                 raise impure(str(self.learner.instances[roots[root]]))
         self._fit(found.writes)
         effects, columns = self.learner.effects, np.array(self.learner.columns.column_of, np.int32)
@@ -228,7 +227,7 @@ class Cuts:
         notes, made = -2 - self._follow(rows, starts, pause, sample).results, self.statements.claims.of
         for row, root in sample:
             whole = -2 - self._whole_result(rows, row, starts[root], pause)
-            if Counter(made[notes[row, root]]) != Counter(made[whole]):  # a loop over a set may have another order
+            if _in_any_order(findings[root], made[notes[row, root]]) != _in_any_order(findings[root], made[whole]):
                 error = impure(findings[root].instance.prop.name)
                 has_failed = self.leaf(findings[root], whole) == FAILED
                 notes[row, root] = whole if has_failed else self.statements.claims.extended(0, [error])
@@ -305,6 +304,12 @@ class Cuts:
             *self.learner.statistics(),
             *(FunctionStatistics(name=name, calls=calls[name], in_statements=True) for name in calls),
         ]
+
+
+def _in_any_order(finding: Finding, notes: tuple[Any, ...]) -> Counter[Any]:
+    """Notes for a comparison. A loop over a set may have another order, and only whole functions number their goals."""
+    are_goals = finding.kind == "reachable" and not (notes and isinstance(notes[0], Exception))
+    return Counter(holds for holds, _ in notes) if are_goals else Counter(notes)
 
 
 def _judgement(finding: Finding, notes: tuple[Any, ...]) -> Judgement:
