@@ -37,7 +37,8 @@ def assumptions_of_the_start(loader: Loader) -> Iterator[str]:
             f"these threads of libraries are left out: {', '.join(dict.fromkeys(loader.left_out))}"
         )
     if stateless := [name for name in loader.outside if name not in services]:
-        yield SpecificAssumption(f"what these do is not checked, and they always answer alike: {', '.join(stateless)}")
+        what = "what these do is not checked, and code that tests their answers is checked on one branch"
+        yield SpecificAssumption(f"{what}: {', '.join(stateless)}")
     for name in dict.fromkeys(setup.definitions.made_up.values()):
         yield f"{name} has a made-up CRD with a status subresource; give the real one in crds="
     if setup.requests:

@@ -10,9 +10,9 @@ from typing import Any, Literal
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
 from clusterproof.models.kubernetes.api.rest.values import Body
-from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import read_text
+from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 from clusterproof.models.operators.running.loading import existing_path
 
@@ -102,16 +102,10 @@ def _documents(source: str | Path, name: str, *, strict: bool = True) -> Iterato
     except ManifestError as error:
         raise SpecError(str(error)) from None
     for node in nodes:
-        body = _plain(node)
+        body = value_of(node)
         for each in body["items"] if isinstance(body, dict) and body.get("kind") == "List" else [body]:
             if strict or (isinstance(each, dict) and each.get("metadata") and each.get("kind") != "Kustomization"):
                 yield _checked(each, f"{name}:{node.line}")
-
-
-def _plain(node: Node) -> Any:
-    if isinstance(node, MapNode):
-        return {key: _plain(entry.node) for key, entry in node.entries.items()}
-    return [_plain(each) for each in node.items] if isinstance(node, ListNode) else node.value
 
 
 def _checked(body: Any, where: str) -> Body:

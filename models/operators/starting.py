@@ -26,7 +26,7 @@ from clusterproof.models.operators.running.plain_api import Api
 from clusterproof.models.operators.running.reconcile_function import ReconcileFunction
 from clusterproof.models.operators.running.replacing import Replacer
 from clusterproof.models.operators.running.rerun import Runner
-from clusterproof.models.operators.running.sandbox import Sandbox, Unwind, entered_sandbox
+from clusterproof.models.operators.running.sandbox import Sandbox, Unwind, entered_sandbox, replaced
 from clusterproof.models.operators.transports import NetworkError, intercepted
 from clusterproof.models.operators.world import BEGINNING, ServiceCall
 
@@ -201,16 +201,14 @@ class Loader:
             refusals.append(SpecError(self.runner.explain(what, advice)))
 
         sandbox.on_sleep, sandbox.on_refusal, sandbox.on_background = stop_polling, refused, self._note_task
-        arguments, sys.argv = sys.argv, ["operator"]
+        arguments = replaced([(sys, "argv", ["operator"])])
         try:
-            with intercepted(self._answer, self._answer, self.runner.explain), sandbox.entered():
+            with arguments, intercepted(self._answer, self._answer, self.runner.explain), sandbox.entered():
                 yield sandbox
         except (Unwind, NetworkError, SpecError) as error:
             refusals.append(error if isinstance(error, SpecError) else SpecError(str(error)))
         except (Exception, SystemExit) as error:  # noqa: BLE001
             refusals.append(self._raised(who, retried() or error))
-        finally:
-            sys.argv = arguments
         if refusals:  # also if the code has caught the exception
             raise refusals[0] from None
         self.logged += self.runner.logged(sandbox)

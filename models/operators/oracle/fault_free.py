@@ -192,10 +192,6 @@ def _id_counters(m: Model, moves: Sequence[Move]) -> Iterator[tuple[int, str]]:
                 answers = (
                     service.answer(literal(old | {name: old[name] + by}), move.call.request, 0) for by in (0, 1000)
                 )
-                one, other = (_fields_without(fields, name) for fields, _ in answers)
+                one, other = (ast.literal_eval(fields) | {name: 0} for fields, _ in answers)
                 if one != other:
                     yield number, name
-
-
-def _fields_without(written: str, counter: str) -> object:
-    return {name: value for name, value in ast.literal_eval(written).items() if name != counter}

@@ -41,7 +41,7 @@ class Container:
         return path
 
     def advice_for(self, error: str, *, is_fatal: bool) -> str:
-        """What to write if an error may come from a missing file, variable or library; otherwise empty.
+        """What to write if an error may come from a missing file, variable, kind or library; otherwise empty.
 
         is_fatal: whether the operator never gets past it. Then a None may come from any variable that is not set.
         """
@@ -51,6 +51,8 @@ class Container:
         for path in reversed(self.missed) if _SAYS_MISSING.search(error) else ():
             if PurePosixPath(path).name in words:
                 return self._mount_for(PurePosixPath(path))
+        if "No matches found for" in error:  # the dynamic client, about a kind
+            return "the CRD of that kind into crds="
         module = re.search(r"No module named '(\w+)", error)
         return f"the folder of {module[1]} into sys.path, or install it" if module else ""
 

@@ -11,8 +11,8 @@ import asyncio
 import copy
 import inspect
 import json
-from collections.abc import Callable, Generator, Iterator, Sequence
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from functools import partial
 from typing import Any
 
@@ -32,7 +32,7 @@ from clusterproof.models.operators.running.kopf_daemons import daemon_for, keep_
 from clusterproof.models.operators.running.kopf_stand_ins import Context, TimelessProgress
 from clusterproof.models.operators.running.operator import Queue, error_text
 from clusterproof.models.operators.running.rerun import Runner
-from clusterproof.models.operators.running.sandbox import run_to_completion
+from clusterproof.models.operators.running.sandbox import replaced, run_to_completion
 from clusterproof.models.operators.world import NO_OBJECT, DelayedTask, RunInput, RunResult, Suspension, Task
 
 _STARTUP = Task(NO_OBJECT, "startup")
@@ -94,10 +94,8 @@ class KopfHandlers:
         }
 
     def _handlers(self) -> list[Any]:
-        return [each for part in resource_registries(self.registry) for each in part.get_all_handlers()]
-
-    def _handlers_for(self, task: Task) -> list[Any]:
-        return self._by_resource[task.key[0]]
+        parts = self.registry._indexing, self.registry._watching, self.registry._spawning, self.registry._changing
+        return [each for part in parts for each in part.get_all_handlers()]
 
     @property
     def roots(self) -> list[object]:
@@ -207,7 +205,7 @@ class KopfHandlers:
                 lifecycle=lifecycles.all_at_once, settings=settings, handlers=logins, cause=cause, state=state
             )
 
-        with _replacing([(execution, "execute_handler_once", execute)]):
+        with replaced([(execution, "execute_handler_once", execute)]):
             run_to_completion(
                 activities.run_activity(
                     lifecycle=lifecycles.all_at_once, settings=settings, activity=startup, **arguments
@@ -243,7 +241,7 @@ class KopfHandlers:
             ended = run_to_completion(work(start, body, memo, handling))
         entries.update(constant)
         keep_memo(self.memos, uid, self.memo if task.reason == "DELETED" else memo, self.memo)
-        is_bookkeeping = not (handling.handlers or any(each.when for each in self._handlers_for(task)))
+        is_bookkeeping = not (handling.handlers or any(map(_has_a_callback, self._by_resource[task.key[0]])))
         return ended._replace(mishaps=tuple(handling.mishaps), is_bookkeeping=is_bookkeeping)
 
     def _run_in_the_background(self, task: Task) -> RunResult:
@@ -313,7 +311,7 @@ class KopfHandlers:
             (api, "request", partial(inspect.unwrap(api.request), context=Context(send))),
             (persistence, "progress_storage", progress),
         ]
-        return _replacing(replacements)
+        return replaced(replacements)
 
     async def _process_event(self, start: RunInput, body: Any, memo: Any, handling: _Handling) -> RunResult:
         task, resource = start.task, self._resources[start.task.key[0]]
@@ -354,11 +352,14 @@ class KopfHandlers:
         except Exception as raised:  # noqa: BLE001  (kopf logs it, and waits for the next event)
             version = None
             handling.errors.append(f"kopf drops the event after {error_text(raised, self.runner.program)}")
-        may_resume = bool(handling.delays) or any(getattr(each, "initial", False) for each in self._handlers_for(task))
+        may_resume = bool(handling.delays) or any(
+            getattr(each, "initial", False) for each in self._by_resource[task.key[0]]
+        )
         resumes = may_resume and memory.noticed_by_listing and not memory.fully_handled_once
-        kopf_state = resumes, _remaining_functions(memory)
+        remaining = getattr(memory, "remaining_patch", None)  # since 1.44, kopf repeats its changes of finalizers
+        kopf_state = resumes, tuple(getattr(remaining, "fns", ()))
         error = "; ".join(handling.errors)
-        can_give_up = any(each.retries for each in self._handlers_for(task))
+        can_give_up = any(each.retries for each in self._by_resource[task.key[0]])
         delayed = (
             [DelayedTask(Task(task.key, "retry", task.body), error, waits_for_idle=not can_give_up)]
             if handling.delays
@@ -403,11 +404,6 @@ class KopfHandlers:
         )
 
 
-def resource_registries(registry: Any) -> list[Any]:
-    """The parts of a registry whose handlers are called for events."""
-    return [registry._indexing, registry._watching, registry._spawning, registry._changing]
-
-
 def handler_names(registry: Any) -> list[str]:
     """The ids of all handlers."""
     return [each.id for part in vars(registry).values() for each in part.get_all_handlers()]
@@ -422,23 +418,6 @@ def leave_out(registry: Any, ids: Sequence[str]) -> Any:
             if handler.id not in ids:
                 getattr(copied, name).append(handler)
     return copied
-
-
-def _remaining_functions(memory: Any) -> tuple[object, ...]:
-    """The changes of finalizers that kopf repeats with the next event. Versions before 1.44 keep none."""
-    return tuple(getattr(getattr(memory, "remaining_patch", None), "fns", ()))
-
-
-@contextmanager
-def _replacing(replacements: Sequence[tuple[object, str, object]]) -> Generator[None]:
-    before = [(owner, name, getattr(owner, name)) for owner, name, _ in replacements]
-    try:
-        for owner, name, value in replacements:
-            setattr(owner, name, value)
-        yield
-    finally:
-        for owner, name, value in before:
-            setattr(owner, name, value)
 
 
 def _spawned(start: RunInput, spawned: Sequence[Any], finalizer: str) -> Iterator[DelayedTask]:
@@ -468,3 +447,9 @@ def _resource(kind: Kind, server: ApiServer) -> Any:
         namespaced=kind.namespaced,
         preferred=next(each for each in server.kinds if each.resource == kind.resource) is kind,
     )
+
+
+def _has_a_callback(handler: Any) -> bool:
+    """Whether the operator's code decides if a handler runs, which may depend on its variables."""
+    patterns = (*(handler.labels or {}).values(), *(handler.annotations or {}).values())
+    return any(map(callable, (handler.when, handler.value, *patterns)))

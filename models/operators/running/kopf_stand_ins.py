@@ -14,7 +14,7 @@ import kopf
 
 from clusterproof.models.operators.api_server import Request, Response
 from clusterproof.models.operators.running.kopf_versions import kopf_version
-from clusterproof.models.operators.running.sandbox import untracked_time
+from clusterproof.models.operators.running.sandbox import entered_sandbox
 from clusterproof.models.operators.world import BEGINNING
 
 MAX_RETRIES = 5
@@ -126,4 +126,5 @@ def _written(time: datetime) -> str:
 
 
 def _now() -> datetime:
-    return datetime.fromtimestamp(untracked_time(), UTC)
+    """The time, without counting that as the operator's use of the clock."""
+    return datetime.fromtimestamp(entered_sandbox().now + entered_sandbox().slept, UTC)

@@ -14,6 +14,7 @@ from typing import Any
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.models.operators.running.sandbox import replaced
 
 
 class _Started(BaseException):
@@ -29,23 +30,19 @@ class KopfStart:
     _is_in_main: bool = False
 
     @contextmanager
-    def intercepted(self) -> Generator[Any]:
-        """Record the start of kopf in place of running it. Yields kopf, or None if it is not installed."""
+    def intercepted(self) -> Generator[None]:
+        """Record the start of kopf in place of running it."""
         try:
             kopf: Any = importlib.import_module("kopf")
         except ModuleNotFoundError:
-            yield None
+            yield
             return
 
         async def operator(**arguments: Any) -> None:
             self._record(**arguments)
 
-        real = kopf.run, kopf.operator
-        kopf.run, kopf.operator = self._record, operator
-        try:
-            yield kopf
-        finally:
-            kopf.run, kopf.operator = real
+        with replaced([(kopf, "run", self._record), (kopf, "operator", operator)]):
+            yield
 
     def _record(self, **arguments: Any) -> None:
         self.arguments, self.is_called = {name: each for name, each in arguments.items() if each is not None}, True

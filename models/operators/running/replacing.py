@@ -193,7 +193,7 @@ def _checked_call(name: str, function: Function, /, *arguments: object, **named:
         entered_sandbox().refuse(f"calls {name} with arguments that its stand-in does not take ({error})")
     answer = function(*arguments, **named)
     if any(type(answer) is type(each) and answer == each for each in _EMPTY_ANSWERS):
-        entered_sandbox().empty_answer = name
+        entered_sandbox().on_empty_answer(name)
     return answer
 
 

@@ -39,6 +39,9 @@ from clusterproof.models.operators.world import (
 
 MAX_CALLS = 200
 
+_ROUTINE = (KeyError, OSError, ImportError, StopIteration, StopAsyncIteration)
+"""Code catches these in its normal course, and "anything" causes none of them."""
+
 Replies = tuple[Response, ...]
 Guess = Callable[[Call], Response | None]
 """Predicts the reply to a call if nothing interferes, so that one replay finds several calls."""
@@ -70,6 +73,8 @@ class _Attempt:
     calls: list[Call] = field(factory=list)
     is_over: bool = False
     late_calls: int = 0
+    empty_answer: str = ""
+    """The name of a stand-in that has given an empty answer since the last request."""
     failure: Exception | None = None
     """The reason why the model cannot go on. It is kept here because the operator may catch the exception."""
 
@@ -146,7 +151,7 @@ class Runner:
         first, locks = rounds[0].start if rounds else start, HeldLocks(self.memory.name_of_lock)
         sandbox = self.sandbox(first.seed, first.now)
         sandbox.on_sleep, sandbox.on_refusal, sandbox.on_pause = self._sleep, self._refused, self._pause
-        sandbox.on_lock = locks.note
+        sandbox.on_lock, sandbox.on_empty_answer = locks.note, self._watch_errors
         if start.task.reason == "startup":
             sandbox.on_background = lambda _work: None  # it is known since the first start
         attempt = self._attempt = _Attempt(sandbox, start, [*replies], known, guess, locks)
@@ -162,7 +167,7 @@ class Runner:
                     if not attempt.is_over:
                         self._end(attempt, result)
             finally:
-                if attempt.late_calls:
+                if sys.gettrace() is not tracer:
                     sys.settrace(tracer)
                 locks.release_all()
                 self.memory.reset()
@@ -203,8 +208,8 @@ class Runner:
             raise CannotFollowError(self.explain("still holds a lock when it returns or sleeps, which is not modelled"))
         logged = (f"it logs {each}" for each in self.logged(sandbox) if each not in result.error)
         mishaps = (*result.mishaps, *logged)
-        if sandbox.empty_answer and (result.error or mishaps):
-            raise CannotFollowError(self.after_an_empty_answer(sandbox.empty_answer, result.error or mishaps[-1]))
+        if attempt.empty_answer and (result.error or mishaps):
+            raise CannotFollowError(self.after_an_empty_answer(attempt.empty_answer, result.error or mishaps[-1]))
         attempt.ended = result._replace(
             memory=self.memory.saved(),
             mishaps=mishaps,
@@ -216,7 +221,26 @@ class Runner:
     def after_an_empty_answer(self, name: str, error: str) -> str:
         """The line that the checker has proposed for a stand-in may be the cause of an error, so that is no finding."""
         advice = "a stand-in that answers as the real one does" if name in self.undescribed else stand_in_advice(name)
+        advice = self.container.advice_for(error, is_fatal=False) or advice
         return f"{error}, after the empty answer of the stand-in for {name}\n  write {advice}"
+
+    def _watch_errors(self, name: str) -> None:
+        """After the empty answer of a stand-in, see each exception. Catching it would hide the code that follows."""
+        attempt = self._attempt
+        assert attempt is not None
+
+        def trace(frame: FrameType, event: str, argument: Any) -> Any:
+            error = argument[1] if event == "exception" else None
+            if isinstance(error, Exception) and not (isinstance(error, _ROUTINE) or attempt.is_over):
+                what = error_text(error.with_traceback(argument[2]), self.program)
+                attempt.failure, attempt.is_over = CannotFollowError(self.after_an_empty_answer(name, what)), True
+            return trace if self.program.is_own(frame.f_globals.get("__name__", "")) else None
+
+        if (name or attempt.empty_answer) and not attempt.is_over:
+            attempt.empty_answer = name
+            sys.settrace(trace if name else None)
+            for frame in self.program.own_frames(sys._getframe()):  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+                frame.f_trace = trace
 
     def _run_after_import(self, start: RunInput, replies: Replies, known: int) -> tuple[_Attempt, RunResult | None]:
         """The run may have changed the variables of the new modules already, so they are imported again."""
@@ -282,7 +306,7 @@ class Runner:
             attempt.replies.append(reply)
         is_invalid = attempt.replies[number].code in (400, 422)  # it may contain the empty answer
         if not (isinstance(request, Request) and (request.agent == "kopf" or is_invalid)):
-            attempt.sandbox.empty_answer = self._empty_service(request, attempt.replies[number])
+            self._watch_errors(self._empty_service(request, attempt.replies[number]))
         return attempt.replies[number]
 
     def _empty_service(self, request: Request | ServiceCall | Sleep, reply: Response) -> str:
@@ -344,6 +368,7 @@ class Runner:
             if name := self.memory.switch_to(start.memory, shared):
                 message = f"shares {name} with the handlers while it sleeps, which is not modelled"
                 raise CannotFollowError(self.explain(message, f'without=["{start.task.timer}"]'))
+        self._watch_errors("")
         attempt.sandbox.restart(start.seed, start.now)
         daemon.after_sleep(start.task)
 
@@ -384,9 +409,8 @@ def constant_reply(server: ApiServer, request: Request) -> Response | None:
     if "://" in request.path:
         return None
     target = server.target(request)
-    if target.verb == "discover":
-        return server.handle((), request, Fresh.numbered(0))[1]
-    if "/customresourcedefinitions/" in request.path and request.method in ("PUT", "PATCH"):
+    writes_a_crd = "/customresourcedefinitions/" in request.path and request.method in ("PUT", "PATCH")
+    if target.verb == "discover" or writes_a_crd:
         return server.handle((), request, Fresh.numbered(0))[1]
     if target.kind is not None and target.kind.kind in ("SelfSubjectAccessReview", "SubjectAccessReview"):
         review = {"apiVersion": target.kind.api_version, "kind": target.kind.kind, **json.loads(request.body)}

@@ -21,7 +21,7 @@ import threading
 import time
 import warnings
 from collections import OrderedDict
-from collections.abc import Callable, Coroutine, Generator, Mapping
+from collections.abc import Callable, Coroutine, Generator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import partial, wraps
 from types import ModuleType, SimpleNamespace
@@ -42,6 +42,7 @@ FREE_SLEEPS = 2
 """This many sleeps in one run end at once. Code that sleeps more often is polling, and waits for the cluster."""
 
 _ROUNDS_TO_FINISH = 20
+_NULL = os.open(os.devnull, os.O_WRONLY)  # some code asks for the descriptor of its output
 
 LIBRARIES = frozenset(
     "aiohttp anyio asyncio concurrent email http httpcore httpcore2 httpx httpx2 importlib kopf kr8s kubernetes "  # noqa: SIM905
@@ -77,8 +78,7 @@ class Sandbox:
     on_lock: Callable[[object, str], None] = lambda _lock, _event: None
     is_own: Callable[[str], bool] = lambda _module: False
     container: Container = field(factory=Container)
-    empty_answer: str = ""
-    """The name of a stand-in that has given an empty answer since the last request."""
+    on_empty_answer: Callable[[str], None] = lambda _name: None
     programs: Mapping[str, Callable[..., object]] = field(factory=dict)
     """The stand-ins for programs, by name."""
     logged: list[tuple[str, BaseException]] = field(factory=list)
@@ -96,14 +96,15 @@ class Sandbox:
     @contextmanager
     def entered(self) -> Generator[Sandbox]:
         """Run code in the sandbox. Its output, logs and warnings are dropped, because it runs many times."""
-        outer = random.getstate(), sys.stdout, sys.stderr, [getattr(owner, name) for owner, name, _ in _STAND_INS]
+        outer, null = random.getstate(), open(_NULL, "w", encoding="utf-8", closefd=False)  # noqa: SIM115
         self.restart(self.seed, self.now)
-        sys.stdout = sys.stderr = io.TextIOWrapper(io.BytesIO(), encoding="utf-8")
         _ENTERED.append(self)
         try:
-            for owner, name, value in _STAND_INS:
-                setattr(owner, name, value)
-            with warnings.catch_warnings(action="ignore"), time_machine.travel(self.now, tick=False) as traveller:
+            with (
+                replaced([*_STAND_INS, (sys, "stdout", null), (sys, "stderr", null)]),
+                warnings.catch_warnings(action="ignore"),
+                time_machine.travel(self.now, tick=False) as traveller,
+            ):
                 setattr(traveller, "time_ns", self._time_ns)  # noqa: B010  (every patched function asks it)
                 try:
                     yield self
@@ -112,17 +113,14 @@ class Sandbox:
                         loop.abandon()
         finally:
             _ENTERED.pop()
-            random.setstate(outer[0])
-            sys.stdout, sys.stderr = outer[1:3]
-            for (owner, name, _), before in zip(_STAND_INS, outer[3], strict=True):
-                setattr(owner, name, before)
+            random.setstate(outer)
 
     def restart(self, seed: int, now: int) -> None:
         """Go on with other random numbers and another time, as if nothing had been used."""
         random.seed(seed % 2**32)
         self.seed, self._seeded, self._bytes = seed, random.getstate(), None
         self.now, self.slept, self.sleeps, self.read_clock = now, 0.0, 0, False
-        self.logged, self.empty_answer = [], ""
+        self.logged = []
 
     def is_own_thread(self) -> bool:
         """Whether the calling thread is the one in the sandbox."""
@@ -258,16 +256,16 @@ class VirtualLoop(asyncio.BaseEventLoop):
             self.close()
 
 
-def _lacking(name: str) -> Callable[..., object]:
-    def refuse(_loop: object, *_arguments: object, **_named: object) -> object:
-        _ENTERED[-1].refuse(f"uses {name.strip('_')} of the event loop")
+def _refusing(what: str) -> Callable[..., object]:
+    def refuse(*_arguments: object, **_named: object) -> object:
+        _ENTERED[-1].refuse(what)
 
     return refuse
 
 
 for _name, _method in inspect.getmembers(VirtualLoop, inspect.isfunction):
     if _method.__code__.co_names == ("NotImplementedError",):
-        setattr(VirtualLoop, _name, _lacking(_name))
+        setattr(VirtualLoop, _name, _refusing(f"uses {_name.strip('_')} of the event loop"))
 
 
 def _is_awaited(task: Any) -> bool:
@@ -291,11 +289,6 @@ def entered_sandbox() -> Sandbox:
     return _ENTERED[-1]
 
 
-def untracked_time() -> float:
-    """The time in the current sandbox. Reading it does not count as the operator's use of the clock."""
-    return _ENTERED[-1].now + _ENTERED[-1].slept
-
-
 def run_to_completion(coroutine: Coroutine[Any, Any, T]) -> T:
     """Run a coroutine in the sandbox that has been entered."""
     sandbox = _ENTERED[-1]
@@ -313,6 +306,19 @@ def run_to_completion(coroutine: Coroutine[Any, Any, T]) -> T:
     for work in background:
         _in_the_background(sandbox, work)
     return result
+
+
+@contextmanager
+def replaced(replacements: Sequence[tuple[object, str, object]]) -> Generator[None]:
+    """Give attributes other values inside the block."""
+    before = [(owner, name, getattr(owner, name)) for owner, name, _ in replacements]
+    try:
+        for owner, name, value in replacements:
+            setattr(owner, name, value)
+        yield
+    finally:
+        for owner, name, value in before:
+            setattr(owner, name, value)
 
 
 def stand_in_advice(name: str, function: str = '"anything"') -> str:
@@ -356,21 +362,6 @@ def is_called_by_the_operator(depth: int) -> bool:
     """Whether the function this many frames above the caller belongs to the operator in the entered sandbox."""
     module = sys._getframe(depth + 1).f_globals.get("__name__", "")  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
     return bool(_ENTERED) and _ENTERED[-1].is_own_thread() and _ENTERED[-1].is_own(module)
-
-
-def _refusing(what: str) -> Callable[..., object]:
-    def refuse(sandbox: Sandbox, *_arguments: object, **_named: object) -> object:
-        sandbox.refuse(what)
-
-    return refuse
-
-
-def _monotonic(sandbox: Sandbox) -> float:
-    return sandbox.seconds(depth=3)
-
-
-def _monotonic_ns(sandbox: Sandbox) -> int:
-    return int(sandbox.seconds(depth=3) * 1000) * 10**6
 
 
 def _drop_log(sandbox: Sandbox, _logger: object, level: int) -> bool:
@@ -456,8 +447,8 @@ def _submit(_sandbox: Sandbox, _pool: object, function: Callable[..., T], /, *ar
 def _install() -> None:
     stand_ins: list[tuple[object, str, Callable[..., object]]] = [
         (time, "sleep", _sleep),
-        (time, "monotonic perf_counter", _monotonic),
-        (time, "monotonic_ns perf_counter_ns", _monotonic_ns),
+        (time, "monotonic perf_counter", lambda sandbox: sandbox.seconds(depth=3)),
+        (time, "monotonic_ns perf_counter_ns", lambda sandbox: int(sandbox.seconds(depth=3) * 1000) * 10**6),
         (os, "urandom", Sandbox.random_bytes),
         (random, "_urandom", Sandbox.random_bytes),
         (random, "random", Sandbox.fraction),

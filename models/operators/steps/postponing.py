@@ -23,12 +23,14 @@ from clusterproof.models.operators.steps.reconciling import begin, next_call
 from clusterproof.models.operators.steps.requests import changes, name_in, read
 from clusterproof.models.operators.world import CannotFollowError, Sleep, World
 
+_SERVICES = "services"  # all of them draw on one pool of addresses and ports
+
 
 class _Effect(NamedTuple):
-    """What a step of the cluster changes."""
+    """What a step of the cluster reads or changes."""
 
     keys: frozenset[Key]
-    """The objects that the step itself changes."""
+    """The objects of the step itself."""
     versions: frozenset[Stored]
     """These and the objects of the steps that it makes possible, before and after each change."""
     is_silent: bool
@@ -70,14 +72,15 @@ class Postponing:
         )
 
     def _is_noticed(self, w: World, effect: _Effect) -> bool:
-        m, keys = self.model, {each.key for each in effect.versions}
+        m, keys, step = self.model, {each.key for each in effect.versions}, self.model.script[w.done :][:1]
         tasks = [*w.queue, *(each.task for each in w.delayed), *(each.start.task for each in w.runs)]
         requests = (next_call(m, run).request for run in w.runs)
         return (
             not effect.is_silent
             or not keys.isdisjoint([*(each.key for each in tasks), *dict(w.kopf_state)])
             or any(_touches(m, each, effect.versions) for each in requests if isinstance(each, Request))
-            or any(_is_global(each.kind) or any(map(each.targets, keys)) for each in m.script[w.done :][:1])
+            or any(_is_global(each.kind) or any(map(each.targets, keys)) for each in step)
+            or any(each.key[0] == key[0] == _SERVICES for each in step for key in keys)
         )
 
     def _effects_in(self, w: World) -> dict[str, _Effect]:
@@ -86,18 +89,17 @@ class Postponing:
         try:
             moves = _cluster_moves(self.model, w)
             for move in moves:
-                keys = frozenset(key for key, _, _ in changes(w.objects, move.world.objects))
-                versions = frozenset(self._changed(w, move, {each.label for each in moves}))
+                keys = frozenset(each.key for each in _involved(self.model, w, move))
+                versions = frozenset(self._with_sequel(w, move, {each.label for each in moves}))
                 effects[move.label] = _Effect(keys, versions, all(self._is_silent(w, each) for each in versions))
         except (SpecError, CannotFollowError):
             return {}
         return effects if len(effects) == len(moves) else {}
 
-    def _changed(self, w: World, move: Move | None, possible: set[str]) -> Iterator[Stored]:
-        """The objects that a move changes, and those of the moves that it makes possible."""
+    def _with_sequel(self, w: World, move: Move | None, possible: set[str]) -> Iterator[Stored]:
+        """The objects of a move, and those of the moves that it makes possible."""
         while move:
-            for _, old, new in changes(w.objects, move.world.objects):
-                yield from filter(None, (old, new))
+            yield from _involved(self.model, w, move)
             w = World(move.world.objects, w.outside)
             move = next(iter(_cluster_moves(self.model, w, but=possible)), None)
 
@@ -110,6 +112,14 @@ class Postponing:
                 not is_watched or (m.is_kopf and _kopf_ignores(m, w, stored))
             )
         return self._silent[stored]
+
+
+def _involved(m: Model, w: World, move: Move) -> Iterator[Stored]:
+    """What a move changes, before and after. A workload also reads its spec and its pods, which may stay the same."""
+    for _, old, new in changes(w.objects, move.world.objects):
+        yield from filter(None, (old, new))
+    for uid in (m.uid_in(each.text) for each in w.objects if m.title(each.key) == move.label):
+        yield from (each for each in w.objects if uid in each.text)
 
 
 def _kopf_ignores(m: Model, w: World, stored: Stored) -> bool:
@@ -135,9 +145,9 @@ def _touches(m: Model, request: Request, objects: Collection[Stored]) -> bool:
     target = None if "://" in request.path else m.target(request)
     if target is None or target.kind is None:
         return False
-    if request.method != "GET" and _is_global(target.kind):
-        return True
     versions = [each for each in objects if each.resource == target.kind.resource]
+    if request.method != "GET" and (_is_global(target.kind) or any(each.resource == _SERVICES for each in versions)):
+        return True
     if target.verb == "list":
         return any(read(m, (each,), request).body().get("items") != [] for each in versions)
     name = target.name or (name_in(request.body) if target.verb == "create" else "*")

@@ -1,5 +1,7 @@
 """Each reduction of the operator model is compared with its absence."""
 
+import re
+
 import attrs
 import pytest
 from support.operators.checking import answers, new
@@ -69,7 +71,8 @@ def ends(system, *, postpones=False, merges=True):
         seen |= following
         rows += following
     worlds = (compiled.schema.state(row).packed.world for row in rows)
-    return {(repr(comparable_state(model, w)), w.done) for w in worlds if is_at_rest(model, w)}, len(rows)
+    texts = ((repr(comparable_state(model, w)), w.done) for w in worlds if is_at_rest(model, w))
+    return {(re.sub(r"'uid': '[^']*'", "", text), done) for text, done in texts}, len(rows)
 
 
 @pytest.mark.parametrize("name", ["counted_pods", "kopf_pod", "kopf_site"])
@@ -94,6 +97,58 @@ def test_postponed_steps_lose_no_end(kopf_system, name):
     assert postponed == merged == plain
     assert len(plain) > 4
     assert fewest < fewer < most
+
+
+RACES = {  # each is wrong only if a step comes early, although no call names the objects that the step changes
+    "a pod comes back before its template changes": """
+        def workload(image):
+            pod = {"metadata": {"labels": {"app": "a"}}, "spec": {"containers": [{"name": "a", "image": image}]}}
+            spec = {"selector": {"matchLabels": {"app": "a"}}, "template": pod, "updateStrategy": {"type": "OnDelete"}}
+            return pykube.StatefulSet(api, {"metadata": {"name": "a"}, "spec": spec})
+
+        @kopf.on.create("things")
+        def create(**_):
+            workload("old").create()
+            while not pykube.Pod.objects(api).get_or_none(name="a-0"):
+                time.sleep(1)
+            pykube.Pod(api, {"metadata": {"name": "a-0"}}).delete()
+            workload("new").patch({"spec": workload("new").obj["spec"]})
+    """,
+    "the garbage collector frees a port": """
+        def service(name, **metadata):
+            spec = {"type": "NodePort", "ports": [{"port": 80, "nodePort": 30080}]}
+            return pykube.Service(api, {"metadata": {"name": name, **metadata}, "spec": spec})
+
+        @kopf.on.create("things", errors=kopf.ErrorsMode.IGNORED)
+        def create(**_):
+            gone = {"apiVersion": "v1", "kind": "ConfigMap", "name": "gone", "uid": "0"}
+            service("old", ownerReferences=[gone]).create()
+            service("new").create()
+    """,
+    "a filter of labels reads a variable": """
+        wanted = set()
+
+        @kopf.on.create("things")
+        def create(**_):
+            deploy("a")
+            deploy("b")
+            wanted.update("ab")
+
+        @kopf.on.event("pods", labels={"app": lambda value, **_: value in wanted})
+        def heard(name, **_):
+            maps() or note(first=name)
+    """,
+}
+
+
+@pytest.mark.parametrize("name", RACES)
+def test_steps_that_matter_indirectly_are_not_postponed(kopf_system, name):
+    """A step may matter through what it reads, a shared pool, or a filter."""
+    system = kopf_system("\n        import time" + DEPLOY + RACES[name], [new()], faults={}, workers=1)
+    (postponed, _), (plain, _) = ends(system, postpones=True), ends(system, merges=False)
+
+    assert postponed == plain
+    assert len(plain) > 2
 
 
 def test_a_loop_that_postpones_a_step_forever_is_not_reported(kopf_system):

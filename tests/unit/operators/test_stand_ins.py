@@ -171,6 +171,61 @@ def test_error_after_an_empty_answer_is_no_finding(system):
     assert answers(system(source, **pasted(result.reason))) == {}
 
 
+@pytest.mark.parametrize("use", ["answer.free > 5", "float(answer['price'])", "answer.split(':')[1]"])
+def test_caught_error_of_anything_proves_nothing(system, use):
+    """Otherwise the operator would be proved on its error branch alone."""
+    source = f"""
+        def quota():
+            raise NotImplementedError
+
+        def reconcile(api, name):
+            try:
+                answer = quota()
+                {use}
+                api.create({{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {{"generateName": "a-"}}}})
+            except Exception:
+                api.find("Thing", name)
+    """
+    result = answers(system(source, outside={"quota": "anything"}))["same-end"]
+
+    assert result.verdict.name == "UNDETERMINED"
+    assert "tool.py:9" in result.reason
+
+
+def test_verdict_names_the_branch_that_anything_hides(system):
+    """The answer is always true, so the code for a missing bucket never runs."""
+    source = """
+        def has_bucket():
+            raise NotImplementedError
+
+        def reconcile(api, name):
+            api.find("Thing", name)
+            assert has_bucket()
+    """
+    assumptions = system(source, outside={"has_bucket": "anything"}).assumptions
+
+    assert any("one branch" in each and "has_bucket" in each for each in assumptions)
+
+
+def test_missing_kind_of_the_dynamic_client_proves_nothing(system):
+    """The operator gives up without the kind, so none of its real work would be checked."""
+    source = """
+        import logging, sys
+        from kubernetes import client, dynamic
+
+        sys.stderr.fileno()
+
+        def reconcile(api, name):
+            api.find("Thing", name)
+            try:
+                dynamic.DynamicClient(client.ApiClient()).resources.get(api_version="a.io/v1", kind="Route")
+            except Exception:
+                logging.exception("no routes")
+    """
+
+    assert "crds=" in answers(system(source))["same-end"].reason
+
+
 def test_operator_has_a_service_account(system):
     """The file with its namespace exists, so the code takes the branch for a cluster."""
     source = """
