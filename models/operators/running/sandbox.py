@@ -364,6 +364,10 @@ def is_called_by_the_operator(depth: int) -> bool:
     return bool(_ENTERED) and _ENTERED[-1].is_own_thread() and _ENTERED[-1].is_own(module)
 
 
+def _monotonic_ns(sandbox: Sandbox) -> int:
+    return int(sandbox.seconds(depth=3) * 1000) * 10**6
+
+
 def _drop_log(sandbox: Sandbox, _logger: object, level: int) -> bool:
     """Tell a logger that its level is turned off. If it logs an error about an exception, keep that."""
     error = sys.exception()
@@ -447,8 +451,8 @@ def _submit(_sandbox: Sandbox, _pool: object, function: Callable[..., T], /, *ar
 def _install() -> None:
     stand_ins: list[tuple[object, str, Callable[..., object]]] = [
         (time, "sleep", _sleep),
-        (time, "monotonic perf_counter", lambda sandbox: sandbox.seconds(depth=3)),
-        (time, "monotonic_ns perf_counter_ns", lambda sandbox: int(sandbox.seconds(depth=3) * 1000) * 10**6),
+        (time, "monotonic perf_counter", Sandbox.seconds),
+        (time, "monotonic_ns perf_counter_ns", _monotonic_ns),
         (os, "urandom", Sandbox.random_bytes),
         (random, "_urandom", Sandbox.random_bytes),
         (random, "random", Sandbox.fraction),

@@ -7,7 +7,7 @@ the operator has nothing to do. It then has the same calls, the same replies and
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from fnmatch import fnmatchcase
 from typing import NamedTuple
 
@@ -101,7 +101,7 @@ class Postponing:
         while move:
             yield from _involved(self.model, w, move)
             w = World(move.world.objects, w.outside)
-            move = next(iter(_cluster_moves(self.model, w, but=possible)), None)
+            move = next(iter(_cluster_moves(self.model, w, lambda label: label not in possible)), None)
 
     def _is_silent(self, w: World, stored: Stored) -> bool:
         """Whether kopf ignores an object in every event and after a restart, and no other request depends on it."""
@@ -128,10 +128,7 @@ def _kopf_ignores(m: Model, w: World, stored: Stored) -> bool:
     return all(each.world == w and each.ended and each.ended.is_bookkeeping for each in moves)
 
 
-def _cluster_moves(m: Model, w: World, but: Collection[str] = ()) -> list[Move]:
-    def is_wanted(label: str) -> bool:
-        return label not in but
-
+def _cluster_moves(m: Model, w: World, is_wanted: Callable[[str], bool] = bool) -> list[Move]:
     return environment.garbage_is_collected(m, w, is_wanted) + environment.workloads_become_ready(m, w, is_wanted)
 
 
