@@ -46,19 +46,21 @@ _kept: list[Any] = []
 _readers: dict[Any, Any] = {}
 """The result of `_reader_of` for each class."""
 
-_last: tuple[Any, Any] = None, (type(None), None)
-"""The value whose identity was last computed, with it. An assignment asks for it several times."""
+_last: list[tuple[Any, Any]] = [(None, None)]
+"""The value whose identity was last computed, with it. An assignment asks for it several times.
+
+It is in a list, because a global tuple would count as a constant of every function that makes a claim.
+"""
 
 
 def plain_identity(value: Any) -> Any:
     """A key that distinguishes plain values as `records.identity_of` does; None for any other value."""
-    global _last  # noqa: PLW0603  (a cache)
     cls: Any = type(value)
     if cls is float:
         return None if math.isnan(value) else (cls, repr(value))  # in a tuple or a set, nan equals only itself
     if cls in SIMPLE:
         return cls, value
-    if (last := _last)[0] is value:
+    if (last := _last[0])[0] is value:
         return last[1]
     parts_in = _readers.get(cls, False)
     if parts_in is False:
@@ -75,7 +77,7 @@ def plain_identity(value: Any) -> Any:
     if parts_in is _members:
         inner.sort(key=id)
     identity = cls, *inner
-    _last = value, identity
+    _last[0] = value, identity
     return identity
 
 

@@ -12,6 +12,7 @@ import attrs
 import pytest
 from differential.shadowed_simulator import is_state_of
 from support.harness.effort import scaled
+from support.kubernetes import builder
 from support.kubernetes import dependencies as needing
 from support.kubernetes.clusters import CLAIMED, daemon_set, job, manifests, quota, stateful_set
 
@@ -224,9 +225,9 @@ def test_a_run_is_an_execution_of_the_check() -> None:
 @pytest.mark.slow
 def test_a_run_with_needs_is_an_execution_of_the_check() -> None:
     """A probe that asks another Service, and an init container that waits for it, take the steps of a check."""
-    waits = needing.init("until nc -z db 80; do sleep 1; done")
+    waits = builder.init("until nc -z db 80; do sleep 1; done")
     inputs = needing.inputs_of(
-        needing.app("web", needing.probe("liveness", "curl", "db"), pod=waits), needing.app("db")
+        builder.app("web", builder.probe("liveness", "curl", "db"), pod=waits), builder.app("db")
     )
     simulated = SimulatedCluster(inputs.applied, inputs.topology, Scope(start="apply", startup_seconds=40))
     simulated.recording = True

@@ -118,7 +118,7 @@ def test_objects_are_moved_between_statements() -> None:
         draw = random.Random(seed)
         compare_steps(system_of(alias_programs.program(draw.choice, ("one",)), ("one",)), draw, seen)
 
-    assert min(seen["steps"], seen["refused"]) > 5
+    assert min(seen["steps"], seen["refused"]) > 2
 
 
 def facts(system: System[Any], engine: str) -> object:

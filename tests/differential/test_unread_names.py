@@ -64,8 +64,9 @@ def test_such_a_write_breaks_declared_symmetry() -> None:
         check_system(house(FOUR[:-1], symmetric=[Lamp]), engine="learned")
 
 
-def test_a_write_to_all_keeps_ids_interchangeable() -> None:
+def test_a_write_to_all_keeps_ids_interchangeable(monkeypatch: pytest.MonkeyPatch) -> None:
     """An action that switches off every lamp treats them alike."""
+    monkeypatch.setattr("clusterproof.checker.search.engines.learned.orbits.merging.FEW_RENAMINGS", 0)
     result = check_system(house(FOUR, alike={Lamp: [FOUR]}), engine="learned")
 
     assert (result.verdict, result.symmetry) == (Verdict.PROVED, "4 Lamps")

@@ -29,7 +29,7 @@ from clusterproof import Bounds, System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.engines.learned.learning import division
+from clusterproof.checker.search.engines.learned.orbits import merging
 
 MAX_STATES = 600
 
@@ -37,7 +37,7 @@ MAX_STATES = 600
 @pytest.fixture(autouse=True)
 def _merging_few_ids(monkeypatch: pytest.MonkeyPatch) -> None:
     """Merge states of small systems, too."""
-    monkeypatch.setattr(division, "MAX_RENAMINGS", 1)
+    monkeypatch.setattr(merging, "FEW_RENAMINGS", 1)
 
 
 def answer(one: PropertyResult) -> object:

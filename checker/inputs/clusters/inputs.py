@@ -111,7 +111,7 @@ def read_inputs(
         ]
         skipped = (*map(sentence, applied[0].omitted), *applied[0].warnings, *others)
         raise refusal(_nothing_to_check(request, skipped), used)
-    return Inputs(applied=tuple(applied), topology=topology, folders=used, operator_kinds=operator_kinds)
+    return Inputs(applied=tuple(applied), topology=topology, folders=used, operator_kinds=dict(operator_kinds))
 
 
 def _announce_reading(request: Request) -> None:

@@ -130,6 +130,12 @@ def test_everything_is_as_with_loops(symmetry):
         assert facts(results[0]) == facts(check_system(house(3, by_counting), engine="reference"))
 
 
+@pytest.fixture
+def whole_trees(monkeypatch):
+    monkeypatch.setattr("clusterproof.checker.search.engines.learned.learning.cuts.CALLS", 1 << 20)
+
+
+@pytest.mark.usefixtures("whole_trees")
 def test_trees_grow_with_the_square():
     """With `count`, a decision tree grows with the square of the lamps, and with a loop exponentially."""
     counted = [check_system(house(lamps, by_counting), engine="learned") for lamps in (2, 3, 4)]
@@ -210,6 +216,7 @@ def test_totals_are_as_sums(symmetry: bool) -> None:
         assert facts(results[0]) == facts(check_system(store(3, by_total), engine="reference"))
 
 
+@pytest.mark.usefixtures("whole_trees")
 def test_trees_of_totals_grow_with_ids_and_sums() -> None:
     """With `total`, a decision tree grows with sacks times sums, and with a loop with all combinations of sacks."""
     totals = [check_system(store(sacks, by_total), engine="learned") for sacks in (3, 4, 5)]
