@@ -32,10 +32,11 @@ class FieldVariety:
         """The field with its values.
 
         >>> print(FieldVariety("log", (2998,)), "and", FieldVariety("servers.term", (7, 7, 6)))
-        log (2,998 values) and servers.term (3 times up to 7 values)
+        log (2,998 values) and servers.term (up to 7 values for each of 3 ids)
         """
-        times = f"{len(self.values)} times up to " if len(self.values) > 1 else ""
-        return f"{self.name} ({times}{max(self.values):,} values)"
+        most = f"{max(self.values):,} values"
+        several = f"up to {most} for each of {len(self.values):,} ids"
+        return f"{self.name} ({several if len(self.values) > 1 else most})"
 
 
 def most_varied(schema: Schema) -> tuple[FieldVariety, ...]:

@@ -191,7 +191,8 @@ def _with_cause(answer: Answer, ordinary: DrillResult) -> Answer:
         return answer
     is_explained = found.rule == "never-answers" and answer.rule != found.rule and not answer.is_stuck
     text = f"{answer.text}; {found.text}" if is_explained else answer.text
-    return attrs.evolve(answer, text=text, change=found.change, help=found.help, file=found.file, line=found.line)
+    placed = attrs.evolve(answer, file=found.file, line=found.line, change_has_place=found.change_has_place)
+    return attrs.evolve(placed, text=text, change=found.change, help=found.help)
 
 
 def _is_resolved(note: Note, explained: Collection[tuple[Ref, str]], after: Manifests) -> bool:

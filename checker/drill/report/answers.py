@@ -78,9 +78,8 @@ class _Answers:
         whose = f"for {bare_name(owner)}: " if fix and owner != row.name else ""
         addresses = [] if fact.stuck else self._addresses.get(row.name, [])
         down = [each.name for each in addresses if each.outcomes[event.name].seconds]
-        text += f"; it fails with {self._listed(*causes)}" * bool(causes) + f"; it serves {self._listed(*down)}" * bool(
-            down
-        )
+        text += f"; it fails with {self._listed(*causes)}" if causes else ""
+        text += f"; it serves {self._listed(*down)}" if down else ""
         file, line = in_repository(place.file, place.line)
         return attrs.evolve(
             answer,
