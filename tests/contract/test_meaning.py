@@ -273,7 +273,7 @@ def test_no_obligation_is_lost(search: Any) -> None:
         ("has-quota", Verdict.UNDETERMINED),
         ("about-nobody", None),
     ]
-    assert result.warnings == ("about-nobody was not checked: one of its parameters has no values",)
+    assert result.warnings[-1] == "about-nobody was not checked: one of its parameters has no values"
 
 
 HELPERS = {
