@@ -193,15 +193,14 @@ def run_learned(compiled: Compiled, properties: Sequence[PropertyInstance], opti
 
 
 def _run_split(compiled: Compiled, properties: Sequence[PropertyInstance], options: Options) -> EngineRun | None:
-    """Search with the learned engine and split sets; None if that is not possible, or merging would save more."""
+    """Search with the learned engine and split sets; None if that is not possible."""
     if not _may_learn(properties, options):
         return None
     from clusterproof.checker.search.engines.learned.machine_code.code_store import CompilerMissingError  # noqa: PLC0415
-    from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little  # noqa: PLC0415
     from clusterproof.checker.search.engines.learned.splitting import run_split  # noqa: PLC0415  (numpy is slow to import)
 
     with suppress(CompilerMissingError):
-        return run_split(compiled, properties, options) if merging_saves_little(compiled) else None
+        return run_split(compiled, properties, options, may_merge=True)
     return None
 
 

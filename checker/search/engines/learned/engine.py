@@ -54,9 +54,9 @@ def run(compiled: Compiled, properties: Instances, options: Options) -> EngineRu
     unmerged = needs_every_state(compiled, properties) or not (options.symmetry and options.reductions)
     if options.merge_at_once and compiled.system.symmetric and not unmerged:
         return _Rounds(compiled, tuple(properties), options).run()
-    # Split sets cannot be merged, and save more calls than a few renamings save states.
-    if unmerged or merging_saves_little(compiled):
-        run = run_split(compiled, properties, options)
+    # Split sets cannot be merged, but mostly save more time than merging does.
+    if unmerged or merging_saves_little(compiled) or compiled.system.symmetric:
+        run = run_split(compiled, properties, options, may_merge=not unmerged)
         if run is not None:
             return run
     if unmerged:

@@ -12,6 +12,7 @@ import attrs
 
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.search.engines.learned.exploration import explore
+from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little
 from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, RunningSearch
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.options import Options
@@ -40,14 +41,20 @@ too many members. Small sets recur, so statements learn them whole."""
 MAX_CALLS, STATES_PER_CALL = 20_000, 16
 """Splitting is given up after this many calls of actions, and one more for every so many states."""
 
+IF_MERGING_SAVES_MUCH = 4, 16
+"""The factors by which these two are lower and higher if states can be merged by many renamings instead."""
+
 MAX_CACHED = 1 << 15
 """The number of cached evaluations of the original functions: a restarted search meets the same states."""
 
 
-def run_split(compiled: Compiled, properties: Sequence[PropertyInstance], options: Options) -> EngineRun | None:
+def run_split(
+    compiled: Compiled, properties: Sequence[PropertyInstance], options: Options, *, may_merge: bool = False
+) -> EngineRun | None:
     """Search with split sets, and check the properties.
 
     None if there is no large set, if a function needs one as a whole, or if the trees grow with the states anyway.
+    may_merge: whether the next search would merge states.
     """
     is_shared = any(other is not None for other in (compiled.observe, compiled.shared_cache, options.checkpoints))
     if is_shared or compiled.system.recomputes or not (options.splits and options.reductions and compiled.divisible):
@@ -55,7 +62,8 @@ def run_split(compiled: Compiled, properties: Sequence[PropertyInstance], option
     members = _members(compiled, options.until)
     if not members and max(len(shape.members) for shape in compiled.schema.root.walk()) < MANY_IDS:
         return None
-    started, budget = time.monotonic(), _Budget(compiled, options)
+    fewer, more = IF_MERGING_SAVES_MUCH if may_merge and not merging_saves_little(compiled) else (1, 1)
+    started, budget = time.monotonic(), _Budget(compiled, options, MAX_CALLS // fewer, STATES_PER_CALL * more)
     original, options = lru_cache(MAX_CACHED)(budget.evaluate), attrs.evolve(options, between_levels=budget.note_level)
     while sum(map(len, members.values())) <= MAX_MEMBERS:
         try:
@@ -76,13 +84,15 @@ class _Budget:
 
     compiled: Compiled
     options: Options
+    first_calls: int
+    states_per_call: int
     calls: int = 0
     states: int = 0
 
     def evaluate(self, row: str, instance: Instance) -> Evaluation:
         """Evaluate an instance. Raises NotSplitError after too many calls."""
         self.calls += 1
-        if self.calls > MAX_CALLS + self.states // STATES_PER_CALL:
+        if self.calls > self.first_calls + self.states // self.states_per_call:
             raise NotSplitError
         return self.compiled.evaluate(row, instance)
 
