@@ -67,7 +67,7 @@ def test_small_trees_stay_whole() -> None:
 
 
 def test_a_large_tree_is_cut() -> None:
-    """The action reads both jars, so its tree would have a path for each state. Without reductions it stays."""
+    """The action reads both jars, so its tree would have a path for each state; without reductions it stays."""
     system = shelf(40, remembers=False)
     result, whole = check_system(system, engine="learned"), check_system(system, engine="learned", reductions=False)
 
