@@ -15,9 +15,9 @@ from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
-from clusterproof.checker.drill.plan.documents import key_of
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.documents import key_of
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, object_fix
 from clusterproof.models.kubernetes.explain.catalogue.resources import hard_limits

@@ -10,7 +10,7 @@ import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
-from clusterproof.checker.drill.plan.documents import Documents
+from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
 from clusterproof.checker.drill.plan.leaders import failover_seconds
 from clusterproof.checker.drill.plan.programs import is_load_generator
 from clusterproof.checker.drill.plan.quorums import Quorum, group_of, quorum_of, shared_quorum
@@ -27,6 +27,7 @@ from clusterproof.checker.drill.plan.selecting import (
 )
 from clusterproof.checker.drill.plan.sidecars import without_probes_of_sidecars
 from clusterproof.checker.drill.plan.undeclared_ports import with_undeclared_ports, without_idle_side_ports
+from clusterproof.checker.inputs.clusters.documents import Documents
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
@@ -158,7 +159,7 @@ def applications(
         shared_namespaces=frozenset(name for name, count in users.items() if count > 1),
         budget_names=frozenset(map(name_of, written.pod_disruption_budgets)),
         memory_uses=container_uses(index.workloads, manifests),
-        documents=Documents.of(manifests, kinds or table_of()),
+        documents=Documents.of(manifests, kinds or table_of(), ROLLOUTS),
     )
     related = RelatedObjects(written, nodes)
     return [_application(common, related, *group) for group in groups.values()]

@@ -5,7 +5,7 @@ from functools import reduce
 from typing import Any
 
 from clusterproof.checker.drill.model.proposals import ProposedFix
-from clusterproof.checker.drill.plan.documents import key_of
+from clusterproof.checker.inputs.clusters.documents import key_of
 from clusterproof.checker.inputs.repository.helm_values import merged_values
 from clusterproof.models.kubernetes.api.setters import FieldPath, Setters
 from clusterproof.models.kubernetes.api.written import WrittenObject

@@ -8,10 +8,10 @@ from collections.abc import Iterable, Mapping
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, Source
 from clusterproof.models.kubernetes.explain.catalogue.fix import Yaml
+from clusterproof.models.kubernetes.manifests.kinds import Readers
 from clusterproof.models.kubernetes.manifests.load import load_resources
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
 from clusterproof.models.kubernetes.manifests.patches import merged
@@ -29,12 +29,14 @@ class Documents:
     """None stands for an object that a patch has deleted."""
     kinds: Table = Factory(dict)
     """The custom kinds whose operators make workloads."""
+    custom: Readers = Factory(dict)
+    """The readers for custom kinds."""
 
     @classmethod
-    def of(cls, manifests: Manifests, kinds: Table) -> Documents:
+    def of(cls, manifests: Manifests, kinds: Table, custom: Readers) -> Documents:
         """The objects of the user's files. Settings stay out, because tasks take the documents to other machines."""
         own = (each for each in manifests.written if not each.made_by and each.kind not in ("ConfigMap", "Secret"))
-        return cls({_key(*each.key): Resource(each.node, each.source.file) for each in own}, kinds)
+        return cls({_key(*each.key): Resource(each.node, each.source.file) for each in own}, kinds, custom)
 
     def patched(self, patches: Iterable[Yaml], source: Source) -> Documents:
         """The documents after some strategic merge patches. source: the place of an object that is new."""
@@ -53,7 +55,7 @@ class Documents:
         related = {kind for key in wanted if key[:2] in self.kinds for kind, _ in self.kinds[key[:2]].related.values()}
         if related:
             wanted |= dict.fromkeys(key for key in self.by_key if f"{key[1]}.{key[0]}" in related)
-        return load_resources(filter(None, map(self.by_key.get, wanted)), ROLLOUTS, self.kinds)
+        return load_resources(filter(None, map(self.by_key.get, wanted)), self.custom, self.kinds)
 
 
 def key_of(patch: Yaml) -> Key:
