@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import ast
 import copy
-import dis
 import enum
 import inspect
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from itertools import pairwise
 from types import CodeType, FunctionType
 from typing import Any
 
@@ -19,8 +19,9 @@ from attrs import field
 
 from clusterproof.action_functions import choose, require
 from clusterproof.data_classes import define, frozen
-from clusterproof.runtime.rewriting import compiled_like, definition, names_in, outer_names
-from clusterproof.runtime.user_code import reached_from, user_functions
+from clusterproof.runtime.rewriting import compiled_like, definition, instructions_in, names_in, outer_names
+from clusterproof.runtime.set_orders import showing_order
+from clusterproof.runtime.user_code import user_functions
 
 Point = tuple[ast.stmt, ...]
 
@@ -70,7 +71,7 @@ class CutFunction:
     yields: bool = False
     """Whether it is a generator function."""
     _live: dict[Point, frozenset[str]] = field(init=False, factory=dict)
-    _chooses: dict[Point, bool] = field(init=False, factory=dict)
+    _showing: dict[Point, frozenset[str]] = field(init=False, factory=dict)
     _heads: dict[ast.stmt, tuple[list[ast.stmt], list[Point]]] = field(init=False, factory=dict)
 
     def statement(self, point: Point, *, to_the_end: bool = False) -> Statement:
@@ -108,17 +109,11 @@ class CutFunction:
             self._live[point] = live - assigned | self._names_in(body if value is None else [ast.Expr(value)])
         return self._live[point]
 
-    def chooses_by_variables(self, point: Point) -> bool:
-        """Whether the remaining statements may make a choice whose options depend on a variable."""
-        if point not in self._chooses:
-            choosers = _choosers(self.function)
-            self._chooses[point] = any(
-                not _names_of(call.func).isdisjoint(choosers) and not _names_of(call).isdisjoint(self.variables)
-                for statement in point
-                for call in ast.walk(statement)
-                if isinstance(call, ast.Call)
-            )
-        return self._chooses[point]
+    def may_show_order(self, variable: str, point: Point) -> bool:
+        """Whether the remaining statements may depend on the order of the set in a variable."""
+        if point not in self._showing:
+            self._showing[point] = showing_order(point, self.constants, {*self.variables, *outer_names(self.function)})
+        return variable in self._showing[point]
 
     def _first_of(self, point: Point) -> tuple[list[ast.stmt], list[Point]]:
         """The code for the first statement of a point, which returns a branch, and the point for each branch."""
@@ -167,18 +162,18 @@ def cut(function: Any, constants: Sequence[Any], others: int) -> CutFunction:
     """
     tree = definition(function) if isinstance(function, FunctionType) else None
     if tree is None or function.__code__.co_argcount != len(constants) + others:
-        return _one_statement(function, constants, others)
+        return one_statement(function, constants, others)
     code = function.__code__
     first, parameters = code.co_varnames[: len(constants)], code.co_varnames[len(constants) : code.co_argcount]
     if not _is_separable(function, tree) or _compares_identities(function) or any(_binds(tree, each) for each in first):
-        return _one_statement(function, constants, others)
+        return one_statement(function, constants, others)
     variables = tuple(name for name in dict.fromkeys((*code.co_varnames, *code.co_cellvars)) if name not in first)
     body = tree.body if ast.get_docstring(tree) is None else tree.body[1:] or tree.body
     fixed, yields = dict(zip(first, constants, strict=True)), inspect.isgeneratorfunction(function)
     return CutFunction(function, tuple(body), fixed, parameters, variables, yields)
 
 
-def _one_statement(function: Any, constants: Sequence[Any], others: int) -> CutFunction:
+def one_statement(function: Any, constants: Sequence[Any], others: int) -> CutFunction:
     """A function whose only statement calls another one."""
     fixed = {f"constant{number}": value for number, value in enumerate(constants)}
     parameters = tuple(f"parameter{number}" for number in range(others))
@@ -189,16 +184,31 @@ def _one_statement(function: Any, constants: Sequence[Any], others: int) -> CutF
 def _is_separable(function: FunctionType, tree: ast.FunctionDef) -> bool:
     """Whether the statements of a function share only local variables, and use them only by name."""
     code, given = function.__code__, tree.args
-    trees = [tree, *filter(None, map(definition, user_functions([function])))]
     names = {*names_in(code), *code.co_varnames, *code.co_cellvars, *code.co_freevars}
     return not (
         given.vararg
         or given.kwarg
         or given.kwonlyargs
         or names & {*_SEE_FRAMES, _LOCALS, _UNBOUND, _TEST}
-        or any(isinstance(node, (ast.Global, ast.Nonlocal)) for each in trees for node in ast.walk(each))
+        or any(map(_binds_outer_names, user_functions([function])))
+        or any(isinstance(node, (ast.Global, ast.Nonlocal)) for node in ast.walk(tree))
         or sum(isinstance(node, ast.stmt) for node in ast.walk(tree)) > MAX_STATEMENTS
     )
+
+
+def _binds_outer_names(function: FunctionType) -> bool:
+    """Whether a function assigns a global, an attribute of one, or a closure variable; or imports something."""
+    code = function.__code__
+    for before, each in pairwise(one for one in instructions_in(code) if one.opname != "EXTENDED_ARG"):
+        verb, _, place = each.opname.partition("_")
+        is_outer = (
+            place == "GLOBAL"
+            or (place == "DEREF" and each.argval in code.co_freevars)
+            or (place == "ATTR" and before.opname == "LOAD_GLOBAL")
+        )
+        if verb == "IMPORT" or (verb in ("STORE", "DELETE") and is_outer):
+            return True
+    return False
 
 
 def _binds(tree: ast.FunctionDef, name: str) -> bool:
@@ -211,26 +221,13 @@ def _binds(tree: ast.FunctionDef, name: str) -> bool:
     return False
 
 
-def _choosers(function: FunctionType) -> set[str]:
-    """The names by which a function may call `choose`, or a function of the user that does."""
-    found = {each for each in user_functions([function]) if any(used is choose for used in reached_from(each))}
-    found.add(choose)  # type: ignore[arg-type]
-    aliases = (name for name, value in outer_names(function).items() if type(value) is FunctionType and value in found)
-    return {*aliases, *(each.__name__ for each in found)}
-
-
-def _names_of(node: ast.AST) -> set[str]:
-    """The variables and attributes in an expression."""
-    return {getattr(each, "id", "") or getattr(each, "attr", "") for each in ast.walk(node)}
-
-
 def _compares_identities(function: FunctionType) -> bool:
     """Whether a function, or one that it calls, may tell equal values apart. Between statements they become one."""
     for each in {function, *user_functions([function])}:
         tree = definition(each)
         if {"id", "is_", "is_not"}.intersection(names_in(each.__code__)) - _fields_named_in(tree):
             return True
-        if tree is None and _has_is(each.__code__):
+        if tree is None and any(one.opname == "IS_OP" for one in instructions_in(each.__code__)):
             return True
         for node in () if tree is None else ast.walk(tree):
             if isinstance(node, ast.Compare):
@@ -245,11 +242,6 @@ def _fields_named_in(tree: ast.FunctionDef | None) -> set[str]:
     """{"id"} if a function uses this name only as an attribute, as in `message.id`."""
     is_field = tree is not None and not any(getattr(node, "id", "") == "id" for node in ast.walk(tree))
     return {"id"} if is_field else set()
-
-
-def _has_is(code: CodeType) -> bool:
-    inner = (each for each in code.co_consts if isinstance(each, CodeType))
-    return any(each.opname == "IS_OP" for each in dis.get_instructions(code)) or any(map(_has_is, inner))
 
 
 def _is_unique(node: ast.expr, function: FunctionType) -> bool:

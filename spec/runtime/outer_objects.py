@@ -1,67 +1,176 @@
 """Notices when a function changes an object outside the state, such as a global list that it uses as scratch space.
 
-Such a function may still be pure as a whole. But its statements then share more than their variables.
+Such a function may still be pure as a whole. But its statements then share more than their variables. So each object
+that it can reach must be known not to change, or be watched. Any other object is *opaque*.
 """
 
 from __future__ import annotations
 
+import builtins
 import copy
-from collections.abc import Callable, Iterator
+import enum
+import sys
+from abc import ABC
+from collections.abc import Iterable, Iterator, Mapping
 from functools import partial
-from types import FunctionType, ModuleType
-from typing import Any
+from types import BuiltinFunctionType, FunctionType, MemberDescriptorType, MethodType, MethodWrapperType, ModuleType
+from typing import Any, Generic, Protocol
 
 from attrs import field
 
 from clusterproof.data_classes import define
-from clusterproof.runtime.external_inputs import CONTAINERS
-from clusterproof.runtime.records import contents_of, everything_in, is_ordinary
-from clusterproof.runtime.rewriting import names_in, outer_names
-from clusterproof.runtime.user_code import user_functions
+from clusterproof.runtime.external_inputs import CONTAINERS, is_built_in
+from clusterproof.runtime.records import SIMPLE, contents_of, is_ordinary, parts_of
+from clusterproof.runtime.rewriting import instructions_in, names_in, outer_names
+from clusterproof.runtime.user_code import is_of_library, reached_from, user_functions
+
+_STATELESS = frozenset({
+    "attr", "bisect", "builtins", "collections", "contextlib", "copy", "dataclasses", "functools", "heapq", "itertools",
+    "json", "math", "operator", "re", "statistics", "string", "textwrap", "typing",
+})  # fmt: skip
+"""The libraries whose functions leave nothing behind that a later call could find, except those in `_REACH_ANY`."""
+
+_REACH_ANY = (globals, eval, exec, __import__)
+_CODE = (ModuleType, type, FunctionType, MethodType, BuiltinFunctionType, MethodWrapperType, partial)
+_EMPTY_BASES = (object, ABC, Generic, Protocol)
+_MISSING = object()
 
 
 @define(eq=False)
 class OuterObjects:
-    """The mutable objects that a function and its callees name, with what they contain now."""
+    """The objects that a function and its callees can reach without the state, with what they contain now."""
 
     function: Any
-    watched: list[tuple[Callable[[], Any], Any]] = field(init=False, factory=list)
-    """For each object: a function that returns its content, and the content at first. Most functions have none."""
-    _have_changed: bool = field(init=False, default=False)
+    can_be_watched: bool = field(init=False, default=True)
+    """Whether none of them is opaque."""
+    reached: dict[int, Any] = field(init=False, factory=dict)
+    """The objects, by their `id`."""
+    _functions: list[FunctionType] = field(init=False)
+    _names: list[str] = field(init=False)
+    """The attributes that the functions may take from a module or a class."""
+    _owners: list[Any] = field(init=False, factory=list)
+    """The watched objects."""
+    _contents: list[Any] = field(init=False, factory=list)
+    """For each: itself if it is a container, or else a mapping that always shows its attributes."""
+    _copies: list[Any] = field(init=False, factory=list)
+    """These as they were at first."""
 
     def __attrs_post_init__(self) -> None:
-        named = [value for each in user_functions([self.function]) for value in _named_by(each)]
-        classes = [value for value in named if isinstance(value, type) and is_ordinary(value)]
-        named += [member for cls in classes for name, member in vars(cls).items() if not name.startswith("__")]
-        for value in everything_in(tuple(named)):
-            if (content := _content_of(value)) is not None:
-                self.watched.append((content, copy.copy(content())))
+        self._functions = user_functions([self.function])
+        self._names = sorted({name for each in self._functions for name in names_in(each.__code__)})
+        classes = [each for each in reached_from(self.function) if isinstance(each, type)] if self._functions else []
+        self.add([*self._functions, *classes])
+
+    def add(self, values: Iterable[Any]) -> None:
+        """Include these objects, and all that can be reached from them."""
+        pending = [*values]
+        while pending:
+            value = pending.pop()
+            if type(value) not in SIMPLE and id(value) not in self.reached:
+                self.reached[id(value)] = value
+                parts = self._look_into_code(value) if isinstance(value, _CODE) else self._look_into_data(value)
+                self.can_be_watched &= parts is not None
+                pending += parts or ()
 
     def have_changed(self) -> bool:
-        """Whether one of them differs from what it was at first, or did in an earlier call."""
-        try:
-            for content, first in self.watched:
-                self._have_changed = self._have_changed or content() != first
-        except Exception:  # noqa: BLE001  (a new part may be anything, such as a view that is no longer valid)
-            self._have_changed = True
-        return self._have_changed
+        """Whether one of them differs from what it was at first."""
+        return _differ(self._contents, self._copies)
+
+    def restore(self) -> None:
+        """Take back the changes of a statement, because the statements that would clean up after it do not run."""
+        for owner, content, first in zip(self._owners, self._contents, self._copies, strict=True):
+            if not _differ(content, first):
+                continue
+            if owner is not content:
+                _restore_attributes(owner, content, first)
+            else:
+                content.clear()
+                (content.update if isinstance(content, (dict, set)) else content.extend)(first)
+
+    def _look_into_code(self, value: Any) -> Iterable[Any] | None:
+        """Watch a function, a class or a module, and return what it leads to; None if it is opaque."""
+        if isinstance(value, (ModuleType, type)):
+            if is_ordinary(value) if isinstance(value, type) else _is_own_module(value):
+                self._watch(value, vars(value))
+            bases = [each for each in value.__bases__ if not is_of_library(each)] if isinstance(value, type) else []
+            return [*bases, *(vars(value)[name] for name in self._names if name in vars(value) and name[:2] != "__")]
+        if isinstance(value, FunctionType) and value in self._functions:
+            return [vars(value), *_named_by(value)]
+        if isinstance(value, partial):
+            return [value.func, *value.args, *value.keywords.values()]
+        owner = getattr(value, "__self__", None)
+        if owner is not None and not isinstance(owner, ModuleType):
+            return [owner]
+        module = value.__globals__.get("__name__") if isinstance(value, FunctionType) else value.__module__
+        is_stateless = str(module).partition(".")[0].lstrip("_") in _STATELESS and value not in _REACH_ANY
+        return () if is_stateless or is_built_in(value) else None
+
+    def _look_into_data(self, value: Any) -> Iterable[Any] | None:
+        """The same for any other object."""
+        cls: Any = type(value)
+        if isinstance(value, CONTAINERS):
+            self._watch(value, value)
+            return [*contents_of(value), *([vars(value)] if is_ordinary(cls) and hasattr(value, "__dict__") else [])]
+        if isinstance(value, enum.Enum):
+            return [each for name, each in vars(value).items() if name in ("_value_", *self._names)]
+        if (parts := parts_of(value)) is not None:
+            return parts
+        if is_ordinary(cls) and all(not is_of_library(each) or each in _EMPTY_BASES for each in cls.__mro__):
+            if slots := _Slots(value):
+                self._watch(value, slots)
+            return [cls, getattr(value, "__dict__", None), *slots.values()]
+        if is_built_in(cls):  # an action or a property leads to a function that `user_functions` does not find
+            return None if hasattr(value, "function") else contents_of({**value} if isinstance(value, Mapping) else ())
+        is_value = cls is object or (cls.__hash__ not in (None, object.__hash__) and not is_ordinary(cls))
+        is_declaration = cls.__module__ == "typing" or (hasattr(cls, "__get__") and not callable(value))
+        return () if is_value or is_declaration or cls is staticmethod else None
+
+    def _watch(self, owner: Any, content: Any) -> None:
+        self._owners.append(owner)
+        self._contents.append(content)
+        self._copies.append(copy.copy(content) if content is owner else dict(content))
+
+
+@define(eq=False)
+class _Slots(Mapping[str, Any]):
+    """The attributes of an object that are not in its `__dict__`."""
+
+    owner: Any
+
+    def __iter__(self) -> Iterator[str]:
+        members = (pair for base in type(self.owner).__mro__ for pair in vars(base).items())
+        return (name for name, each in members if isinstance(each, MemberDescriptorType) and hasattr(self.owner, name))
+
+    def __len__(self) -> int:
+        return sum(1 for _ in self)
+
+    def __getitem__(self, name: str) -> Any:
+        return getattr(self.owner, name, _MISSING)
+
+
+def _differ(now: Any, first: Any) -> bool:
+    try:
+        return bool(now != first)
+    except Exception:  # noqa: BLE001  (a new part may be anything, such as a view that is no longer valid)
+        return True
+
+
+def _is_own_module(module: ModuleType) -> bool:
+    return module.__name__.partition(".")[0] not in ("clusterproof", *sys.stdlib_module_names)
 
 
 def _named_by(function: FunctionType) -> Iterator[Any]:
-    """The globals, closure variables and defaults of a function, and the attributes that it may take from them."""
-    known, names = outer_names(function), {*names_in(function.__code__), *function.__code__.co_freevars}
-    for value in (known[name] for name in names if name in known):
-        yield value
-        if isinstance(value, (ModuleType, FunctionType)):
-            yield from (vars(value)[name] for name in names if name in vars(value))
+    """The globals, closure variables and defaults of a function."""
+    known, code = {**vars(builtins), **outer_names(function)}, function.__code__
+    loaded = [each.argval for each in instructions_in(code) if each.opname in ("LOAD_GLOBAL", "LOAD_NAME")]
+    yield from (known.get(name) for name in (*loaded, *code.co_freevars))
     yield from (*(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values())
 
 
-def _content_of(value: Any) -> Callable[[], Any] | None:
-    """The function that returns what an object directly contains; None if it cannot change."""
-    if isinstance(value, CONTAINERS):
-        return lambda: value
-    if isinstance(value, type):
-        return partial(dict, vars(value)) if is_ordinary(value) else None
-    cls: Any = type(value)
-    return partial(contents_of, value) if is_ordinary(cls) else None
+def _restore_attributes(owner: Any, now: Mapping[str, Any], first: Mapping[str, Any]) -> None:
+    base: Any = type if isinstance(owner, type) else object
+    for name in now.keys() - first.keys():
+        base.__delattr__(owner, name)
+    for name, value in first.items():
+        if now.get(name, _MISSING) is not value:
+            base.__setattr__(owner, name, value)

@@ -7,6 +7,7 @@ import ast
 import copy
 import dis
 import inspect
+from bisect import bisect_left
 from collections.abc import Callable, Iterator, Mapping
 from types import CellType, CodeType, FunctionType
 from typing import Any
@@ -52,8 +53,10 @@ class Rewriter:
 def compiled_like(tree: ast.FunctionDef, function: FunctionType) -> CodeType:
     """Compile a definition, with the closure variables of an existing function."""
     tree.decorator_list = []
-    around = ast.parse(f"def around({', '.join(function.__code__.co_freevars)}): pass")
-    around.body[0].body = [tree]  # type: ignore[attr-defined]
+    variables = function.__code__.co_freevars
+    own_name = "pass" if tree.name in variables else f"global {tree.name}"  # or a recursion would need a closure
+    around = ast.parse(f"def around({', '.join(variables)}): {own_name}")
+    around.body[0].body.append(tree)  # type: ignore[attr-defined]
     flags = function.__code__.co_flags & __future__.annotations.compiler_flag
     module = compile(ast.fix_missing_locations(around), function.__code__.co_filename, "exec", flags, dont_inherit=True)
     outer = next(each for each in module.co_consts if isinstance(each, CodeType))
@@ -66,7 +69,8 @@ def _are_alike(one: Any, other: Any) -> bool:
         words = [" ".join(each.split()) if isinstance(each, str) else each for each in (one, other)]
         return type(one) is type(other) and bool(words[0] == words[1])
     parts = [
-        (_operators(each), each.co_names, each.co_varnames, each.co_freevars, each.co_cellvars) for each in (one, other)
+        (_operations(each), each.co_names, each.co_varnames, each.co_freevars, each.co_cellvars)
+        for each in (one, other)
     ]
     return (
         parts[0] == parts[1]
@@ -75,9 +79,17 @@ def _are_alike(one: Any, other: Any) -> bool:
     )
 
 
-def _operators(code: CodeType) -> list[tuple[str, str]]:
-    """The operators in a function. Calls are left out, because their bytecode depends on the surrounding imports."""
-    return [(each.opname, each.argrepr) for each in dis.get_instructions(code) if each.opname.endswith("_OP")]
+def _operations(code: CodeType) -> list[tuple[str, object]]:
+    """What a function does, and where it jumps. How it loads a method depends on the surrounding imports."""
+    kept = [each for each in dis.get_instructions(code) if each.opname not in ("PUSH_NULL", "EXTENDED_ARG", "NOP")]
+    offsets = [each.offset for each in kept]
+
+    def argument(each: dis.Instruction) -> object:
+        if each.opcode in dis.hasjrel:
+            return bisect_left(offsets, each.argval)
+        return each.arg if each.opcode in dis.hasconst else each.argval
+
+    return [(each.opname.replace("LOAD_METHOD", "LOAD_ATTR"), argument(each)) for each in kept]
 
 
 def outer_names(function: FunctionType) -> Mapping[str, Any]:
@@ -92,6 +104,14 @@ def names_in(code: CodeType) -> Iterator[str]:
     for inner in code.co_consts:
         if isinstance(inner, CodeType):
             yield from names_in(inner)
+
+
+def instructions_in(code: CodeType) -> Iterator[dis.Instruction]:
+    """The instructions of a function, and then those of the functions and comprehensions in it."""
+    yield from dis.get_instructions(code)
+    for inner in code.co_consts:
+        if isinstance(inner, CodeType):
+            yield from instructions_in(inner)
 
 
 def _is_of(value: Any, module: str) -> bool:

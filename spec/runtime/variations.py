@@ -96,10 +96,10 @@ class Variation:
         return function
 
     def _pop(self, members: set[Any]) -> Any:
-        for first in self.in_order(members):
-            members.remove(first)
-            return first
-        return members.pop()
+        if (varied := self.in_order(members)) is members:
+            return members.pop()
+        members.remove(first := next(iter(varied)))
+        return first
 
     def _hash(self, value: object) -> int:
         if not any(isinstance(part, (str, bytes)) for part in everything_in(value)):

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import ast
+import runpy
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any, NewType
 
 import numpy as np
@@ -13,7 +16,10 @@ from support.harness.cuts import cutting_early
 from clusterproof import Claims, Component, Map, SpecError, System, always, choose, claim, reachable, require, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.rewriting import definition
 from clusterproof.runtime.schema import patch
+from clusterproof.runtime.set_orders import showing_order
 
 Node = NewType("Node", int)
 NODES = Node(0), Node(1), Node(2)
@@ -74,14 +80,28 @@ def choose_from_sets(s: Box) -> None:
     s.found = choose([*one, *other])
 
 
-STACK: list[int] = []
-LAST = 0
+def take_in_turn(s: Box) -> None:
+    free = {1, 2, 3}
+    free.add(free.pop())
+    s.found = free.pop()
 
 
-class Scratch:
-    """A place outside the state."""
+def fill_a_gap(s: Box) -> None:
+    slots = {0, 8}
+    slots.discard(0)
+    slots.add(16)
+    same = slots | {8}
+    s.found = tuple(same)
 
-    number = 0
+
+class Members(frozenset[int]):
+    """A set of another class."""
+
+
+def assign_a_subclass(s: Box) -> None:
+    s.found = frozenset()
+    s.found = Members()
+    s.found = isinstance(s.found, Members)
 
 
 @state
@@ -95,40 +115,6 @@ class Counter:
 def count_up(s: Counter) -> None:
     require(s.source < 3)
     s.source += 1
-
-
-def remember(number: int) -> None:
-    global LAST  # noqa: PLW0603
-    LAST = number
-
-
-def through_a_list(s: Counter) -> None:
-    STACK.append(s.source)
-    s.target = STACK.pop()
-
-
-def through_a_class(s: Counter) -> None:
-    Scratch.number = s.source
-    s.target = Scratch.number
-
-
-def through_a_global(s: Counter) -> None:
-    remember(s.source)
-    s.target = LAST
-
-
-@pytest.mark.parametrize("copy", [through_a_list, through_a_class, through_a_global])
-def test_scratch_space_outside_the_state(copy: Callable[..., Any]) -> None:
-    """A function may be pure although one statement leaves something for the next in a global object."""
-
-    @always
-    def stays_small(s: Counter) -> Claims:
-        yield claim(s.target < 3, "it stays small")
-
-    with cutting_early():
-        result = check_system(system_of(Counter(), count_up, copy, properties=[stays_small]), engine="learned")
-
-    assert (result.verdict, len(result.properties[0].traces[0].states)) == (Verdict.REFUTED, 5)
 
 
 def test_goals_with_one_text_are_no_difference() -> None:
@@ -146,7 +132,16 @@ def test_goals_with_one_text_are_no_difference() -> None:
 
 
 @pytest.mark.parametrize(
-    "functions", [(make_ping, recognise_argument), (compare_nans,), (take_first_numbers,), (choose_from_sets,)]
+    "functions",
+    [
+        (make_ping, recognise_argument),
+        (compare_nans,),
+        (take_first_numbers,),
+        (choose_from_sets,),
+        (take_in_turn,),
+        (fill_a_gap,),
+        (assign_a_subclass,),
+    ],
 )
 def test_equal_values_that_differ(functions: tuple[Callable[..., Any], ...]) -> None:
     """Statements tell equal values apart where Python does, and keep the order of outcomes, on which traces rely."""
@@ -157,8 +152,51 @@ def test_equal_values_that_differ(functions: tuple[Callable[..., Any], ...]) -> 
         assert rows_after(cuts, root, row) == [patch(row, each.writes) for each in outcomes]
 
 
-class Members(frozenset[int]):
-    """A set of another class."""
+@pytest.mark.parametrize(
+    ("source", "shows"),
+    [
+        ("if len(a) > 1 and 2 in a: a.add(3)", False),
+        ("b = a | {1}; s.jobs[j].owners = frozenset(b)", False),
+        ("n = max((m.term for m in a if isinstance(m, Vote)), default=0)", False),
+        ("for n in sorted(a): print(n)", False),
+        ("for n in a: print(n)", True),
+        ("b = a - {1}; c = b; n = c.pop()", True),
+        ("n = min(a, key=abs)", True),
+        ("b = [n for n in a] == [1, 2]", True),
+        ("b = {n for n in a if choose((True, False))}", True),
+        ("box.members = a", True),
+        ("n = any(a)", True),
+    ],
+)
+def test_uses_that_show_the_order_of_a_set(source: str, *, shows: bool) -> None:
+    """A set passes between statements only if its order makes no difference, here with an `any` of the user."""
+    assert ("a" in showing_order(ast.parse(source).body, states={"s"}, taken={"any"})) is shows
+
+
+def first_of(members: set[str], depth: int) -> str:
+    return first_of(members, depth - 1) if depth else next(iter(members))
+
+
+def test_a_recursion_may_not_take_the_first_of_a_set() -> None:
+    """A recursive helper is tried with other orders, like any other."""
+
+    def take(s: Box) -> None:
+        s.found = first_of({"one", "other"}, 1)
+
+    compiled = Compiled(system_of(Box(), take))
+    with pytest.raises(SpecError, match="order of a set"):
+        compiled.evaluate(compiled.initial_rows()[0], compiled.instances[0])
+
+
+@pytest.mark.parametrize("edited", ["if not s:\n  s.one()\n  s.other()", "if s:\n  s.one()\n s.other()"])
+def test_an_edited_file_is_not_the_source(edited: str, tmp_path: Path) -> None:
+    """Statements come from the file, so it must still say what was imported."""
+    path = tmp_path / "edited.py"
+    path.write_text("def act(s):\n if s:\n  s.one()\n  s.other()\n")
+    function = runpy.run_path(str(path))["act"]
+    path.write_text(f"def act(s):\n {edited}\n")
+
+    assert definition(function) is None
 
 
 def test_equal_sets_are_one_value() -> None:

@@ -14,7 +14,7 @@ from numpy.typing import NDArray
 
 from clusterproof.checker.search.engines.learned.loops.kernel_pieces import WHOLE, PieceTrees, add_paths
 from clusterproof.checker.search.engines.learned.machine_code.machine_code import for_many_calls
-from clusterproof.checker.search.engines.learned.pieces.cache import PieceCache
+from clusterproof.checker.search.engines.learned.pieces.cache import OutdatedError, PieceCache
 from clusterproof.checker.search.engines.learned.pieces.statements import Statements
 from clusterproof.checker.search.engines.learned.trees.transitions import Transitions
 from clusterproof.checker.search.native_walks.arrays import Registers
@@ -94,7 +94,7 @@ class Learner:
         return text[:slots], text[slots:]
 
     def learn(self, piece: int, function: int) -> None:
-        """Learn a piece of a function for the registers, or empty a full cache. Either may replace `trees`.
+        """Learn a piece of a function for the registers, or empty a full or outdated cache. Either may replace `trees`.
 
         Call it inside `recording`. Raises the exceptions of the function.
         """
@@ -105,7 +105,11 @@ class Learner:
                 tests.due = tests.misses + tests.misses // TEST_SPACING
                 self._test(self._functions[function])
         text = utf_32_le_decode(values[: 2 * slots], "surrogatepass")[0]
-        reads, folds, leaf = cache.pieces[piece].learn(text[:slots], text[slots:], values)
+        try:
+            reads, folds, leaf = cache.pieces[piece].learn(text[:slots], text[slots:], values)
+        except OutdatedError:
+            self._clear()
+            return
         first = cache.leaves.size
         if folds is None:
             paths = [piece, 0, first, len(reads), *reads]
@@ -117,15 +121,19 @@ class Learner:
         self._edges_left -= len(paths)
         end = first + len(leaf)
         if self._edges_left < 0 or end > len(self._leaf_words) or len(cache.pieces) > self._pieces_known:
-            if cache.is_full():  # the loop then begins the function again
-                cache.clear()
-                self._make_space(0, 0)
+            if cache.is_full():
+                self._clear()
                 return
             self._make_space(len(paths), len(leaf))
         self._leaf_words[first:end], cache.leaves.size = array("i", leaf), end
         self._path_words[: len(paths)] = array("i", paths)
         if self._add_paths(len(paths)) >= 0:
             raise impure(cache.pieces[piece].name, "read something else in an equal state")
+
+    def _clear(self) -> None:
+        """Empty the cache. The loop then begins the function again."""
+        self.cache.clear()
+        self._make_space(0, 0)
 
     def _test(self, function: Instance | PropertyInstance) -> None:
         """Run a whole function for its tests. An exception counts only where a walk takes the option that raises it."""

@@ -21,7 +21,7 @@ from clusterproof.checker.search.engines.learned.learning.whole_functions import
 from clusterproof.checker.search.engines.learned.loops import kernel_pieces as pieces
 from clusterproof.checker.search.engines.learned.orbits import SymmetryLost
 from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little
-from clusterproof.checker.search.engines.learned.pieces.cache import PieceCache
+from clusterproof.checker.search.engines.learned.pieces.cache import OutdatedError, PieceCache
 from clusterproof.checker.search.engines.learned.pieces.following import Followed, Follower
 from clusterproof.checker.search.engines.learned.pieces.statements import Statements, can_be_cut
 from clusterproof.checker.search.engines.learned.trees.effects import PassingEffects
@@ -285,9 +285,10 @@ class Cuts:
                 times = self.cache.learn(misses[:, pieces.MISSED_PIECE].tolist(), registers, pause)
         except BaseException as error:
             self.cache.clear()  # the loop would wait forever for the holes that it has asked for
-            if self.learner.outdated == outdated or not isinstance(error, ImpureError):
+            contradicts_outdated = self.learner.outdated > outdated and isinstance(error, ImpureError)
+            if not (contradicts_outdated or isinstance(error, OutdatedError)):
                 raise
-            return [0] * len(misses)  # new paths have contradicted the outdated ones; the misses occur again
+            return [0] * len(misses)  # the misses occur again
         if self.learner.outdated > outdated:
             self.cache.clear()
         return times

@@ -36,6 +36,10 @@ Learned = tuple[Collection[int], Folds | None, Sequence[int]]
 """The result of a piece: the registers that it read, in order; its folds, if any; and its leaf (see `PieceTrees`)."""
 
 
+class OutdatedError(Exception):
+    """A function has given up its statements. The cache must be cleared, and then learning goes on."""
+
+
 class Piece(Protocol):
     """Something that has a tree."""
 

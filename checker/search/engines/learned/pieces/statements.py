@@ -8,7 +8,7 @@ from typing import Any
 from attrs import field
 
 from clusterproof.checker.search.engines.learned.loops.kernel_pieces import ANSWER, STEP, WHOLE
-from clusterproof.checker.search.engines.learned.pieces.cache import Learned, PieceCache
+from clusterproof.checker.search.engines.learned.pieces.cache import Learned, OutdatedError, PieceCache
 from clusterproof.checker.search.engines.learned.pieces.variables import (
     COPIED,
     UnstorableError,
@@ -21,12 +21,14 @@ from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.runtime.action_results import result_of
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.cutting import RETURNED, UNBOUND, CutFunction, Point, cut
+from clusterproof.runtime.cutting import RETURNED, UNBOUND, CutFunction, Point, cut, one_statement
 from clusterproof.runtime.evaluation import Evaluator
 from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.runtime.outcomes import refuse_open_latches, refuse_writes_to_deleted, stored_value
 from clusterproof.runtime.outer_objects import OuterObjects
+from clusterproof.runtime.plain_values import plain_identity
 from clusterproof.runtime.recorder import Disabled, PoolExhausted
+from clusterproof.values import Timer
 
 ASK_WHOLE = (1, WHOLE, 0)
 """The leaf of a statement that has met something unusual."""
@@ -82,7 +84,7 @@ class Statements:
         if instance.action is None or instance.only is not None or not self._can_be_cut:
             return WHOLE
         function = self._function(instance.action, (self.compiled.evaluator.view,), len(instance.arguments))
-        return self.cache.add(_ActionStart(function, instance))
+        return self.cache.add(_ActionStart(function, instance)) if function.accepts(instance.arguments) else WHOLE
 
     def of_property(self, instance: PropertyInstance) -> int:
         """The same for a property. If it takes a StepInfo, the register `actor` must say who took the step."""
@@ -91,7 +93,7 @@ class Statements:
         evaluator, prop = self.compiled.evaluator, instance.prop
         views = (evaluator.view, evaluator.after_view) if prop.kind == "step" else (evaluator.view,)
         function = self._function(prop, views, len(instance.arguments) + prop.wants_step)
-        return self.cache.add(_PropertyStart(function, instance))
+        return self.cache.add(_PropertyStart(function, instance)) if function.accepts(instance.arguments) else WHOLE
 
     def calls(self) -> dict[str, int]:
         """The number of statements that have run, by the name of their function."""
@@ -102,8 +104,9 @@ class Statements:
 
     def _function(self, owner: Action[Any] | Property[Any], views: Sequence[Any], others: int) -> Function:
         if owner not in self._functions:
-            source = cut(owner.function, views, others)
-            self._functions[owner] = Function(self, owner, source, OuterObjects(owner.function))
+            outer = OuterObjects(owner.function)
+            source = (cut if outer.can_be_watched else one_statement)(owner.function, views, others)
+            self._functions[owner] = Function(self, owner, source, outer)
             self.cache.width = max(self.cache.width, self.cache.first_variable + len(source.variables))
         return self._functions[owner]
 
@@ -117,7 +120,19 @@ class Function:
     source: CutFunction
     outer: OuterObjects
     calls: int = field(init=False, default=0)
+    is_given_up: bool = field(init=False, default=False)
+    """Whether an object outside the state has changed, so that only the whole function is asked."""
     _pieces: dict[tuple[Point, bool], int] = field(init=False, factory=dict)
+
+    def accepts(self, arguments: Sequence[Any]) -> bool:
+        """Watch the arguments of an instance, and return whether it can run in these statements."""
+        self.outer.add(arguments)
+        return self.outer.can_be_watched or self.source.function is not self.owner.function
+
+    def give_up(self) -> OutdatedError:
+        """Run no more statements, and return the exception to raise."""
+        self.is_given_up = True
+        return OutdatedError()
 
     def piece(self, point: Point, *, to_the_end: bool = False) -> int:
         """The number of the piece for the first statement of a point, or for all of them."""
@@ -134,7 +149,9 @@ class Function:
 
     def called_with(self, arguments: Sequence[Any], writes: Sequence[int] = ()) -> list[int]:
         """The leaf that gives the parameters their values, and leads to the first statement."""
-        numbers = map(self.statements.cache.variables.of_argument, arguments)
+        if self.is_given_up:
+            return [*ASK_WHOLE]
+        numbers = map(self.statements.cache.variables.of_lasting, arguments)
         pairs = zip(map(self.register, self.source.parameters), numbers, strict=True)
         writes = [*writes, *(each for pair in pairs for each in pair)]
         return [1, self.piece(self.source.start), len(writes) // 2, *writes]
@@ -227,8 +244,10 @@ class _Statement:
         ]
 
     def learn(self, row: str, after: str, registers: Sequence[int]) -> Learned:
-        """Run the statement once for each combination of its choices."""
-        evaluator = self._evaluator
+        """Run the statement once for each combination of its choices. Raises OutdatedError."""
+        evaluator, outer = self._evaluator, self.function.outer
+        if outer.have_changed():
+            raise self.function.give_up()
         recorder = evaluator.recorder
         self.function.calls += 1
         recorder.begin_statement(self._inputs.copy())
@@ -245,9 +264,10 @@ class _Statement:
             evaluator.before.row = evaluator.after.row = None
         folds = recorder.recorded_folds() if recorder.folds else None
         reads = recorder.reads if folds is None else folds.all_reads()
-        outer = self.function.outer
-        is_unusual = evaluator.needs_whole_function(reads) or (outer.watched and outer.have_changed())
-        return reads, folds, ASK_WHOLE if is_unusual else leaf
+        if outer.have_changed():
+            outer.restore()
+            raise self.function.give_up()
+        return reads, folds, ASK_WHOLE if evaluator.needs_whole_function(reads) else leaf
 
     def _run_all(self, registers: Sequence[int], leaf: list[int]) -> None:
         """Run the statement, and add its outcomes to a leaf."""
@@ -270,14 +290,16 @@ class _Statement:
         for name, register, index in outputs:
             value = values.get(name, UNBOUND)
             is_same = index >= 0 and value is inputs[index]
-            if type(value) in COPIED and not (is_same and type(value) is frozenset):
-                # A trace names an outcome by its index, so the order of a set must not reach the options of a choice.
-                if id(value) in copied or (is_unordered(value) and self.function.source.chooses_by_variables(point)):
+            if type(value) not in COPIED:
+                if not is_same:
+                    writes += register, self._variables.number(value)
+            elif id(value) in self.function.outer.reached:
+                writes += register, self._variables.of_lasting(value)
+            elif not (is_same and type(value) is frozenset):
+                if id(value) in copied or (is_unordered(value) and self.function.source.may_show_order(name, point)):
                     raise UnstorableError
                 copied.append(id(value))
-            elif is_same:
-                continue
-            writes += register, self._variables.number(value)
+                writes += register, self._variables.number(value)
         if branch not in self._following:
             self._following[branch] = self.function.piece(point)
         return self._following[branch]
@@ -372,8 +394,8 @@ class _ActionStatement(_Statement):
         schema, recorder, characters = self._evaluator.schema, self._evaluator.recorder, {}
         for slot, value in recorder.writes.items():
             stored = stored_value(schema, recorder, slot)
-            if stored is not value and not is_last:  # the next statement has to see what was assigned
-                raise UnstorableError
+            if not (is_last or (stored is value and (plain_identity(value) or type(value) is Timer))):
+                raise UnstorableError  # the next statement has to see what was assigned, not an equal value
             character = characters[slot] = schema.encode(slot, stored)
             writes += slot, ord(character)
         if not schema.have_declared_types(characters):  # the warning names the last assignment of the whole action

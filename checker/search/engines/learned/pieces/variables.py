@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from operator import attrgetter
 from typing import Any
 
@@ -32,20 +32,8 @@ class UnstorableError(Exception):
 
 
 def is_unordered(value: Any) -> bool:
-    """Whether this is a set whose copy may have another order."""
-    return type(value) in (set, frozenset) and len(value) > 1
-
-
-def _are_numbers(members: Iterable[Any]) -> bool:
-    return all(isinstance(each, (int, float)) for each in members)
-
-
-def _in_order(numbers: Any) -> tuple[Any, ...]:
-    """The members of a set of numbers. A function may depend on their order, which is the same in every process."""
-    members = tuple(numbers)
-    if tuple(type(numbers)(members)) != members:
-        raise UnstorableError
-    return members
+    """Whether this is a set whose copy may have another order, now or once it has more members."""
+    return type(value) is set or (type(value) is frozenset and len(value) > 1)
 
 
 @define(eq=False)
@@ -69,7 +57,7 @@ class Variables:
         """The number of a plain value, a container of plain values, or a place in the state. Raises UnstorableError."""
         cls = type(value)
         if cls in COPIED:
-            stored = _in_order(value) if is_unordered(value) and _are_numbers(value) else COPIED[cls](value)
+            stored = COPIED[cls](value)
             if identity := plain_identity(stored):
                 return self._number((None, cls, identity), stored, cls)
         elif identity := plain_identity(value):
@@ -92,8 +80,8 @@ class Variables:
             numbers.append(self._numbers[token])
         return numbers
 
-    def of_argument(self, value: Any) -> int:
-        """The number of an argument of an instance. It stands for this very object, because `is` may ask for it."""
+    def of_lasting(self, value: Any) -> int:
+        """The number of an argument of an instance, or of a global. It stands for this very object, not for a copy."""
         return self._number(id(value), value, None)
 
     def _number(self, key: object, stored: Any, maker: Callable[[Any], Any] | None) -> int:
