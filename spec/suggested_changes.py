@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from typing import Self
+from typing import Any, Self
 
 _PLACED = re.compile(r"([^:]+:[0-9]+): (\S+/\S+): (.*)", re.DOTALL)
 
@@ -15,7 +15,7 @@ class SuggestedChange(str):
     'web.yaml:1: Deployment/web: set it to 2'
     """
 
-    __slots__ = ("adds_nodes", "field", "object_name", "place", "text")
+    __slots__ = ("adds_nodes", "field", "fixes", "object_name", "place", "text")
 
     text: str
     """The instruction, without the place and the object."""
@@ -26,13 +26,21 @@ class SuggestedChange(str):
     """The file and line of the object."""
     adds_nodes: bool
     """Whether more nodes would help, too."""
+    fixes: tuple[Any, ...]
+    """The patches that make the whole change, as the system's own records; empty if it is only a sentence."""
 
     def __new__(
-        cls, text: str, field: str = "", object_name: str = "", place: str = "", adds_nodes: bool = False
+        cls,
+        text: str,
+        field: str = "",
+        object_name: str = "",
+        place: str = "",
+        adds_nodes: bool = False,
+        fixes: tuple[Any, ...] = (),
     ) -> Self:
         made = super().__new__(cls, ": ".join(filter(None, (place, object_name, text))))
         made.text, made.field, made.object_name, made.place = text, field, object_name, place
-        made.adds_nodes = adds_nodes
+        made.adds_nodes, made.fixes = adds_nodes, fixes
         return made
 
     def __getnewargs__(self) -> tuple[str, str, str, str, bool]:  # type: ignore[override]  # for pickle

@@ -352,6 +352,12 @@ def _add_result_options(parser: argparse.ArgumentParser) -> None:
     what = parser.add_argument_group("results")
     what.add_argument("-v", "--verbose", action="store_true", help="show all traces, verdicts, counts and assumptions")
     what.add_argument("--stop-at-first", action="store_true", help="stop when one property is REFUTED")
+    what.add_argument(
+        "--try-fixes",
+        choices=("auto", "on", "off"),
+        default="auto",
+        help="check the manifests again with the proposed fixes; default: auto, as far as that is quick",
+    )
     add_finding_options(what)
     what.add_argument("--out", metavar="DIR", help="save a trace and a picture of each counterexample in this folder")
     what.add_argument("--strict", action="store_true", help="exit code 3 if there are warnings")

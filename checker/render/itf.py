@@ -24,6 +24,7 @@ from clusterproof.checker.atomic_files import write_atomically
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.render.phrases import title
 from clusterproof.checker.results.trace import Change, Fate, Message, Starved, Trace, TraceStep, Why, Witness
+from clusterproof.checker.results.trial import Effect, Trial
 
 __all__ = ["VERSION", "TraceFileError", "from_json", "read_trace", "to_json", "write_trace"]
 
@@ -259,7 +260,8 @@ def _starved_from_json(item: Reader) -> Starved:
 
 def _why_to_json(why: Why) -> dict[str, Any]:
     witnesses = [{"text": item.text, "since_step": item.since_step, "note": item.note} for item in why.witnesses]
-    explanation = {"happened": list(why.happened), "change": list(why.change)}
+    explanation: dict[str, Any] = {"happened": list(why.happened), "change": list(why.change)}
+    explanation |= {"trial": _trial_to_json(why.trial)} if why.trial else {}
     return {"says": why.says, "witnesses": witnesses, "notes": list(why.notes), **explanation}
 
 
@@ -270,7 +272,28 @@ def _why_from_json(why: Reader) -> Why:
     )
     # Traces of earlier releases lack these two.
     happened, change = (why.texts(key) if key in why else () for key in ("happened", "change"))
-    return Why(says=why.text("says"), witnesses=witnesses, notes=why.texts("notes"), happened=happened, change=change)
+    trial = _trial_from_json(why.inner("trial")) if "trial" in why else None
+    return Why(
+        says=why.text("says"),
+        witnesses=witnesses,
+        notes=why.texts("notes"),
+        happened=happened,
+        change=change,
+        trial=trial,
+    )
+
+
+def _trial_to_json(trial: Trial) -> dict[str, Any]:
+    lists = {"changes": list(trial.changes), "untried": list(trial.untried), "properties": list(trial.properties)}
+    return {"effect": trial.effect.value, **lists, "reason": trial.reason}
+
+
+def _trial_from_json(trial: Reader) -> Trial | None:
+    """A trial; None if its effect is unknown to this version."""
+    effect = next((each for each in Effect if each.value == trial.text("effect")), None)
+    changes, untried, properties = map(trial.texts, ("changes", "untried", "properties"))
+    reason = trial.text("reason")
+    return effect and Trial(effect=effect, changes=changes, untried=untried, properties=properties, reason=reason)
 
 
 def _state_to_json(state: Mapping[str, Any]) -> dict[str, Any]:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping
 
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.results.trace import DRILL, Change, Starved, Trace, TraceStep, Why, Witness
 from clusterproof.data_classes import frozen
 from clusterproof.wording import counted
@@ -125,8 +126,8 @@ def starved_text(starved: Starved) -> str:
     return f"{printable(starved.step)} is possible in {where}, but never happens"
 
 
-def reasons(trace: Trace, *, brief: bool = False) -> list[tuple[str, list[str]]]:
-    """The explanation of a trace as headings with their lines: `expected`, `happened` and `change`, or `shows`.
+def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> list[tuple[str, list[str]]]:
+    """The explanation of a trace as headings with their lines: `expected`, `happened` and the fixes, or `shows`.
 
     brief: leave out the violating objects if the system explains in words what happened.
     """
@@ -140,7 +141,8 @@ def reasons(trace: Trace, *, brief: bool = False) -> list[tuple[str, list[str]]]
         parts = [("shows", [*says, *details])]
     else:
         happened = [*map(printable, why.happened)] or (_false_since(trace) if says else [])
-        parts = [("expected", says), ("happened", [*happened, *details]), ("fix", [*map(printable, why.change)])]
+        parts = [("expected", says), ("happened", [*happened, *details])]
+        parts += ((heading, [*map(printable, lines)]) for heading, lines in fix_rows([trace] if with_fixes else []))
     return [(heading, lines) for heading, lines in parts if lines]
 
 

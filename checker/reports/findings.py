@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.phrases import change_cells, ending, reasons, step_text, time_text
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.result import PropertyResult
@@ -42,20 +43,20 @@ class Finding:
             yield from _row(terminal, "expected", [printable(self.says)])
             return
         first = self.traces[0]
-        for heading, lines in reasons(first, brief=True):
-            if heading != "fix":
-                yield from _row(terminal, heading, _limited(lines, MAX_REASONS))
-        changes = dict.fromkeys(line for trace in self.traces if trace.why for line in trace.why.change)
-        yield from _row(terminal, "fix", _limited([*map(printable, _merged_changes(changes))], MAX_CHANGES))
+        for heading, lines in reasons(first, brief=True, with_fixes=False):
+            yield from _row(terminal, heading, _limited(lines, MAX_REASONS))
+        for heading, changes in fix_rows(self.traces):
+            yield from _row(terminal, heading, _limited([*map(printable, _merged_changes(changes))], MAX_CHANGES))
         if with_steps:
             yield from _row(terminal, "steps", _steps(first, terminal.width - COLUMN))
 
 
 def _merged_changes(changes: Iterable[str]) -> Iterator[str]:
     """The fixes as lines. Those for one field of several objects are told once, even if their values differ."""
-    alike: dict[str, list[SuggestedChange]] = {}
+    alike: dict[object, list[SuggestedChange]] = {}
     for change in map(SuggestedChange.of, changes):
-        alike.setdefault((change.place and change.field) or change.text, []).append(change)
+        kinds = tuple((fix.cause, fix.question) for fix in change.fixes)  # no question may get lost
+        alike.setdefault(kinds or (change.place and change.field) or change.text, []).append(change)
 
     def named(found: Iterable[SuggestedChange]) -> str:
         return listed((f"{each.object_name} ({each.place})" for each in found), MAX_OBJECTS)
@@ -66,7 +67,8 @@ def _merged_changes(changes: Iterable[str]) -> Iterator[str]:
             continue
         yield from (each for each in (first, *others) if each.object_name == first.object_name)
         if elsewhere := [each for each in others if each.object_name != first.object_name]:
-            yield f"also change {first.field} of {named(elsewhere)}"
+            what = "these fields" if len(first.fixes) > 1 or not first.field else first.field
+            yield f"also change {what} of {named(elsewhere)}"
 
 
 def findings(properties: Iterable[PropertyResult]) -> list[Finding]:

@@ -11,6 +11,7 @@ from attrs import field
 from clusterproof.assumption_kinds import BudgetAssumption
 from clusterproof.checker.inputs.targets.resolving import resolve
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.html.document import Card, Cell, Document, Facts, Grade, Story, Table
 from clusterproof.checker.render.html.page import page
 from clusterproof.checker.render.phrases import reasons
@@ -146,10 +147,8 @@ def _meaning(one: PropertyResult) -> str:
 def _card(finding: Finding, stories: Mapping[int, Story]) -> Card:
     facts: Facts = (("Expected", (finding.says,)),)
     if finding.traces:
-        rows = reasons(finding.traces[0], brief=True)
-        facts = tuple((heading.capitalize(), tuple(lines)) for heading, lines in rows if heading != "fix")
-        changes = dict.fromkeys(line for trace in finding.traces if trace.why for line in trace.why.change)
-        facts = (*facts, ("Fix", tuple(changes))) if changes else facts
+        rows = [*reasons(finding.traces[0], brief=True, with_fixes=False), *fix_rows(finding.traces)]
+        facts = tuple((heading.capitalize(), tuple(lines)) for heading, lines in rows)
     return Card(
         title=" · ".join(filter(None, [finding.property_name, listed(finding.objects, MAX_OBJECTS)])),
         facts=facts,

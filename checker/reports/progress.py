@@ -44,6 +44,7 @@ class ProgressLine:
     _unreported: dict[str, None] = field(init=False, factory=dict)
     _lines_above: int = field(init=False, default=0)
     _stage: str = field(init=False, default="reading")
+    _activity: str = field(init=False, default="searching whether the other properties hold")
 
     @contextmanager
     def stages(self) -> Iterator[None]:
@@ -101,6 +102,13 @@ class ProgressLine:
         self.preview(lambda terminal: [line for each in finding_sections(found, terminal) for line in (*each, "")])
         self._show(self._text_after_refutation())
 
+    def trying(self, properties: Sequence[PropertyResult]) -> None:
+        """Show the findings on a terminal while their fixes are tried, but not those of the trials."""
+        self._activity = "trying the fixes"
+        if self.on_refuted:
+            self.on_refuted(properties)
+        self.shows_findings = False
+
     def walks(self, progress: Progress) -> None:
         """Report the progress of a random search."""
         self._show(f"exploring at random: {progress.states:,} states seen, {self._elapsed()}")
@@ -126,7 +134,7 @@ class ProgressLine:
             print(f"clusterproof: {shown(text)}", file=self.stream, flush=True)
 
     def _text_after_refutation(self) -> str:
-        return f"searching whether the other properties hold, {self._elapsed()} (Ctrl-C ends the search)"
+        return f"{self._activity}, {self._elapsed()} (Ctrl-C ends the search)"
 
     def close(self) -> None:
         """Remove everything."""

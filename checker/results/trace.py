@@ -10,6 +10,7 @@ from typing import Any, Literal
 from attrs import Factory
 
 import clusterproof
+from clusterproof.checker.results.trial import Trial
 from clusterproof.data_classes import frozen
 
 DRILL = "drill"
@@ -112,6 +113,8 @@ class Why:
     """Sentences that say what happened instead, if the system knows."""
     change: tuple[str, ...] = ()
     """Sentences that say what the user can change."""
+    trial: Trial | None = None
+    """What became of the changes that are patches; None if nobody has tried them."""
 
 
 @frozen(kw_only=True)

@@ -13,23 +13,27 @@ from clusterproof.checker.running.joined_properties import joined, with_whole_bo
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.checker.search.shared.machines import Machines
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
+from clusterproof.system import Bounds
 
 
 def prepare_subject(asked: Request, request: Request, progress: ProgressLine) -> Subject:
     """Build the subject of a request. Ctrl-C and the bounds also apply to the search for its initial states."""
-    separate_groups = request.reductions and request.sliced is not False
-    bounds, started = request.all_bounds(), progress.started
-    preparation = Preparation(
-        bounds=bounds,
-        separate_groups=separate_groups,
-        on_states=progress.initial_states,
-        started=started,
-        enough_workers=not (asked.check_file or asked.target),  # check files say what they want
-    )
+    preparation = preparation_for(asked, request, request.all_bounds(), progress.started)
+    preparation.on_states = progress.initial_states
     with deferred_interrupts() as preparation.interrupted:
         subject = resolve(request, preparation, title=asked.target)
     subject = with_time_left(subject, request.all_bounds(subject.system.bounds), preparation)
     return attrs.evolve(subject, asked=asked)
+
+
+def preparation_for(asked: Request, request: Request, bounds: Bounds, started: float) -> Preparation:
+    """The options with which a check builds its system."""
+    return Preparation(
+        bounds=bounds,
+        separate_groups=request.reductions and request.sliced is not False,
+        started=started,
+        enough_workers=not (asked.check_file or asked.target),  # check files say what they want
+    )
 
 
 def check_subject(

@@ -48,6 +48,12 @@ def run(options: argparse.Namespace) -> int:
         )
         with machines_at(None if subject.is_idle else address, progress.say) as machines:
             result, subject = check_subject(subject, progress, check, machines)
+        if options.try_fixes != "off" and subject.is_cluster and result.traces:
+            from clusterproof.checker.running.fix_trials import Trials, with_trials  # loads the catalogue of fixes
+
+            is_short = options.try_fixes == "auto"
+            trials = Trials(first=result, subject=subject, check=check, progress=progress, is_short=is_short)
+            result = with_trials(trials, expected)
     finally:
         progress.close()
     fail_on: FailOn = "refuted" if subject.request.allow_undetermined else "undetermined"

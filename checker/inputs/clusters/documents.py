@@ -38,6 +38,11 @@ class Documents:
         own = (each for each in manifests.written if not each.made_by and each.kind not in ("ConfigMap", "Secret"))
         return cls({_key(*each.key): Resource(each.node, each.source.file) for each in own}, kinds, custom)
 
+    @classmethod
+    def all_of(cls, manifests: Manifests) -> Documents:
+        """Every object, for a check that reads all of them again."""
+        return cls({_key(*each.key): Resource(each.node, each.source.file) for each in manifests.written})
+
     def patched(self, patches: Iterable[Yaml], source: Source) -> Documents:
         """The documents after some strategic merge patches. source: the place of an object that is new."""
         changed: dict[Key, Resource | None] = {}

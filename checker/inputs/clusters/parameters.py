@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from typing import Any
 
 import attrs
@@ -69,13 +70,30 @@ def with_parameters(applied: list[Manifests], request: Request) -> list[Manifest
     return applied
 
 
-def _with_parameter(applied: list[Manifests], request: Request, key: str, text: str) -> list[Manifests]:
-    place = request.place("scope", key) or f"--set {key}={text}"
+def hiding_parameter(request: Request, patch: Mapping[str, Any]) -> str:
+    """The setting that overrides a field of a patch, such as deployment/web.replicas; empty if there is none."""
+    spec = patch.get("spec", {})
+    strategy = spec.get("strategy") or spec.get("updateStrategy") or {}
+    fields = {*spec, *(strategy.get("rollingUpdate") or ())}
+    for key in request.settings:
+        kind, name, field = _parts(key)
+        if (kind, name.rpartition("/")[2]) == (patch["kind"].lower(), patch["metadata"]["name"]) and field in fields:
+            return key
+    return ""
+
+
+def _parts(key: str) -> tuple[str, str, str]:
+    """The kind, the name and the field in the key of a parameter."""
     written, _, rest = key.partition("/")
     name, _, field = rest.rpartition(".")
-    kind = KINDS.get(written.lower(), written).lower()
+    return KINDS.get(written.lower(), written).lower(), name, field
+
+
+def _with_parameter(applied: list[Manifests], request: Request, key: str, text: str) -> list[Manifests]:
+    place = request.place("scope", key) or f"--set {key}={text}"
+    kind, name, field = _parts(key)
     if kind not in _KINDS:
-        raise unknown("kind with parameters", written, _KINDS, place)
+        raise unknown("kind with parameters", key.partition("/")[0], _KINDS, place)
     fields = (*_FIELDS[kind], *(_OF_PODS if kind != "poddisruptionbudget" else ()))
     if field not in fields:
         raise unknown(f"parameter of a {kind}", field, fields, place)

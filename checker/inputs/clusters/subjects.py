@@ -45,13 +45,28 @@ from clusterproof.system import Bounds, System
 if TYPE_CHECKING:
     from clusterproof.claims import Property
     from clusterproof.runtime.compiled import Compiled
+    from clusterproof.suggested_changes import SuggestedChange
 
 
 def cluster_subject(title: str, request: Request, preparation: Preparation) -> Subject:
     """The system of a cluster. Raises UsageError for unknown names, and ManifestError for wrong files."""
     refuse_unknown_settings(request)
-    properties = chosen_properties(request)
-    inputs = with_dependencies(read_inputs(request), request)
+    chosen_properties(request)  # a wrong name is reported before a long reading
+    inputs = read_inputs(request)
+    subject = _subject(title, request, inputs, preparation)
+    return attrs.evolve(subject, prepare_changed=partial(_changed_subject, title, request, inputs))
+
+
+def _changed_subject(
+    title: str, request: Request, inputs: Inputs, changes: Sequence[SuggestedChange], preparation: Preparation
+) -> Subject:
+    from clusterproof.checker.inputs.clusters.patching import patched_inputs  # noqa: PLC0415  (only for findings)
+
+    return _subject(title, request, patched_inputs(inputs, request, changes), preparation)
+
+
+def _subject(title: str, request: Request, inputs: Inputs, preparation: Preparation) -> Subject:
+    properties, inputs = chosen_properties(request), with_dependencies(inputs, request)
     if (nodes := len(inputs.topology.nodes)) > MAX_NODES:
         instead = "write --workers 3 --zones 3 for a smaller cluster, or use clusterproof drill"
         raise UsageError(f"the cluster has {nodes} nodes, and at most {MAX_NODES} can be checked; {instead}")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from attrs import field
@@ -18,6 +18,7 @@ from clusterproof.checker.results.stop_reason import (
     states_bound,
 )
 from clusterproof.data_classes import define, frozen
+from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds, System
 
 KUBERNETES = "clusterproof.models.kubernetes."
@@ -58,6 +59,8 @@ class Subject:
     """The independent groups of objects, if there are several. The system then serves only the audit."""
     prepare_together: Callable[[Preparation], Subject] | None = None
     """Makes the subject with all groups, if these may notice each other's timers."""
+    prepare_changed: Callable[[Sequence[SuggestedChange], Preparation], Subject] | None = None
+    """Makes the subject for the same request, with changes to its manifests; None if it has none."""
     independence_property: str = ""
     """The name of the property that verifies the independence of a group; empty if there is none."""
     part: Part | None = None

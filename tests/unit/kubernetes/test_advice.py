@@ -129,8 +129,7 @@ ADVICE = {
     ),
     "a volume that the new pod cannot have": Advice(
         (claim(), deployment(strategy="{}", spec=USED, container=PROBE)),
-        "use a volume with accessModes: [ReadWriteMany], or "
-        "let one pod at a time have the volume (in a Deployment strategy.type: Recreate)",
+        "stop the old pod first (spec.strategy: {type: Recreate, rollingUpdate: null})",
         (claim(), deployment(strategy=RECREATE, spec=USED, container=PROBE)),
         {**ROLLOUT, "workers": 2},
     ),
@@ -143,12 +142,6 @@ ADVICE = {
     "a drain that takes the only pod": Advice(
         (deployment(1, container=PROBE), service()),
         (TWO_PODS, "(PodDisruptionBudget/web, spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}})"),
-        (deployment(2, container=PROBE), service(), disruption_budget("maxUnavailable: 1")),
-        DRAIN,
-    ),
-    "a budget that keeps the only pod": Advice(
-        (deployment(1), service(), disruption_budget("minAvailable: 1")),
-        (TWO_PODS, ADD_PROBE),
         (deployment(2, container=PROBE), service(), disruption_budget("maxUnavailable: 1")),
         DRAIN,
     ),
@@ -189,7 +182,7 @@ ADVICE = {
     ),
     "a rollout of pods that keep apart": Advice(
         (deployment(2, container=PROBE, spec=APART), service()),
-        f"{STOP_FIRST}, or add nodes",
+        STOP_FIRST,
         (deployment(2, strategy=IN_PLACE, container=PROBE, spec=APART), service()),
         {**ROLLOUT, "workers": 2},
     ),
@@ -294,7 +287,7 @@ ADVICE = {
     ),
     "a spread that counts the control plane": Advice(
         (deployment(3, spec=COUNTS_ALL_NODES),),
-        "set nodeTaintsPolicy: Honor in spec.template.spec.topologySpreadConstraints",
+        "add nodeTaintsPolicy: Honor",
         (deployment(3, spec=SPREAD),),
     ),
     "a spread over more workers than there are": Advice(
@@ -304,7 +297,7 @@ ADVICE = {
     ),
     "more pods that keep apart than workers": Advice(
         (deployment(3, spec=APART),),
-        f"add nodes, or replace spec.template.spec.affinity.podAntiAffinity by {SPREAD}",
+        ("replace the required podAntiAffinity by an even spread", SPREAD),
         (deployment(3, spec=SPREAD),),
     ),
 }

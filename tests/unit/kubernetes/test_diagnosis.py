@@ -136,7 +136,7 @@ def test_the_advice_against_a_drain_is_something_new(budget: list[str], advice: 
         (
             [deployment(3, spec=APART)],
             "web-c fits no node: 0/3 nodes are available: ",
-            "app: web}}, nodeTaintsPolicy: Honor, matchLabelKeys: [pod-template-hash]}]",
+            "app: web}}, nodeTaintsPolicy: Honor, matchLabelKeys: [pod-template-hash]}]})",
         ),
         (
             [deployment(3, spec=MANY_DOMAINS)],

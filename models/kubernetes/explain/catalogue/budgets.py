@@ -7,6 +7,7 @@ Source: pkg/controller/disruption/disruption.go (getExpectedScale)
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 import attrs
@@ -35,11 +36,13 @@ _BLOCKS = "A drain never ends, because a PodDisruptionBudget lets no pod go"
 
 def one_budget(target: Target) -> Fix | None:
     """Delete all budgets of a workload except the widest."""
-    deleted = [each.metadata for each in target.budgets[1:]]
-    if not deleted:
-        return None
-    found = object_fix(*({**_head(each.name, each.namespace), "$patch": "delete"} for each in deleted))
-    names = " and ".join(f"PodDisruptionBudget/{each.name}" for each in deleted)
+    return deleting(target.budgets[1:]) if target.budgets[1:] else None
+
+
+def deleting(budgets: Sequence[api.PodDisruptionBudget]) -> Fix:
+    """Delete some budgets, because another one selects their pods, too."""
+    found = object_fix(*({**head_of_budget(each), "$patch": "delete"} for each in budgets))
+    names = " and ".join(f"PodDisruptionBudget/{each.metadata.name}" for each in budgets)
     return found.saying("A drain fails, because several PodDisruptionBudgets select the same pods", f"delete {names}")
 
 
@@ -76,7 +79,7 @@ def _changed_budget(target: Target, old: api.PodDisruptionBudget) -> Fix | None:
         what_to_do += ", with maxUnavailable instead of minAvailable"
     spec = spec if old.min_available is None else {"minAvailable": None, **spec}
     question = "may its only pod stop during a drain?" if replicas_of(target.workload) == 1 and not may_grow else ""
-    found = object_fix({**_head(old.metadata.name, old.metadata.namespace), "spec": spec})
+    found = object_fix({**head_of_budget(old), "spec": spec})
     return found.saying(_CAUSE, what_to_do, question, if_endless=_BLOCKS)
 
 
@@ -85,6 +88,11 @@ def _without_jobs(selector: api.LabelSelector, target: Target) -> api.LabelSelec
         return selector
     no_job = api.Requirement(key=JOB_NAME, operator="DoesNotExist")
     return attrs.evolve(selector, match_expressions=(*selector.match_expressions, no_job))
+
+
+def head_of_budget(budget: api.PodDisruptionBudget) -> dict[str, Any]:
+    """The first fields of a patch for a budget."""
+    return _head(budget.metadata.name, budget.metadata.namespace)
 
 
 def _head(name: str, namespace: str) -> dict[str, Any]:

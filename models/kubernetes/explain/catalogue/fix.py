@@ -38,6 +38,11 @@ class Fix:
     question: str = ""
     """A question for the user. The fix does harm unless the answer is yes, so `--write-fixes` skips it."""
 
+    @property
+    def documents(self) -> tuple[Yaml, ...]:
+        """The patches and the new objects."""
+        return *self.patches, *self.resources
+
     def saying(self, cause: str, what_to_do: str, question: str = "", *, if_endless: str = "") -> Fix:
         """The same patches with their words."""
         return attrs.evolve(self, cause=cause, what_to_do=what_to_do, question=question, cause_if_endless=if_endless)
@@ -54,6 +59,11 @@ def head_of_workload(workload: Workload) -> dict[str, Any]:
     kind, metadata = kind_of(workload), workload.metadata
     version = {"Pod": "v1", "Rollout": ROLLOUT_VERSION}.get(kind, "apps/v1")
     return head_of(version, kind, metadata.name, metadata.namespace)
+
+
+def head_of_service(service: api.Service) -> dict[str, Any]:
+    """The first fields of a patch for a Service."""
+    return head_of("v1", "Service", service.metadata.name, service.metadata.namespace)
 
 
 def spec_fix(workload: Workload, spec: Yaml) -> Fix:
@@ -75,6 +85,13 @@ def pod_fix(workload: Workload, spec: Yaml) -> Fix:
     """A fix of the workload's pod spec. spec: the fields to change."""
     whole = spec_fix(workload, spec if isinstance(workload, api.Pod) else {"template": {"spec": spec}})
     return attrs.evolve(whole, shown=spec)
+
+
+def field_fix(head: Yaml, field: str, value: Any, what_to_do: str) -> Fix:
+    """A fix of one field, such as spec.paused, which its words state completely. The value None removes the field."""
+    for name in reversed(field.split(".")):
+        value = {name: value}
+    return Fix(patches=({**head, **value},), shown={}).saying(f"A wrong {field}", what_to_do)
 
 
 def object_fix(first: Yaml, *others: Yaml) -> Fix:

@@ -43,7 +43,9 @@ def _scaled(target: Target) -> tuple[Fix, str]:
     if scaler is None:
         return spec_fix(target.workload, {"replicas": count}), f"run {pods}"
     head = head_of(scaler.api_version, scaler.kind, scaler.name, target.workload.metadata.namespace)
-    spec = {scaler.field: count} | ({} if scaler.may_grow else {scaler.field.replace("min", "max"): count})
+    spec = {scaler.field: count} | (
+        {} if scaler.may_grow and count <= max(scaler.max_replicas, 2) else {scaler.field.replace("min", "max"): count}
+    )
     return object_fix({**head, "spec": spec}), f"let the autoscaler keep {pods} at quiet times"
 
 

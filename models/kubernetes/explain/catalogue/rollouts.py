@@ -12,6 +12,7 @@ from clusterproof.models.kubernetes.explain.catalogue.readiness import add_readi
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twice
 
 _SIDE_BY_SIDE = "may old and new pods run side by side?"
+_OLD_FIRST = "A rollout stops old pods before new ones are ready"
 
 
 def start_first(target: Target) -> Fix | None:
@@ -23,8 +24,17 @@ def start_first(target: Target) -> Fix | None:
         return None
     is_alone = workload.replicas == 1 and workload.max_surge in (0, "0%") and twice.answer is Twice.UNKNOWN
     question = _SIDE_BY_SIDE if is_alone or workload.strategy == "Recreate" else ""
-    found, cause = _rolling(workload, surge=1, unavailable=0), "A rollout stops old pods before new ones are ready"
-    return found and found.saying(cause, "start the new pod first", question)
+    found = _rolling(workload, surge=1, unavailable=0)
+    return found and found.saying(_OLD_FIRST, "start the new pod first", question)
+
+
+def start_first_on_each_node(target: Target) -> Fix | None:
+    """Let a DaemonSet start the new pod of a node before it stops the old one."""
+    workload = target.workload
+    if not isinstance(workload, api.DaemonSet) or workload.strategy != "RollingUpdate":
+        return None
+    found = _rolling(workload, surge=1, unavailable=0)
+    return found and found.saying(_OLD_FIRST, "start the new pod first", "may two of its pods run on one node?")
 
 
 def start_first_with_probe(target: Target) -> Fix | None:

@@ -10,6 +10,7 @@ from attrs import Factory
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
+from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.setup.workloads import Workload
 
@@ -60,6 +61,19 @@ class Scaler:
     """The replicas that a dump shows; 0 without one."""
     reset_to: int | None = None
     """The replicas in the manifest of the workload, which each release sets again; None if there are none."""
+
+
+def scaler_of(autoscaler: HorizontalPodAutoscaler) -> Scaler:
+    """The limits of a HorizontalPodAutoscaler."""
+    return Scaler(
+        api_version="autoscaling/v2",
+        kind="HorizontalPodAutoscaler",
+        name=autoscaler.metadata.name,
+        field="minReplicas",
+        min_replicas=autoscaler.min_replicas,
+        max_replicas=autoscaler.max_replicas,
+        may_grow=autoscaler.max_replicas > 1,
+    )
 
 
 @frozen(kw_only=True, eq=False)

@@ -8,8 +8,10 @@ from collections.abc import Iterator
 from clusterproof.models.kubernetes.components import admission, quotas, webhooks
 from clusterproof.models.kubernetes.decisions.resource_quota import constraints, pod_compute_usage
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
+from clusterproof.models.kubernetes.explain.catalogue.fix import head_of
+from clusterproof.models.kubernetes.explain.catalogue.resources import hard_limits
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, edit, setting, workload_of
 from clusterproof.models.kubernetes.explain.refused_pods import owners_lacking_pods, refusals
 from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantity
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
@@ -61,4 +63,5 @@ def _more_room(c: Cluster, q: QuotaId) -> str:
     short = {resource: amount for resource, amount in needed.items() if amount > hard[resource]}
     amounts = " and ".join(f"{name} to {quantity(name.rpartition('.')[2], amount)}" for name, amount in short.items())
     less = ", or let the pods request less" if short.keys() - {"pods", "count/pods"} else ""
-    return setting("spec.hard", f"set {amounts} or more in {{field}}{less}")
+    head = head_of("v1", "ResourceQuota", scope.manifest.metadata.name, scope.manifest.metadata.namespace)
+    return edit(head, "spec.hard", hard_limits(short)["hard"], f"set {amounts} or more in {{field}}{less}")

@@ -9,11 +9,11 @@ from collections.abc import Iterator, Sequence
 
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of, covered_pods, wanted_status
-from clusterproof.models.kubernetes.explain.catalogue.budgets import one_at_a_time
-from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import changes_for_drains
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, workload_of
+from clusterproof.models.kubernetes.explain.catalogue.budgets import deleting, head_of_budget, one_at_a_time
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, edit, workload_of
 from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import BudgetId, JobId, NodeId, PodId
+from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
 from clusterproof.wording import series
 
@@ -57,9 +57,10 @@ def _several_budgets(c: Cluster, n: NodeId, waiting: Sequence[PodId]) -> Iterato
     for (first, *others), pods in pods_of.items():
         names = series(f"PodDisruptionBudget/{b}" for b in (first, *others))
         text = f"delete it, or let it select other pods than PodDisruptionBudget/{first}"
+        fixes = {b: SuggestedChange(text, fixes=(deleting([c.scope.budgets[b]]),)) for b in others}
         yield Diagnosis(
             happened=(f"kubectl drain {n} fails: {names} select {series(pods)}, and a pod may have only one",),
-            change=tuple(change(c.scope.budgets[b].source, f"PodDisruptionBudget/{b}", text) for b in others),
+            change=tuple(change(c.scope.budgets[b].source, f"PodDisruptionBudget/{b}", fixes[b]) for b in others),
         )
 
 
@@ -73,11 +74,11 @@ def _blocked(c: Cluster, n: NodeId, pods: Sequence[PodId], b: BudgetId) -> Diagn
         counts = f"it cannot count its pods, because it also selects those of {series(unscaled)}"
     happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {series(pods)} ({counts})"
     if budget.desired_healthy < budget.expected_pods:
-        text = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
+        words = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
+        text: str = edit(head_of_budget(manifest), "spec.unhealthyPodEvictionPolicy", "AlwaysAllow", words)
     else:
         owner = workload_of(c.scope, pods[0], c.pods[pods[0]].owner)
         target = owner.target(c, pods) if owner else None
         fix = one_at_a_time(target) if target else None
-        text = advice(fix, kinds=["PodDisruptionBudget"]) or "let it allow an eviction"
-    first = change(manifest.source, name, text)
-    return Diagnosis(happened=(happened,), change=(first, *changes_for_drains(c, pods)))
+        text = advice(fix, of=name) or "let it allow an eviction"
+    return Diagnosis(happened=(happened,), change=(change(manifest.source, name, text),))

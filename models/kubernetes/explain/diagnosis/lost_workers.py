@@ -10,8 +10,16 @@ from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.components import node_objects, scheduler
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
+from clusterproof.models.kubernetes.explain.catalogue.fix import head_of_workload
 from clusterproof.models.kubernetes.explain.catalogue.nodes import leave_at_all, tolerates_lost_node
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, change, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
+    PodOwner,
+    advice,
+    change,
+    edit,
+    setting,
+    workload_of,
+)
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, NodeId
 from clusterproof.system import Diagnosis
@@ -77,9 +85,8 @@ def daemon_rollouts_blocked(c: Cluster) -> Iterator[Diagnosis]:
         manifest = c.scope.daemon_sets[d].manifests[-1]
         if down and old and manifest.strategy == "RollingUpdate":
             field = "spec.updateStrategy.rollingUpdate.maxUnavailable"
-            text = setting(
-                field, f"set {field} to {len(down) + 1} or more, or {' and '.join(map(delete_node_advice, down))}"
-            )
+            words = f"set {field} to {len(down) + 1} or more, or {' and '.join(map(delete_node_advice, down))}"
+            text = edit(head_of_workload(manifest), field, len(down) + 1, words)
             happened = f"the rollout of DaemonSet/{d} waits for its pods on lost workers: {series(down)}"
             yield Diagnosis(happened=(happened,), change=(change(manifest.source, f"DaemonSet/{d}", text),))
 

@@ -2,22 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from itertools import count
 from math import ceil
 
 import attrs
 
-from clusterproof.models.kubernetes.api import Deployment, Pod, PodSpec, Service, StatefulSet
+from clusterproof.models.kubernetes.api import DaemonSet, Deployment, NodeSpec, Pod, PodSpec, Service, StatefulSet
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions.percent import max_unavailable
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.explain.catalogue import budgets, nodes, readiness, replicas, rollouts, spread
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, change, setting, workload_of
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of_service
+from clusterproof.models.kubernetes.explain.catalogue.target import Target
+from clusterproof.models.kubernetes.explain.diagnosis.scheduling import ADD_WORKER
+from clusterproof.models.kubernetes.explain.diagnosis.starting import SHARE
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, change, edit, workload_of
 from clusterproof.models.kubernetes.setup.constants.sets import POD_NAME
 from clusterproof.models.kubernetes.setup.workloads import template_of
-from clusterproof.models.kubernetes.state import Cluster, ContainerState, DrainState, PodPhase
+from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.models.kubernetes.state.storage_scope import ClaimScope
 
@@ -27,20 +31,13 @@ def changes_against_outages(c: Cluster, service: Service, pods: Sequence[PodId])
     for workload, own in _owners(c, pods):
         if POD_NAME in (service.selector or {}) and (workload.replicas or 0) > 1:
             text = f"remove {POD_NAME} from spec.selector, or accept this if clients can use another pod"
-            yield change(service.source, f"Service/{service.metadata.name}", setting("spec.selector", text))
+            yield change(
+                service.source,
+                str(Ref.to(service)),
+                edit(head_of_service(service), "spec.selector", {POD_NAME: None}, text),
+            )
             continue
-        parts = list(_parts(c, service, workload, own))
-        if parts:
-            yield workload.change(*parts)
-
-
-def changes_for_drains(c: Cluster, pods: Collection[PodId]) -> Iterator[str]:
-    """The changes that keep Services answering once a drain may evict the pods that it waits for."""
-    for s, selected in c.scope.pods_of_service.items():
-        for workload, own in _owners(c, [p for p in selected if p in pods]):
-            parts = list(_parts(c, c.scope.services[s], workload, own))
-            if parts:
-                yield workload.change(*parts)
+        yield from _changes(c, service, workload, own)
 
 
 def _owners(c: Cluster, pods: Sequence[PodId]) -> Iterator[tuple[PodOwner, list[PodId]]]:
@@ -53,34 +50,42 @@ def _owners(c: Cluster, pods: Sequence[PodId]) -> Iterator[tuple[PodOwner, list[
     yield from found.values()
 
 
-def _parts(c: Cluster, service: Service, workload: PodOwner, own: Sequence[PodId]) -> Iterator[str]:
-    """The fixes for the faults that have hit the pods of a workload in this state."""
+def _changes(c: Cluster, service: Service, workload: PodOwner, own: Sequence[PodId]) -> Iterator[str]:
+    """The change against the faults that have hit the pods of a workload in this state."""
     target = workload.target(c, own, service)
     if target is None or isinstance(target.workload, Pod):
-        yield from ["let a Deployment with two pods take its place"] if target else ()
-        return
+        yield from [workload.change("let a Deployment with two pods take its place")] if target else ()
+    elif any(_is_on_lost_node(c, p) for p in own) and len(_workers(c)) < 2:
+        yield ADD_WORKER
+    elif fixes := [*filter(None, _fixes(c, target, own))]:
+        is_shared = isinstance(target.workload, Deployment) and any(each.one_node for each in _claims(c, own[0]))
+        yield workload.change(advice(*fixes), SHARE if is_shared else "")
+
+
+def _fixes(c: Cluster, target: Target, own: Sequence[PodId]) -> Iterator[Fix | None]:
+    """The fixes for what this state shows. A trial finds those that are needed next."""
+    manifest, spec = target.workload, template_of(target.workload).spec
     lost, crashed = any(_is_on_lost_node(c, p) for p in own), any(_has_crashed(c, p) for p in own)
     drained = any(drain is not DrainState.NONE for drain in c.drains.values())
-    manifest, spec, fixes = target.workload, template_of(target.workload).spec, list[Fix | None]()
-    if isinstance(manifest, Deployment) and not (lost or crashed or drained):
+    if isinstance(manifest, DaemonSet):
+        yield None if lost or crashed or drained else rollouts.start_first_on_each_node(target)
+    elif isinstance(manifest, Deployment) and not (lost or crashed or drained):
         fields = manifest.strategy, manifest.replicas, manifest.max_surge, manifest.max_unavailable
-        fixes += [rollouts.start_first(target)] if manifest.strategy == "Recreate" or max_unavailable(*fields) else []
+        yield rollouts.start_first(target) if manifest.strategy == "Recreate" or max_unavailable(*fields) else None
     elif isinstance(manifest, Deployment | StatefulSet):
         needed = _pods_needed(c, spec, lost=lost, one_away=drained or not crashed)
-        fixes.append(replicas.more_pods(attrs.evolve(target, pods_needed=needed)))
+        yield replicas.more_pods(attrs.evolve(target, pods_needed=needed))
         target = attrs.evolve(target, workload=attrs.evolve(manifest, replicas=max(manifest.replicas, needed)))
     if lost:
-        fixes += [nodes.allow_more_nodes(target)] if workers_for(c, spec) < 2 else []
+        yield nodes.allow_more_nodes(target) if workers_for(c, spec) < 2 else None
         is_apart = any(each.topology_key == HOSTNAME for each in spec.required_pod_anti_affinity)
-        fixes += [] if is_apart else [spread.over_workers(target)]
-    needs_sharing = any(fixes) and isinstance(manifest, Deployment) and any(e.one_node for e in _claims(c, own[0]))
+        yield None if is_apart else spread.over_workers(target)
     protecting = (c.budgets[b].desired_healthy for p in own for b in c.scope.budgets_of_pod.get(p, ()))
     if drained and (not target.budgets or (len(own) > 1 and not any(protecting))):
-        fixes.append(budgets.one_at_a_time(target))
-    if not (lost or crashed or any(each.readiness_probe for each in spec.containers)):
-        fixes.append(readiness.add_readiness_probe(target))
-    yield from [advice(*fixes)] if any(fixes) else ()
-    yield from ["use a volume with accessModes: [ReadWriteMany]"] if needs_sharing else ()
+        yield budgets.one_at_a_time(target)
+    is_early = any(p in c.containers and c.containers[p].startup.armed and not is_hit_by_fault(c, p) for p in own)
+    if (is_early or not (lost or crashed)) and not any(each.readiness_probe for each in spec.containers):
+        yield readiness.add_readiness_probe(target)
 
 
 def _pods_needed(c: Cluster, spec: PodSpec, *, lost: bool, one_away: bool) -> int:
@@ -105,17 +110,22 @@ def is_hit_by_fault(c: Cluster, p: PodId) -> bool:
 
 
 def _is_on_lost_node(c: Cluster, p: PodId) -> bool:
-    """Whether the node of a pod is down, or has just rebooted, so that the containers of the pod are gone."""
+    """Whether the node of a pod is down, is or was cut off, or has just rebooted, so that its containers are gone."""
     pod = c.pods[p]
-    return pod.node is not None and (
-        not c.machines[pod.node].up or (pod.phase is PodPhase.RUNNING and p not in c.containers)
-    )
+    if pod.node is None:
+        return False
+    machine, is_gone = c.machines[pod.node], pod.phase is PodPhase.RUNNING and p not in c.containers
+    was_cut_off = pod.node in c.nodes and c.nodes[pod.node].ready is not ConditionStatus.TRUE
+    return not (machine.up and machine.link) or was_cut_off or is_gone
 
 
 def workers_for(c: Cluster, spec: PodSpec) -> int:
     """How many workers the node affinity of pods allows."""
-    workers = [node for n, node in c.scope.nodes.items() if n not in c.scope.control_planes]
-    return sum(required_node_affinity_matches(spec, worker) for worker in workers)
+    return sum(required_node_affinity_matches(spec, worker) for worker in _workers(c))
+
+
+def _workers(c: Cluster) -> list[NodeSpec]:
+    return [node for n, node in c.scope.nodes.items() if n not in c.scope.control_planes]
 
 
 def _has_crashed(c: Cluster, p: PodId) -> bool:

@@ -1,4 +1,4 @@
-"""Changes to a pod's spec that may let it fit on a node. They are tried before they are proposed."""
+"""Changes to a pod's spec that may let it fit on a node. The scheduler's filters choose among them."""
 
 from __future__ import annotations
 
@@ -12,6 +12,10 @@ from clusterproof.models.kubernetes.api import LabelSelector, PodSpec, Toleratio
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions.scheduler import find_nodes_that_fit
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
+from clusterproof.models.kubernetes.explain.catalogue.nodes import allow_more_nodes
+from clusterproof.models.kubernetes.explain.catalogue.spread import leave_out_tainted, share_workers
+from clusterproof.models.kubernetes.explain.catalogue.target import Target
 
 Change = Callable[[PodSpec, LabelSelector], PodSpec]
 """A function that changes a pod spec, given the selector of the pod's workload."""
@@ -28,6 +32,8 @@ class PlacementFix:
     change: Change
     adds_nodes: bool = False
     """Whether adding nodes would also help."""
+    patch: Callable[[Target], Fix | None] = lambda _: None
+    """The same change from the catalogue of fixes, if it has one. Its words then replace `text`."""
 
     def is_enough(self, pod: PlacedPod, nodes: Sequence[NodeInfo], selector: LabelSelector) -> bool:
         """Whether the pod fits on a node when it and all pods like it have this change."""
@@ -91,7 +97,9 @@ def _small(spec: PodSpec, _: LabelSelector) -> PodSpec:
 SPREAD = "topologySpreadConstraints"
 
 PLACEMENT_FIXES = (
-    PlacementFix(SPREAD, "set nodeTaintsPolicy: Honor in {field}", _spread(node_taints_policy="Honor")),
+    PlacementFix(
+        SPREAD, "set nodeTaintsPolicy: Honor in {field}", _spread(node_taints_policy="Honor"), patch=leave_out_tainted
+    ),
     PlacementFix(SPREAD, "remove minDomains from {field}, or add nodes", _spread(min_domains=None), adds_nodes=True),
     PlacementFix(
         SPREAD,
@@ -117,10 +125,17 @@ PLACEMENT_FIXES = (
         "nodeSelector",
         "remove {field}, or label a node with {labels}",
         _with(node_selector={}, required_node_affinity=None),
+        patch=allow_more_nodes,
     ),
     PlacementFix("schedulingGates", "remove {field}, or let a controller do it", _with(scheduling_gates=())),
     PlacementFix("volumes", "use a StorageClass whose volumes other nodes can use", _with()),
-    PlacementFix("affinity.podAntiAffinity", "add nodes, or replace {field} by {constraint}", _evenly, adds_nodes=True),
+    PlacementFix(
+        "affinity.podAntiAffinity",
+        "add nodes, or replace {field} by topologySpreadConstraints",
+        _evenly,
+        adds_nodes=True,
+        patch=share_workers,
+    ),
     PlacementFix(
         "affinity.podAntiAffinity",
         "make {field} preferred instead of required, or add nodes",

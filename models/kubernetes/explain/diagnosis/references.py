@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from clusterproof.models.kubernetes.api import Labels
+from clusterproof.models.kubernetes.api import Labels, Service
 from clusterproof.models.kubernetes.components.endpoints import port_targets
 from clusterproof.models.kubernetes.decisions.service_ports import Target, ports_listened_on
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import change, setting, workload_of
+from clusterproof.models.kubernetes.explain.catalogue.fix import head_of_service
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change, edit, setting, workload_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.missing_keys import missing_keys
@@ -41,7 +42,7 @@ def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -
         labels = ", ".join(f"{key}={value}" for key, value in (service.selector or {}).items())
         yield Diagnosis(
             happened=(f"Service/{s} selects no pod: none has the labels {labels}",),
-            change=(change(service.source, f"Service/{s}", selector_advice(_labels_of_namesake(c, s))),),
+            change=(change(service.source, f"Service/{s}", selector_advice(_labels_of_namesake(c, s), service)),),
         )
     there = (p for p in c.scope.pods_of_service[s] if p in c.pods and p in c.containers)
     pods = [p for p in there if not among or p in among]
@@ -59,12 +60,15 @@ def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -
         )
 
 
-def selector_advice(labels: Labels) -> str:
-    """The advice for a Service's selector. labels: the matchLabels of its workload; empty if they are unknown."""
-    wanted = yaml_line(dict(labels))
-    return setting(
-        "spec.selector", f"set {{field}} to {wanted}" if labels else "write the labels of its pods in {field}"
-    )
+def selector_advice(labels: Labels, service: Service | None = None) -> str:
+    """The advice for a Service's selector, with a patch if the Service is given.
+
+    labels: the matchLabels of its workload; empty if they are unknown.
+    """
+    text = f"set {{field}} to {yaml_line(dict(labels))}" if labels else "write the labels of its pods in {field}"
+    if service is None or not labels:
+        return setting("spec.selector", text)
+    return edit(head_of_service(service), "spec.selector", {**dict.fromkeys(service.selector or ()), **labels}, text)
 
 
 def _labels_of_namesake(c: Cluster, s: ServiceId) -> Labels:

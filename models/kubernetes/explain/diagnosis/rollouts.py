@@ -6,9 +6,9 @@ from collections.abc import Collection, Iterator
 
 from clusterproof.models.kubernetes.api import Deployment
 from clusterproof.models.kubernetes.decisions.percent import max_surge
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of_workload
 from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, setting
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, edit
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId
@@ -38,5 +38,11 @@ def paused_deployments(c: Cluster, among: Collection[PodId] | None = None) -> It
             why = f"Deployment/{d} has no pods, because it is created with spec.paused: true"
             yield Diagnosis(
                 happened=(why,),
-                change=(change(written.source, f"Deployment/{d}", setting("spec.paused", "remove {field}")),),
+                change=(
+                    change(
+                        written.source,
+                        f"Deployment/{d}",
+                        edit(head_of_workload(written), "spec.paused", None, "remove {field}"),
+                    ),
+                ),
             )

@@ -7,9 +7,7 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from clusterproof.models.kubernetes.api import LabelSelector, PodSpec
-from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
-from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.components import node_objects, scheduler
 from clusterproof.models.kubernetes.decisions.scheduler import (
     explain,
@@ -21,16 +19,18 @@ from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import IN_USE, NO_VOLUME
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
-from clusterproof.models.kubernetes.explain.catalogue.spread import even_spread
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, setting, workload_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
 from clusterproof.wording import series
 
+ADD_WORKER = "add a worker, or bring back the nodes that are down or cordoned"
+ADD_NODES = SuggestedChange("or add nodes", adds_nodes=True)
 _BY_REASON = {
     LABEL_MISSING: "label the nodes with the topologyKey of {field}",
     IN_USE: "let one pod at a time have the volume (in a Deployment strategy.type: Recreate)",
@@ -49,10 +49,10 @@ def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
             reasons = explain(incoming, there)
             if len(reasons) == nodes:
                 workload = workload_of(c.scope, p, pod.owner)
-                changes = tuple(_changes(workload, list(reasons.values()), incoming, there))
+                changes = tuple(_changes(c, workload, list(reasons.values()), incoming, there))
                 fix = stopping_first(c, workload)
                 if workload and fix and _fits_instead(incoming, there, workload.selector):
-                    changes = (workload.change(advice(fix, adds_nodes=True)),)
+                    changes = (workload.change(advice(fix)), ADD_NODES)
                 groups.setdefault((fit_error(reasons, nodes), changes), []).append(p)
     for (error, changes), pods in groups.items():
         fit = "fits" if len(pods) == 1 else "fit"
@@ -60,7 +60,7 @@ def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
 
 
 def _changes(
-    workload: PodOwner | None, reasons: Sequence[Refusal], pod: PlacedPod, nodes: Sequence[NodeInfo]
+    c: Cluster, workload: PodOwner | None, reasons: Sequence[Refusal], pod: PlacedPod, nodes: Sequence[NodeInfo]
 ) -> Iterator[str]:
     """The changes to the pod's spec: each one that is enough alone, or else all that are needed together.
 
@@ -68,7 +68,7 @@ def _changes(
     """
     fields = list(dict.fromkeys(field for reason in reasons for field in reason.fields))
     if fields == ["tolerations"] and any(_is_away(node, pod) for node in nodes):
-        yield "add a worker, or bring back the nodes that are down or cordoned"
+        yield ADD_WORKER
         return
     if workload is None:
         return
@@ -81,16 +81,20 @@ def _changes(
         texts = special or [fix.text if fix else "change {field}"]
         names = {
             "field": f"{workload.pod_spec}.{_rule_for_nodes(pod.spec) if field.startswith('nodeSelector') else field}",
-            "constraint": yaml_line(even_spread(HOSTNAME, workload.selector, Ref.named(workload.name).kind))[1:-1],
             "labels": ",".join(f"{key}={value}" for key, value in pod.spec.node_selector.items()) or "what it asks for",
             "toleration": _toleration(pod, nodes),
             "softly": "remove minDomains and set" if _has_minimum(pod.spec) else "set",
         }
         adds_nodes = fix is not None and fix.adds_nodes
-        changes = (setting(names["field"], text.format(**names), adds_nodes=adds_nodes) for text in texts)
+        target = workload.target(c)
+        patch = fix.patch(target) if fix and target else None
+        changes = [setting(names["field"], text.format(**names), adds_nodes=adds_nodes) for text in texts]
+        if patch is not None and patch.documents:
+            changes = [advice(patch, adds_nodes=adds_nodes)]
         found += [(suffices is not None, each) for each in changes]
     enough = [text for suffices, text in found if suffices]
-    yield from map(workload.change, enough or [text for _, text in found])
+    alternatives = (setting(each.field, each.text, adds_nodes=each.adds_nodes) for each in enough[1:])  # not tried
+    yield from map(workload.change, [*enough[:1], *alternatives] or [text for _, text in found])
 
 
 def _is_away(node: NodeInfo, pod: PlacedPod) -> bool:

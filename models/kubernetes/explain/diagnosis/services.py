@@ -65,6 +65,8 @@ def _pod_state(c: Cluster, p: PodId) -> str:
         return "without a node"
     if not c.machines[pod.node].up:
         return f"on {pod.node}, which is down"
+    if not c.machines[pod.node].link:
+        return f"on {pod.node}, which is cut off"
     if pod.deleting:
         return "being deleted"
     if container is None or container.state in (ContainerState.EXITED, ContainerState.COMPLETED):

@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from clusterproof.models.kubernetes.components import kubelet_admission, volumes
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of
+from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
+from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import delete_node_advice
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, workload_of
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.system import Diagnosis
 
 SHARE = "use a volume with accessModes: [ReadWriteMany]"
 ON_ONE_NODE = "keep the pods that share the volume on one node, with a required podAffinity"
-ONE_AFTER_THE_OTHER = "let one pod at a time have the volume (in a Deployment strategy.type: Recreate)"
 
 
 def pods_never_started(c: Cluster) -> Iterator[Diagnosis]:
@@ -27,10 +28,19 @@ def pods_never_started(c: Cluster) -> Iterator[Diagnosis]:
         for why in volumes.why_not_mounted(c, p, pod):
             holders = {c.claims[claim].attached for claim in c.scope.claims_of(p, pod.owner)}
             lost = [n for n in holders if n is not None and not c.machines[n].up]
-            otherwise = ON_ONE_NODE if _shares_with_another_workload(c, p, pod) else ONE_AFTER_THE_OTHER
+            happened = f"Pod/{p} cannot start on {pod.node}: {why}"
             if lost:
-                otherwise = f"once {lost[0]} is off permanently: kubectl delete node {lost[0]}"
-            yield _diagnosis(c, p, pod, f"Pod/{p} cannot start on {pod.node}: {why}", f"{SHARE}, or {otherwise}")
+                yield _diagnosis(c, p, pod, happened, f"{SHARE}, or {delete_node_advice(lost[0])}")
+            else:
+                yield _diagnosis(c, p, pod, happened, *_for_a_volume_in_use(c, p, pod))
+
+
+def _for_a_volume_in_use(c: Cluster, p: PodId, pod: Pod) -> Sequence[str]:
+    """The alternatives for a volume that another pod has. A strategy helps only a workload with one pod."""
+    workload = workload_of(c.scope, p, pod.owner)
+    target = workload.target(c) if workload and workload.replicas == 1 else None
+    fix = stop_first(target) if target and not _shares_with_another_workload(c, p, pod) else None
+    return [advice(fix), f"or {SHARE}"] if fix else [f"{SHARE}, or {ON_ONE_NODE}"]
 
 
 def _shares_with_another_workload(c: Cluster, p: PodId, pod: Pod) -> bool:
@@ -40,6 +50,6 @@ def _shares_with_another_workload(c: Cluster, p: PodId, pod: Pod) -> bool:
     return any(claims & {*c.scope.claims_of(q, owner)} and workload_of(c.scope, q, owner) != own for q, owner in others)
 
 
-def _diagnosis(c: Cluster, p: PodId, pod: Pod, happened: str, text: str) -> Diagnosis:
+def _diagnosis(c: Cluster, p: PodId, pod: Pod, happened: str, *changes: str) -> Diagnosis:
     workload = workload_of(c.scope, p, pod.owner)
-    return Diagnosis(happened=(happened,), change=(workload.change(text),) if workload is not None else ())
+    return Diagnosis(happened=(happened,), change=tuple(map(workload.change, changes)) if workload is not None else ())

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Deployment, LabelSelector, Service, Source, StatefulSet
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
-from clusterproof.models.kubernetes.explain.catalogue.target import Target
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, field_fix
+from clusterproof.models.kubernetes.explain.catalogue.target import Target, scaler_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, template_of
 from clusterproof.models.kubernetes.state import Cluster
@@ -45,6 +47,7 @@ class PodOwner:
         if self.manifest is None:
             return None
         budgets = dict.fromkeys(b for p in pods for b in c.scope.budgets_of_pod.get(p, ()))
+        scalers = (each for each in c.scope.autoscalers.values() if "/".join(each.target) == self.name)
         return Target(
             workload=self.manifest,
             written=self.manifest,
@@ -53,45 +56,61 @@ class PodOwner:
             budgets=[c.scope.budgets[b] for b in budgets],
             budget_names=c.scope.budgets.keys(),
             job_labels=[job.template.labels for job in c.scope.jobs.values()],
+            scaler=next((scaler_of(each.manifest) for each in scalers), None),
         )
 
 
-def advice(*fixes: Fix | None, kinds: Collection[str] = _WORKLOADS, adds_nodes: bool = False) -> SuggestedChange:
+def advice(*fixes: Fix | None, of: str = "", adds_nodes: bool = False) -> SuggestedChange:
     """The words and patches of fixes that are to be made together, after their questions; empty without a fix.
 
-    kinds: those of the object that the line is about. A patch for another kind names its object.
+    of: the object that the line is about; by default a workload. A patch for another object names that.
     """
     found, parts, fields = [each for each in fixes if each is not None], list[str](), list[str]()
     for fix in found:
-        patch = next(iter((*fix.patches, *fix.resources)), None)
-        if patch is None:
+        if not fix.documents:
             parts.append(fix.what_to_do)
             continue
-        path, value = "spec", patch["spec"]
-        while isinstance(value, Mapping) and len(value) == 1:
-            [(name, value)] = value.items()
-            path += f".{name}"
-        other = "" if patch["kind"] in kinds else f"{patch['kind']}/{patch['metadata']['name']}, "
-        parts.append(f"{fix.what_to_do} ({other}{yaml_line({path: value})[1:-1]})")
-        fields += [] if other else [path]
-    questions = " And ".join(each.question for each in found if each.question)
+        patch = fix.documents[0]
+        path, value = _only_field(patch)
+        is_own = patch["kind"] in ([Ref.named(of).kind] if of else _WORKLOADS)
+        other = "" if is_own else f"{patch['kind']}/{patch['metadata']['name']}, "
+        shown = f" ({other}{yaml_line({path: value})[1:-1]})" if fix.shown and path else ""
+        parts.append(fix.what_to_do + shown)
+        fields += [path] if is_own else []
+    questions = " And ".join(dict.fromkeys(each.question for each in found if each.question))
     text = (f"{questions} If so, " if questions else "") + ", and ".join(parts)
-    return SuggestedChange(
-        f"{text}, or add nodes" if adds_nodes else text, next(iter(fields), ""), adds_nodes=adds_nodes
-    )
+    patches = tuple(found) if all(each.documents for each in found) else ()
+    return SuggestedChange(text, next(iter(fields), ""), adds_nodes=adds_nodes, fixes=patches)
 
 
-def change(source: Source, name: str, *parts: str) -> SuggestedChange:
-    """A change to an object. parts: the edits to make together; `setting` builds an edit of one field."""
-    parts = tuple(filter(None, parts))
-    records = [*map(SuggestedChange.of, parts)]
+def _only_field(patch: Yaml) -> tuple[str, Any]:
+    """The longest path that leads to all of a patch, and its value. It is empty if only the metadata change."""
+    path = next((name for name in ("spec", "webhooks") if name in patch), "")
+    value = patch.get(path)
+    while isinstance(value, Mapping) and len(value) == 1:
+        [(name, value)] = value.items()
+        path += f".{name}"
+    return path, value
+
+
+def change(source: Source | str, name: str, *parts: str) -> SuggestedChange:
+    """A change to an object. parts: the edits to make together. It has fixes only if all of them do."""
+    records = [*map(SuggestedChange.of, filter(None, parts))]
     field = next((each.field for each in records if each.field), "")
-    return SuggestedChange(", and ".join(parts), field, name, str(source), any(each.adds_nodes for each in records))
+    fixes = tuple(fix for each in records for fix in each.fixes) if all(each.fixes for each in records) else ()
+    adds_nodes = any(each.adds_nodes for each in records)
+    return SuggestedChange(", and ".join(records), field, name, str(source), adds_nodes, fixes)
 
 
 def setting(field: str, text: str, *, adds_nodes: bool = False) -> SuggestedChange:
-    """An edit of one field, for `change`. text: the advice, with {field} for the field's path."""
+    """An edit of one field without a patch, for `change`. text: the advice, with {field} for the field's path."""
     return SuggestedChange(text.replace("{field}", field), field, adds_nodes=adds_nodes)
+
+
+def edit(head: Yaml, field: str, value: Any, text: str, *, adds_nodes: bool = False) -> SuggestedChange:
+    """Like `setting`, with the patch that gives the field a value. head: the first fields of a patch for the object."""
+    text = text.replace("{field}", field)
+    return SuggestedChange(text, field, adds_nodes=adds_nodes, fixes=(field_fix(head, field, value, text),))
 
 
 def workload_of(scope: ClusterScope, p: PodId, owner: OwnerId | None) -> PodOwner | None:

@@ -1,0 +1,35 @@
+"""Makes suggested changes to the manifests of a check, as the user would make them to the files."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.documents import Documents, key_of
+from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.clusters.parameters import hiding_parameter, with_parameters
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.suggested_changes import SuggestedChange
+
+
+def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[SuggestedChange]) -> Inputs:
+    """Patch the documents and read them again. An object that is applied twice is patched in its later version.
+
+    Raises ManifestError if Kubernetes would refuse the result, and UsageError if a setting would hide a change.
+    """
+    versions = [Documents.all_of(each) for each in inputs.applied]
+    written = [{Ref.to(each): each for each in manifests.written} for manifests in inputs.applied]
+    for change in changes:
+        name = Ref.named(change.object_name)
+        own = max(number for number, objects in enumerate(written) if name in objects)
+        for patch in (patch for fix in change.fixes for patch in fix.documents):
+            if key := hiding_parameter(request, patch):
+                raise UsageError(f"{request.place_of_setting(key)} sets the same field")
+            number = max((n for n, each in enumerate(versions) if key_of(patch) in each.by_key), default=own)
+            versions[number] = versions[number].patched([patch], written[own][name].source)
+    read = [each.read(each.by_key) for each in versions]
+    applied = zip(inputs.applied, with_parameters(read, request), strict=True)
+    return attrs.evolve(inputs, applied=tuple(attrs.evolve(new, omitted=old.omitted) for old, new in applied))

@@ -1,0 +1,42 @@
+"""The words for the fixes of a finding, and for what their trial has shown."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.trial import Effect, Trial
+from clusterproof.wording import listed
+
+FIX, TRIED, UNTRIED, NO_FIX = "fix", "tried", "untried", "no fix"
+MAX_NAMES = 3
+
+
+def fix_rows(traces: Sequence[Trace]) -> list[tuple[str, Sequence[str]]]:
+    """The advice for the traces of a finding, as headings with their lines. What has failed is not called a fix."""
+    whys = [trace.why for trace in traces if trace.why]
+    trial = next((why.trial for why in whys if why.trial), None)
+    rest = [line for why in whys if why.trial is None for line in why.change]
+    rows: list[tuple[str, Sequence[str]]] = [(FIX, [*dict.fromkeys(rest)])]
+    if trial is not None:
+        rows = [
+            (NO_FIX if trial.has_failed else FIX, trial.changes),
+            (TRIED, [trial_text(trial, traces[0].property_name)]),
+            (UNTRIED, [*dict.fromkeys((*trial.untried, *rest))]),
+        ]
+    return [(heading, lines) for heading, lines in rows if lines]
+
+
+def trial_text(trial: Trial, property_name: str) -> str:
+    """What a trial has shown about a property, in one line."""
+    these = "with the changed manifests"
+    names = listed(trial.properties, MAX_NAMES)
+    reason = f": {trial.reason}" if trial.reason else ""
+    others = f"whether it breaks {names} is not decided" if names else "no checked property breaks"
+    return {
+        Effect.PROVED: f"{these}, {property_name} is PROVED; {others}",
+        Effect.REFUTED: f"{these}, {names} is still REFUTED{reason}",
+        Effect.HARM: f"{these}, {names} would be REFUTED, which does harm{reason}",
+        Effect.UNDECIDED: f"{these}, {property_name} is not decided{reason}",
+        Effect.NOT_TRIED: f"no: {trial.reason}",
+    }[trial.effect]

@@ -1,0 +1,39 @@
+"""The result of trying the fixes for a counterexample: the same check, on the patched manifests."""
+
+from __future__ import annotations
+
+from enum import Enum
+
+from clusterproof.data_classes import frozen
+
+
+class Effect(Enum):
+    """What the fixes did. The values are those of `--json`."""
+
+    PROVED = "proved"
+    """The property is PROVED with them. Others may be undecided, but none is newly refuted."""
+    REFUTED = "still refuted"
+    HARM = "harm"
+    """They refute a property that was not refuted before."""
+    UNDECIDED = "not decided"
+    NOT_TRIED = "not tried"
+
+
+@frozen(kw_only=True)
+class Trial:
+    """The fixes that were tried for a finding, and their effect. No verdict depends on it."""
+
+    effect: Effect
+    changes: tuple[str, ...]
+    """The changes that were tried together, including those for the counterexamples that the first ones left."""
+    untried: tuple[str, ...] = ()
+    """The advice without a patch."""
+    properties: tuple[str, ...] = ()
+    """The properties that are refuted with the changes. If none is, the others that stayed undecided."""
+    reason: str = ""
+    """What happens in the new counterexample, or why there is no verdict."""
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether the changes are known to be no cure."""
+        return self.effect in (Effect.REFUTED, Effect.HARM)

@@ -1,0 +1,199 @@
+"""Tries the fixes for the findings of a cluster: patches the manifests, and checks them again with the same options.
+
+If that gives a counterexample with a further fix, both are tried together. No verdict depends on a trial.
+"""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Iterable, Mapping, Sequence
+
+import attrs
+from attrs import Factory
+
+from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.reports.answers import is_expected
+from clusterproof.checker.reports.expected import ExpectedFindings
+from clusterproof.checker.reports.findings import findings
+from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.verdict_answers import verdict_answers
+from clusterproof.checker.results.reasons import StatesSeen, parts_of
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.stop_reason import BoundReached, StoppedBy, stopped_by
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.trial import Effect, Trial
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.checking import check_subject, preparation_for
+from clusterproof.checker.running.errors import message_and_code
+from clusterproof.checker.running.one_check import OneCheck, with_time_left
+from clusterproof.checker.search.shared.stopping import deferred_interrupts
+from clusterproof.data_classes import define
+from clusterproof.suggested_changes import SuggestedChange
+
+MIN_STATES = 40_000
+"""The states that any short trial may search, because a second pod makes a small cluster many times larger."""
+SHARE_OF_STATES = 4
+"""A short trial may also search one state for this many states of the check."""
+MAX_CHECKS = 4
+"""The number of checks that all short trials together may run. No trial of one finding runs more."""
+_FINE = (Verdict.PROVED, None)
+
+Key = tuple[str, str]
+"""The name and the object of a property."""
+
+
+def with_trials(trials: Trials, expected: ExpectedFindings) -> CheckResult:
+    """The first result with a trial in each trace that has a patch, except for findings that the user expects."""
+    result, of_trace = trials.first, dict[int, Trial]()
+    answers = expected.marked(verdict_answers(result.properties, trials.subject, "refuted"))
+    pairs = zip(result.properties, answers, strict=True)
+    news = [one for one, answer in pairs if one.verdict is Verdict.REFUTED and not is_expected(answer)]
+    for finding in findings(news):
+        if traces := [trace for trace in finding.traces if _patches([trace])]:
+            trials.progress.trying(news)
+            of_trace |= dict.fromkeys(map(id, traces), trials.of(traces))
+
+    def with_trial(trace: Trace) -> Trace:
+        return attrs.evolve(trace, why=trace.why and attrs.evolve(trace.why, trial=of_trace.get(id(trace))))
+
+    tried = (attrs.evolve(one, traces=tuple(map(with_trial, one.traces))) for one in result.properties)
+    return attrs.evolve(result, properties=tuple(tried))
+
+
+class _NotTried(Exception):
+    """The reason why some changes cannot be tried."""
+
+
+@define(eq=False, kw_only=True)
+class Trials:
+    """The trials for one check, which share their results and their limits."""
+
+    first: CheckResult
+    subject: Subject
+    check: OneCheck
+    progress: ProgressLine
+    is_short: bool
+    """Whether the trials have limits of their own, besides the bounds of the check."""
+    results: dict[frozenset[str], CheckResult] = Factory(dict)
+    """The result for each set of changes."""
+    is_interrupted: bool = False
+
+    def of(self, traces: Sequence[Trace]) -> Trial:
+        """Try the fixes of a finding, and add further ones for as long as that leaves a counterexample."""
+        from clusterproof.models.kubernetes.explain.diagnosis.combining import combined
+
+        wanted = {(trace.property_name, trace.object_name) for trace in traces}
+        changes, trial = combined([], _patches(traces)), None
+        for _ in range(MAX_CHECKS):
+            try:
+                result = self._checked(changes)
+            except _NotTried as why:
+                return trial or Trial(
+                    effect=Effect.NOT_TRIED, changes=tuple(changes), untried=_sentences(traces), reason=str(why)
+                )
+            trial, left = _judged(self.first, result, wanted, changes)
+            trial = attrs.evolve(trial, untried=_sentences([*traces, *left]))
+            if trial.effect is Effect.UNDECIDED and self._own_bound() and StoppedBy.STATES in _stops(result):
+                trial = attrs.evolve(trial, reason=f"{trial.reason}; --try-fixes on searches further")
+            further = combined(changes, _patches(left))
+            if further == changes:
+                break
+            changes = further
+        assert trial is not None
+        return trial
+
+    def _checked(self, changes: Sequence[SuggestedChange]) -> CheckResult:
+        key = frozenset(changes)
+        if key not in self.results:
+            if why := self._obstacle():
+                raise _NotTried(why)
+            try:
+                self.results[key] = self._check(changes)
+            except KeyboardInterrupt:
+                self.is_interrupted = True
+                raise _NotTried(self._obstacle()) from None
+            except Exception as error:  # noqa: BLE001  (no trial may cost the user the verdict)
+                raise _NotTried(message_and_code(error)[0]) from None
+        return self.results[key]
+
+    def _obstacle(self) -> str:
+        """The reason why no further check may run; empty if one may."""
+        stops = {stop for each in (self.first, *self.results.values()) for stop in _stops(each)}
+        if self.is_interrupted or StoppedBy.USER in stops:
+            return "the check was interrupted"
+        if self.subject.elsewhere:
+            return "this is only a part of the check"
+        if stops & {StoppedBy.SECONDS, StoppedBy.MEMORY}:
+            return "the check has no time or memory left"
+        if self.is_short and len(self.results) >= MAX_CHECKS:
+            return "the fixes for other findings came first; --try-fixes on tries all"
+        return ""
+
+    def _own_bound(self) -> int | None:
+        """The bound on the states of a short trial; None if only that of the check applies."""
+        is_by_chance = StoppedBy.REFUTATION in _stops(self.first)  # then the count depends on the machine's speed
+        states = MIN_STATES + (0 if is_by_chance else self.first.states // SHARE_OF_STATES)
+        return states if self.is_short and states < (self.subject.system.bounds.states or math.inf) else None
+
+    def _check(self, changes: Sequence[SuggestedChange]) -> CheckResult:
+        """Check the changed manifests, in the time that the first check has left."""
+        subject, bounds, now = self.subject, self.subject.system.bounds, time.monotonic()
+        assert subject.prepare_changed is not None
+        seconds = subject.max_seconds and max(subject.max_seconds - (now - self.progress.started), 0.0)
+        bounds = attrs.evolve(bounds, states=self._own_bound() or bounds.states, seconds=seconds)
+        preparation = preparation_for(subject.asked or subject.request, subject.request, bounds, now)
+        with deferred_interrupts() as preparation.interrupted:
+            changed = subject.prepare_changed(changes, preparation)
+        check = attrs.evolve(self.check, stop_at_first=False, verify=0, checkpoints=None)
+        changed = attrs.evolve(with_time_left(changed, bounds, preparation), max_seconds=subject.max_seconds)
+        return check_subject(changed, self.progress, check)[0]
+
+
+def _judged(
+    first: CheckResult, result: CheckResult, wanted: set[Key], changes: Sequence[str]
+) -> tuple[Trial, list[Trace]]:
+    """The effect of some changes on the wanted properties and on the others, and the counterexamples against them."""
+    before, after = _by_key(first), _by_key(result)
+    own = [one for key, one in after.items() if key in wanted]
+    held = [one for key, one in after.items() if key not in before or before[key].verdict in _FINE]
+    still, harmed = ([one for one in found if one.verdict is Verdict.REFUTED] for found in (own, held))
+    left = [trace for one in (*harmed, *still) for trace in one.traces]
+    if harmed or still:
+        effect, named = (Effect.HARM, harmed) if harmed else (Effect.REFUTED, still)
+        reason = next((line for trace in named[0].traces if trace.why for line in trace.why.happened), "")
+    elif len(own) == len(wanted) and all(one.verdict is Verdict.PROVED for one in own):
+        known = {key for key, one in before.items() if one.verdict is Verdict.REFUTED}
+        effect, reason = Effect.PROVED, ""
+        named = [one for key, one in after.items() if one.verdict not in _FINE and key not in known]
+    else:
+        parts = parts_of(next((one.reason for one in own if one.reason), ""))
+        effect, named = Effect.UNDECIDED, []
+        reason = "; ".join(
+            f"the search stopped at {each}" if isinstance(each, BoundReached) else each
+            for each in parts
+            if not isinstance(each, StatesSeen)
+        )
+    names = tuple(dict.fromkeys(one.name for one in named))
+    return Trial(effect=effect, changes=tuple(changes), properties=names, reason=reason), left
+
+
+def _by_key(result: CheckResult) -> Mapping[Key, PropertyResult]:
+    return {(one.name, one.object_name): one for one in result.properties}
+
+
+def _stops(result: CheckResult) -> set[StoppedBy | None]:
+    cuts = [one.cut for one in result.explorations if not one.first_look]
+    return {stopped_by(cut) for cut in (*cuts, result.audit.cut if result.audit else None)}
+
+
+def _changes(traces: Iterable[Trace]) -> list[SuggestedChange]:
+    return [SuggestedChange.of(line) for trace in traces if trace.why for line in trace.why.change]
+
+
+def _patches(traces: Iterable[Trace]) -> list[SuggestedChange]:
+    return [each for each in _changes(traces) if each.fixes]
+
+
+def _sentences(traces: Iterable[Trace]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(each for each in _changes(traces) if not each.fixes))

@@ -1,0 +1,70 @@
+"""Checks that try their fixes. Each file of fixes/ has a claim, a command, the manifests and the advice.
+
+After an intended change, `--rewrite-snapshots` writes the advice again; read the diff.
+"""
+
+from __future__ import annotations
+
+import json
+import shlex
+from pathlib import Path
+
+import pytest
+from support.kubernetes.clusters import deployment, service
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.inputs.clusters import patching
+
+FILES = sorted(Path(__file__).with_name("fixes").glob("*.txt"))
+MANIFESTS, ADVICE = "\n== manifests\n", "\n== advice\n"
+COMMON = ("-f", "k8s.yaml", "--cores=1", "--fault", "stop-control-plane=0")
+HEADINGS = ("REFUTED", "fix", "no fix", "tried", "untried", "exit code")
+
+
+@pytest.fixture(autouse=True)
+def _one_pod(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("k8s.yaml").write_text(f"{deployment(1)}\n---\n{service()}")
+
+
+def advice_on(screen: str) -> str:
+    """Return the verdicts, the advice and the exit code of a first screen, each row in one line."""
+    rows = screen.replace("\n" + " " * 12, " ").splitlines()
+    return "".join(f"{row}\n" for row in rows if row.strip().startswith(HEADINGS))
+
+
+@pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
+def test_advice(path: Path, capsys: pytest.CaptureFixture[str], request: pytest.FixtureRequest) -> None:
+    """The check of a file gives the advice in it."""
+    given, _, expected = path.read_text().partition(ADVICE)
+    head, _, manifests = given.partition(MANIFESTS)
+    Path("k8s.yaml").write_text(manifests)
+
+    main([*shlex.split(head.rpartition("$ clusterproof ")[2]), *COMMON])
+
+    advice = advice_on(capsys.readouterr().out)
+    if request.config.getoption("--rewrite-snapshots"):
+        path.write_text(f"{given.rstrip()}\n{ADVICE}{advice}")
+    else:
+        assert advice == expected
+
+
+@pytest.mark.parametrize("error", [KeyboardInterrupt, RuntimeError])
+def test_a_trial_that_fails_changes_no_verdict(error: type[BaseException], monkeypatch: pytest.MonkeyPatch) -> None:
+    """After Ctrl-C or a bug in a trial, the finding is reported, and its fix is not tried."""
+
+    def fail(*_: object) -> None:
+        raise error
+
+    monkeypatch.setattr(patching, "patched_inputs", fail)
+
+    assert main(["check", *COMMON, "--json=out.json"]) == 1
+    assert '"effect": "not tried"' in json.dumps(json.loads(Path("out.json").read_text()))
+
+
+def test_files_have_the_trial() -> None:
+    """JUnit and stored traces say what the screen says."""
+    main(["check", *COMMON, "--junit=out.xml", "--out=traces"])
+
+    assert "Tried: with the changed manifests, service-available is PROVED" in Path("out.xml").read_text()
+    assert any('"proved"' in each.read_text() for each in Path("traces").glob("*.json"))
