@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from typing import Any, Generic, Literal, TypeVar
+from typing import Any, Generic, Literal, NamedTuple, TypeVar
 
 from attrs import Factory, field
 
@@ -34,8 +34,21 @@ class Bounds:
     """The memory of the whole process."""
 
 
-ChangedField = tuple[str, str, str | None, str | None]
-"""A field that a step changed: object, path, before, after; None if the object did not exist."""
+class ChangedField(NamedTuple):
+    """A field that a step changed. The first four parts are text for people, and the others are for code."""
+
+    object_name: str
+    path: str
+    before: str | None
+    """None if the object did not exist."""
+    after: str | None
+    """None if the object no longer exists."""
+    names: tuple[str, ...] = ()
+    """The attributes that lead to the field in the state, such as ("pods", "node"); empty after `Narration.show`."""
+    ids: tuple[Any, ...] = ()
+    """The ids on that way."""
+    values: tuple[Any, Any] = (None, None)
+    """The old and the new value."""
 
 
 def _no_lines(*_: object) -> Sequence[str]:

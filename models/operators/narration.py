@@ -191,4 +191,4 @@ def worth_showing(fields: Sequence[ChangedField]) -> Sequence[ChangedField]:
     kept = [each for each in fields if each[1] or each[2] is not None]
     if len(kept) <= MAX_CHANGES:
         return kept
-    return [*kept[: MAX_CHANGES - 1], (f"and {len(kept) - MAX_CHANGES + 1} more fields", "", "", "")]
+    return [*kept[: MAX_CHANGES - 1], ChangedField(f"and {len(kept) - MAX_CHANGES + 1} more fields", "", "", "")]

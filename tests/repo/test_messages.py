@@ -9,11 +9,13 @@ import pytest
 from support.harness.checkout import Checkout, parse
 
 FOLDERS = (
+    "checker/check",
     "checker/drill",
     "checker/reports",
+    "checker/results",
     "checker/running",
-    "models/kubernetes/explain/catalogue",
-    "models/kubernetes/explain/diagnosis",
+    "models/kubernetes/custom",
+    "models/kubernetes/explain",
 )
 READS_USERS_WORDS = {"checker/reports/acceptance.py"}
 SEARCHES = {
@@ -28,7 +30,7 @@ SEARCHES = {
     "fullmatch",
     "compile",
 }
-MESSAGES = {"reason", "text", "says", "cause", "what_to_do", "question", "change", "doc"}
+MESSAGES = {"reason", "text", "says", "cause", "what_to_do", "question", "change", "doc", "detail"}
 WORDS = re.compile(r"[a-z]{2} [a-z]{2}|^ [a-z]+ $")
 
 

@@ -40,7 +40,7 @@ def sentence(omission: Omission) -> str:
     """One omission, with its place and what it needs."""
     from clusterproof.models.kubernetes.api.omissions import Reason
 
-    if omission.source is not None and omission.detail.startswith(f"{omission.source}: "):
+    if omission.is_placed:
         return omission.detail
     what = f"{omission.kind} {omission.name}" if omission.name else f"all {_plural(omission.kind)}"
     what = {"file": "file", "command": f"command `{omission.name}`"}.get(omission.kind, what)

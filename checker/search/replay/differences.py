@@ -13,6 +13,7 @@ from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import text_of
 from clusterproof.runtime.schema import differing_slots
 from clusterproof.runtime.shapes import Shape
+from clusterproof.system import ChangedField
 
 HIDDEN = frozenset({"budget", "deadline", "serial", "held serial"})
 """The checker's own slots, which are not part of the user's system."""
@@ -29,24 +30,29 @@ class Differences:
     """For the slot of each set member: the set, and the member."""
     _entry_of: dict[int, Shape] = field(factory=dict)
     """For the presence slot of each table entry: the entry."""
+    _way_to: dict[int, tuple[tuple[str, ...], tuple[Any, ...]]] = field(factory=dict)
+    """For each slot: the attributes and the ids that lead to it."""
 
     def __attrs_post_init__(self) -> None:
-        for shape in self.compiled.schema.root.walk():
-            for key, child in shape.children.items():
-                if shape.kind == "set":
-                    self._set_of[child.slot] = shape, key
-                elif shape.kind == "table":
-                    self._entry_of[child.slot] = child
+        self._index(self.compiled.schema.root, (), ())
+
+    def _index(self, shape: Shape, names: tuple[str, ...], ids: tuple[Any, ...]) -> None:
+        self._way_to[shape.slot] = names, ids
+        for key, child in shape.children.items():
+            if shape.kind == "set":
+                self._set_of[child.slot] = shape, key
+            elif shape.kind == "table":
+                self._entry_of[child.slot] = child
+            self._index(child, *(((*names, key), ids) if shape.kind == "object" else (names, (*ids, key))))
 
     def between(self, before: str, after: str) -> tuple[Change, ...]:
         """The changes of one step. An object that appeared or disappeared is one change, whatever it contains."""
         show, state = self.compiled.system.narration.show, self.compiled.schema.state
         changes = _shown_changes(show(state(before)), show(state(after))) if show else self._changes(before, after)
-        found = [(c.object_name, c.path, c.before, c.after) for c in changes]
-        tidied = self.compiled.system.narration.tidy(found)
-        return tuple(Change(object_name=n, path=path, before=old, after=new) for n, path, old, new in tidied)
+        tidied = self.compiled.system.narration.tidy([*changes])
+        return tuple(Change(object_name=n, path=path, before=old, after=new) for n, path, old, new, *_ in tidied)
 
-    def _changes(self, before: str, after: str) -> Iterator[Change]:
+    def _changes(self, before: str, after: str) -> Iterator[ChangedField]:
         schema = self.compiled.schema
         covered: set[int] = set()
         for number in differing_slots(before, after):
@@ -56,15 +62,23 @@ class Differences:
             if slot.role == "presence":
                 covered.update(below.slot for below in self._entry_of[number].walk())
             then, now = schema.value_at(before, number), schema.value_at(after, number)
-            if slot.role == "timer":
-                yield from self._timer(number, then, now)
-            elif slot.role in ("presence", "member"):
-                yield self._came_or_went(number, came=bool(now))
-            elif isinstance(then, frozenset) and isinstance(now, frozenset):
-                yield from (self._named(number, None, text_of(new)) for new in now - then)
-                yield from (self._named(number, text_of(gone), None) for gone in then - now)
-            else:
-                yield self._named(number, _text(then), _text(now))
+            names, ids = self._way_to.get(number, ((), ()))
+            for change in self._of_slot(number, then, now):
+                yield ChangedField(
+                    change.object_name, change.path, change.before, change.after, names, ids, (then, now)
+                )
+
+    def _of_slot(self, number: int, then: Any, now: Any) -> Iterator[Change]:
+        role = self.compiled.schema.slots[number].role
+        if role == "timer":
+            yield from self._timer(number, then, now)
+        elif role in ("presence", "member"):
+            yield self._came_or_went(number, came=bool(now))
+        elif isinstance(then, frozenset) and isinstance(now, frozenset):
+            yield from (self._named(number, None, text_of(new)) for new in now - then)
+            yield from (self._named(number, text_of(gone), None) for gone in then - now)
+        else:
+            yield self._named(number, _text(then), _text(now))
 
     def _named(self, number: int, before: str | None, after: str | None) -> Change:
         slot = self.compiled.schema.slots[number]
@@ -95,18 +109,16 @@ class Differences:
             yield self._named(number, "armed", "due")
 
 
-def _shown_changes(before: Shown, after: Shown) -> Iterator[Change]:
+def _shown_changes(before: Shown, after: Shown) -> Iterator[ChangedField]:
     """The changes between two results of a system's own `show` function."""
     for name in {**before, **after}:
         if name not in before or name not in after:
-            yield Change(
-                object_name=name, path="", before=None if name in after else "", after="" if name in after else None
-            )
+            yield ChangedField(name, "", None if name in after else "", "" if name in after else None)
             continue
         old, new = before[name], after[name]
         for path in {**old, **new}:
             if old.get(path) != new.get(path):
-                yield Change(object_name=name, path=path, before=old.get(path, ""), after=new.get(path, ""))
+                yield ChangedField(name, path, old.get(path, ""), new.get(path, ""))
 
 
 def _text(value: Any) -> str:

@@ -59,6 +59,8 @@ class Omission:
     """The missing requirement or the error, in one line."""
     source: Source | None = None
     """The place where the user's files name it."""
+    is_placed: bool = False
+    """Whether the detail is a whole message that begins with this place."""
 
     @property
     def advice(self) -> str:

@@ -15,8 +15,8 @@ from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, Fau
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.custom import process
 from clusterproof.models.kubernetes.custom.controller import CustomController
+from clusterproof.models.kubernetes.custom.narration import NARRATION
 from clusterproof.models.kubernetes.custom.schema_values import first_value, scalars_of
-from clusterproof.models.kubernetes.explain import narration
 from clusterproof.models.kubernetes.manifests import load_manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.limits import pool_size, refuse_many_pods
@@ -25,10 +25,10 @@ from clusterproof.models.kubernetes.setup.constants.cluster_scope import CustomP
 from clusterproof.models.kubernetes.setup.constants.documents import document_count, documents_of
 from clusterproof.models.kubernetes.setup.constants.pod_templates import admitted, pool_of
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
-from clusterproof.models.kubernetes.state import CREATES, WORK_ITEM, Cluster
+from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import CustomObjectId, DeploymentId, FieldPath
 from clusterproof.models.kubernetes.state.workload_scopes import CustomObjectScope, Document
-from clusterproof.system import ChangedField, Narration, Representatives, Timing
+from clusterproof.system import Representatives, Timing
 
 DEFAULT_FAULTS: Mapping[str, int] = {"crash-controller": 1}
 MAX_STATES = 20_000
@@ -40,9 +40,6 @@ _ASSUMPTIONS = (
     "custom objects: no finalizers, defaulting or conversion webhooks; owners are deleted in the background",
     "custom objects: a deleted one is not created again with the same name",
 )
-
-_WORDS = {" process": ("crashed", "running"), " queued": ("no", "yes")}
-_STATUS = ".status["
 
 
 def controller_system(
@@ -197,34 +194,3 @@ def _object_scope(
         first_memory={FieldPath(name): value for name, value in controller.memory.items()},
         converged=controller.is_converged,
     )
-
-
-# ---------------------------------------------------------------- narration
-def describe(c: Cluster) -> list[str]:
-    """The custom objects of a state with their pods, then the description of every cluster."""
-    lines = []
-    for o, custom_object in c.custom_objects.items():
-        if custom_object.exists:
-            owned = [p for p, pod in c.pods.items() if pod.owner == o]
-            status = ", ".join(f"{name}: {value}" for name, value in custom_object.status.items())
-            lines.append(f"{o} {{{status}}}: {len(owned)} pods")
-    return lines + narration.describe(c)
-
-
-def tidy(changes: Sequence[ChangedField]) -> list[ChangedField]:
-    """As in every cluster, with the kinds of custom objects and the fields of their status."""
-    tidied = []
-    for name, path, before, after in narration.tidy(changes):
-        kind = name.partition("/")[0]
-        if kind == CREATES:
-            continue  # the new pod is shown
-        where = f".status.{path.removeprefix(_STATUS).rstrip(']')}" if path.startswith(_STATUS) else path
-        words = _WORDS.get(path) if before in ("true", "false") and after in ("true", "false") else None
-        if words is not None and (kind == WORK_ITEM or path == " process"):
-            before, after = words[before == "true"], words[after == "true"]  # noqa: PLW2901  (the same field, in words)
-        tidied.append((name, where, before, after))
-    return tidied
-
-
-NARRATION = Narration(describe=describe, tidy=tidy, explain=narration.explain)
-"""The narration of clusters with custom objects."""

@@ -1,4 +1,4 @@
-"""Describes the states and steps of the Kubernetes model in the words of people who run clusters."""
+"""Describes the states of the Kubernetes model in the words of people who run clusters."""
 
 from __future__ import annotations
 
@@ -6,35 +6,13 @@ from collections.abc import Sequence
 
 from clusterproof.models.kubernetes.components import apiserver, etcd, job_controller, kubectl, node_objects, ownership
 from clusterproof.models.kubernetes.components.statefulset_controller import pods_of
+from clusterproof.models.kubernetes.explain.changed_fields import tidy
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import diagnose
 from clusterproof.models.kubernetes.explain.refused_pods import refused_pods
 from clusterproof.models.kubernetes.explain.unschedulable_pods import unschedulable_pods
-from clusterproof.models.kubernetes.state import Cluster, ContainerState, Disk, DrainState, Pod, PodPhase
+from clusterproof.models.kubernetes.state import Cluster, ContainerState, DrainState, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import PodId, pod_name
-from clusterproof.models.kubernetes.state.static_pods import ETCD
-from clusterproof.system import ChangedField, Narration
-
-_HIDDEN = (
-    " awaited by kubectl drain",
-    " has been disturbed",
-    " has been reachable from outside",
-    " kubelet has synced",
-    " has answered",
-    " lost for good",
-)
-"""The fields that are not shown, because only properties use them or another line says the same."""
-
-_WORDS = {
-    " power": ("down", "up"),
-    " link to the apiserver": ("cut", "up"),
-    " container": ("stopped", "running"),
-    ".metadata.deletionTimestamp": ("", "set"),
-    " told to stop": ("no", "yes"),
-    " readiness probe": ("not ready", "ready"),
-    " startup probe": ("waits", "passed"),
-    ".status.conditions[Ready]": ("False", "True"),
-}
-"""Words for the values of a yes/no field: (no, yes)."""
+from clusterproof.system import Narration
 
 
 def describe(c: Cluster) -> list[str]:
@@ -87,57 +65,6 @@ def _placement(c: Cluster, pods: Sequence[tuple[PodId, Pod]]) -> str:
 
 def _verb(where: str, names: list[str]) -> str:
     return where.replace("run on", "runs on") if len(names) == 1 else where
-
-
-def tidy(changes: Sequence[ChangedField]) -> list[ChangedField]:
-    """The changed fields that are worth reading, without the consequences of a power failure."""
-    powered_off = {name for name, path, _, after in changes if path == " power" and after == "false"}
-    powered_on = {name for name, path, _, after in changes if path == " power" and after == "true"}
-    nodes = {name.partition("/")[2] for name in powered_off}
-    gone = {name for name, path, _, after in changes if path == ".exists" and after == "false"}
-    kept: list[ChangedField] = []
-    for name, path, before, after in changes:
-        node = name.partition("/")[2]
-        if (
-            path in _HIDDEN
-            or (name in powered_off | powered_on and path != " power")
-            or (name in gone and path != ".exists")
-        ):
-            continue
-        if node in nodes and (name.startswith("kube-proxy/") or path == " heartbeat"):
-            continue
-        if path == ".exists":
-            kept.append((name, "", None, "") if after == "true" else (name, "", "", None))
-            continue
-        if path == " unanswered probes":
-            before, after = _listed(before), _listed(after)  # noqa: PLW2901  (the same field, in words)
-        words = _WORDS.get(path)
-        if words is not None and before in ("true", "false") and after in ("true", "false"):
-            before, after = words[before == "true"], words[after == "true"]  # noqa: PLW2901  (the same field, in words)
-        kept.append((name, path, before, after))
-    if any(after == Disk.BEGUN_ANEW.value for _, _, _, after in kept):
-        kept = _all_lost(kept)
-    return _without_repetition(sorted(kept, key=lambda change: change[1] != " power"))
-
-
-def _all_lost(changes: list[ChangedField]) -> list[ChangedField]:
-    """One line instead of every object that the store has lost."""
-    kept = [change for change in changes if change[0].startswith(("etcd disk", f"Pod/{ETCD}-"))]
-    return [*kept, ("etcd", " objects", "all", "none")]
-
-
-def _listed(names: str | None) -> str | None:
-    """The names in a tuple, without its punctuation."""
-    return names if names is None else "".join(letter for letter in names if letter not in "()'").rstrip(",")
-
-
-def _without_repetition(changes: list[ChangedField]) -> list[ChangedField]:
-    """One line for the four processes of the control plane that stop together."""
-    stopped = [c for c in changes if c[1] == " container" and c[3] == "stopped"]
-    if len(stopped) < 2:
-        return changes
-    kept = [c for c in changes if c not in stopped]
-    return [*kept, ("control plane", " processes", "running", "stopped")]
 
 
 def explain(c: Cluster, says: str) -> list[str]:

@@ -21,7 +21,7 @@ from clusterproof.models.kubernetes.kubectl.api_objects.pods import pods
 from clusterproof.models.kubernetes.kubectl.api_objects.stateful_sets import stateful_sets
 from clusterproof.models.kubernetes.kubectl.printers.kinds import DAEMON_SET, DEPLOYMENT, NODE, POD, STATEFUL_SET
 from clusterproof.models.kubernetes.kubectl.printers.table import Options
-from clusterproof.models.kubernetes.state import Cluster, ContainerState, Machine, PodPhase
+from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, Machine, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, pod_name
 from clusterproof.wording import counted
 
@@ -146,7 +146,10 @@ def _nodes(instant: Instant, *, answers: bool) -> Iterator[PictureItem]:
             really=really,
             reported=reported,
             grade=grade,
-            unnoticed=answers and grade == "bad" and said.startswith("Ready"),
+            unnoticed=answers
+            and grade == "bad"
+            and node_objects.exists(c, n)
+            and c.nodes[n].ready is ConditionStatus.TRUE,
             inside=tuple(inside.get(n, ())),
         )
     if None in inside:

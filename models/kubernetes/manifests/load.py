@@ -253,7 +253,9 @@ class _Loader:
         reason = Reason.DOUBTFUL if file in self.doubtful else Reason.REFUSED
         reason = Reason.VARIABLE if _VARIABLE.search(error.message) else reason
         source = Source(error.file, error.line)
-        self.omitted.append(Omission(kind=kind, name=name, reason=reason, detail=str(error), source=source))
+        self.omitted.append(
+            Omission(kind=kind, name=name, reason=reason, detail=str(error), source=source, is_placed=True)
+        )
 
     def _read(self, resource: Resource, *, is_stored: bool) -> None:
         if (resource.group, resource.kind) == KIND_CONFIG:

@@ -6,8 +6,6 @@ is visible to properties, and to each component only for its own part.
 
 from clusterproof.models.kubernetes.state.cluster import Cluster
 from clusterproof.models.kubernetes.state.custom import (
-    CREATES,
-    WORK_ITEM,
     ControllerProcess,
     CustomObject,
     Value,
@@ -36,8 +34,6 @@ from clusterproof.models.kubernetes.state.workloads import (
 )
 
 __all__ = [
-    "CREATES",
-    "WORK_ITEM",
     "Cluster",
     "ConditionStatus",
     "ConfigMap",

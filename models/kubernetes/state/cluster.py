@@ -6,7 +6,7 @@ from clusterproof import Map, Table, Timer, field, state
 from clusterproof.models.kubernetes.decisions.probes import ProbeKind
 from clusterproof.models.kubernetes.state.admission_state import Namespace, ResourceQuota, WebhookConfiguration
 from clusterproof.models.kubernetes.state.autoscaler_state import AutoscalerMemory, CpuDemand, HorizontalPodAutoscaler
-from clusterproof.models.kubernetes.state.custom import CREATES, WORK_ITEM, ControllerProcess, CustomObject, WorkItem
+from clusterproof.models.kubernetes.state.custom import ControllerProcess, CustomObject, WorkItem
 from clusterproof.models.kubernetes.state.deployment_state import DeploymentFinalizers, OwnedReplicaSet, RolloutProgress
 from clusterproof.models.kubernetes.state.job_state import CronJob, Job, JobPod
 from clusterproof.models.kubernetes.state.names import (
@@ -92,8 +92,8 @@ class Cluster:
     kubectl: Kubectl = field(default=Kubectl(), display="kubectl")
     custom_objects: Map[CustomObjectId, CustomObject] = field(default=Map({}), display=".")
     controller_processes: Map[ControllerId, ControllerProcess] = field(default=Map({}), display="controller")
-    work_items: Map[CustomObjectId, WorkItem] = field(default=Map({}), display=WORK_ITEM)
-    creates: Map[CustomObjectId, int] = field(default=Map({}), display=CREATES)
+    work_items: Map[CustomObjectId, WorkItem] = field(default=Map({}), display="work queue")
+    creates: Map[CustomObjectId, int] = field(default=Map({}), display="pods created for")
     """The number of pods that were created for each custom object, if creations are counted."""
     stateful_sets: Table[StatefulSetId, StatefulSet] = field(default=Table(()), display="StatefulSet")
     daemon_sets: Table[DaemonSetId, DaemonSet] = field(default=Table(()), display="DaemonSet")

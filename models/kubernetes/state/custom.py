@@ -10,9 +10,6 @@ from clusterproof.models.kubernetes.state.names import (
 Value = int | str | bool | None
 """A scalar of a custom object's status, or of its controller's memory."""
 
-WORK_ITEM = "work queue"
-CREATES = "pods created for"
-
 
 @state
 class CustomObject:
