@@ -186,6 +186,11 @@ class System(Generic[S]):
     """What the user can write so that there are fewer states. A stepwise check says it if a bound ends the search."""
     reduction_switch: str = field(default="", kw_only=True)
     """A bool field of the state that a stepwise search sets. The actions then leave out steps that no verdict needs."""
+    calm_switch: tuple[str, str] | None = field(default=None, kw_only=True)
+    """A bool field of the state that allows only some executions, and their description, such as "nobody hurries".
+
+    A stepwise check of a large system tries each fault in these first.
+    """
     obstacle: str = field(default="", kw_only=True)
     """An error or an UnsupportedStep that some execution is known to meet. A check then only looks for short bugs."""
 

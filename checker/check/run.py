@@ -20,7 +20,7 @@ from clusterproof.checker.check.constraint import (
 )
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.check.omitted_states import for_all_initial_states
-from clusterproof.checker.check.reduced_start import holds_in, reduced, unreduced
+from clusterproof.checker.check.reduced_start import holds_in, switched_off, switched_on, unreduced
 from clusterproof.checker.check.selection import (
     OnRefuted,
     instances_of,
@@ -166,7 +166,11 @@ class Run:
     def _search_stepwise(self, property_instances: Sequence[PropertyInstance]) -> Results:
         """Search with more and more faults. If a bound ends that, take random runs with all faults."""
         results, is_whole = search_stepwise(
-            self.single_faults, property_instances, self._search, stop_at_first=self.options.stop_at_first
+            self.single_faults,
+            property_instances,
+            self._search,
+            self._search_calmly,
+            stop_at_first=self.options.stop_at_first,
         )
         cut, self.time.share = self.summary.explorations[-1].cut, 1.0
         if not is_whole:
@@ -184,6 +188,26 @@ class Run:
             for instance in (each for each in unknown if results[each].verdict is Verdict.UNDETERMINED):
                 reason = joined_reasons([results[instance].reason, Hint(f"for fewer states, {self.system.to_shrink}")])
                 results[instance] = attrs.evolve(results[instance], reason=reason)
+        return results
+
+    def _search_calmly(self, property_instances: Sequence[PropertyInstance], fault: str) -> Results:
+        """The properties that hold or fail with one fault in the calm executions of the system."""
+        seconds = self.time.left()
+        if self.system.calm_switch is None or self._stop_reason():
+            return {}
+        switch, part = self.system.calm_switch[0], self.single_faults.only([fault])
+        bounds = attrs.evolve(self.options.bounds, seconds=seconds and seconds / 2)
+        wanted = with_leaving(self.whole, property_instances)
+        run = without_leaving(self.engine(switched_on(part, switch), wanted, attrs.evolve(self.options, bounds=bounds)))
+        answers = (
+            switched_off(part, self.single_faults.with_all_budgets(each, [fault]), switch) for each in run.answers
+        )
+        decided = [
+            each for each in answers if each.verdict in (Verdict.PROVED, Verdict.REFUTED) and holds_in(self.whole, each)
+        ]
+        self.time.note(refuted=any(each.verdict is Verdict.REFUTED for each in decided), resumed=False)
+        results = {each.instance: self._with_traces(each, run.states_behind(each)) for each in decided}
+        report_refuted(results.values(), self.on_refuted)
         return results
 
     def _call_unfinished(self, why: StopReason) -> None:
@@ -205,7 +229,7 @@ class Run:
             options = attrs.evolve(options, on_refuted=partial(self._report_early, property_instances))
         part = self.whole if faults is None else self.single_faults.only(faults)
         is_reduced = may_reduce and faults is not None and options.reductions and self.system.reduction_switch
-        part = reduced(part) if is_reduced else part
+        part = switched_on(part, self.system.reduction_switch) if is_reduced else part
         part.shared_cache = SharedCache() if self.system.recomputes else None  # such a system is searched several times
         run = without_leaving(self.engine(part, with_leaving(self.whole, property_instances), options))
         part.shared_cache = None

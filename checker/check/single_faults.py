@@ -6,7 +6,7 @@ A search that is too large with all faults together may end in seconds for each 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from copy import copy
 from typing import NamedTuple
 
@@ -33,6 +33,11 @@ SearchFor = Callable[[Compiled, Sequence[PropertyInstance], int], EngineRun]
 Results = dict[PropertyInstance, PropertyResult]
 Search = Callable[[Sequence[PropertyInstance], Sequence[str]], tuple[EngineRun, Results]]
 """Searches for some properties with some faults."""
+CalmSearch = Callable[[Sequence[PropertyInstance], str], Results]
+"""Searches the calm executions with one fault, and returns the properties that are proved or refuted in them."""
+
+_MANY_STATES = 500
+"""With more states without any fault, a bound may end the search for a fault."""
 
 _ENDS_ALL = {StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.USER, StoppedBy.REFUTATION}
 """After these, no further search can finish. The bounds on states and depth count for each search."""
@@ -157,12 +162,18 @@ class Steps(NamedTuple):
 
 
 def search_stepwise(
-    faults: SingleFaults, instances: Sequence[PropertyInstance], search: Search, *, stop_at_first: bool
+    faults: SingleFaults,
+    instances: Sequence[PropertyInstance],
+    search: Search,
+    search_calmly: CalmSearch,
+    *,
+    stop_at_first: bool,
 ) -> Steps:
     """Search for each property until it is decided, and say what holds for those that stay undecided."""
     stages = [*dict.fromkeys([(), *((name,) for name in faults.names), tuple(faults.names)])]
     results: Results = {}
     held: dict[PropertyInstance, list[tuple[str, ...]]] = {each: [] for each in instances}
+    held_calmly: dict[PropertyInstance, list[str]] = {each: [] for each in instances}
     left, stage = [*instances], stages[0]
     for stage in stages:
         run, found = search(left, stage)
@@ -172,19 +183,38 @@ def search_stepwise(
                 left.remove(answer.instance)
             elif answer.verdict is Verdict.PROVED:
                 held[answer.instance].append(stage)
+        is_large = not stage and (run.states > _MANY_STATES or stopped_by(run.cut) is StoppedBy.SECONDS)
+        for fault in faults.names if is_large else ():
+            for instance, result in search_calmly(left, fault).items() if left else ():
+                if result.verdict is Verdict.PROVED:
+                    held_calmly[instance].append(fault)
+                elif instance.prop.kind != "reachable":
+                    results[instance] = result
+                    left.remove(instance)
         if not left or stopped_by(run.cut) in _ENDS_ALL or (stop_at_first and len(left) < len(instances)):
             break
     for instance in left:
         result = results[instance]
         if stage != stages[-1] and result.verdict is not Verdict.UNDETERMINED:
             result = attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=run.cut or FIRST_REFUTATION, traces=())
-        if result.verdict is Verdict.UNDETERMINED and held[instance]:
-            result = attrs.evolve(result, reason=joined_reasons([result.reason, _describe(faults, held[instance])]))
+        if result.verdict is Verdict.UNDETERMINED:
+            notes = _describe(faults, held[instance], held_calmly[instance])
+            result = attrs.evolve(result, reason=joined_reasons([result.reason, *notes]))
         results[instance] = result
     return Steps(results, stage == stages[-1])
 
 
-def _describe(faults: SingleFaults, stages: Sequence[tuple[str, ...]]) -> str:
-    budgets = {name: faults.budget_of(name) for stage in stages for name in stage}
-    alone = " or ".join(f"one {name}" if count == 1 else f"{count} times {name}" for name, count in budgets.items())
-    return "holds " + " and ".join(["without faults"] * (() in stages) + [f"with {alone}"] * bool(alone))
+def _describe(faults: SingleFaults, stages: Sequence[tuple[str, ...]], calm: Sequence[str]) -> Iterator[str]:
+    """What holds. calm: the faults that do no harm in the calm executions."""
+
+    def either(names: Iterable[str]) -> str:
+        budgets = {name: faults.budget_of(name) for name in names}
+        return " or ".join(f"one {name}" if count == 1 else f"{count} times {name}" for name, count in budgets.items())
+
+    finished = [name for stage in stages for name in stage]
+    if stages:
+        yield "holds " + " and ".join(
+            ["without faults"] * (() in stages) + [f"with {either(finished)}"] * bool(finished)
+        )
+    if (switch := faults.whole.system.calm_switch) and (others := [name for name in calm if name not in finished]):
+        yield f"holds with {either(others)} if {switch[1]}"

@@ -62,6 +62,8 @@ class OperatorState:
     """
     is_reduced: bool = False
     """Whether steps are postponed. A search sets it at the start, and no step changes it."""
+    is_calm: bool = False
+    """Whether the user waits for rest before each step, and tasks do not overlap. It is set in the same way."""
 
 
 def state_of(m: Model, w: World) -> OperatorState:
@@ -187,6 +189,7 @@ def operator_component(stepper: Stepper) -> tuple[Component, dict[str, Action[..
     @operator.action(fair=strong)
     def begin(s: OperatorState, turn: Turn) -> None:
         """A worker takes a task from the queue, or a timer fires."""
+        require(not (s.is_calm and has_sign(s, "run")))
         take(s, "task" if turn == "first" else "tasks", _begin_moves, turn, stepper.postponing(s))
 
     @operator.action(fair=strong)
@@ -235,6 +238,7 @@ def other_components(stepper: Stepper) -> list[Component]:
     @user.action
     def act(s: OperatorState) -> None:
         """The user takes the next step of the scenario."""
+        require(not s.is_calm or has_sign(s, "rest"))
         take(s, "user", environment.user_acts)
 
     def update_cache(s: OperatorState, resource: Resource) -> None:

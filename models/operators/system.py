@@ -133,6 +133,7 @@ def _system(
         opaque=True,
         stepwise=True,
         reduction_switch="is_reduced",
+        calm_switch=("is_calm", "the user waits for the operator after each step and no handlers overlap"),
         to_shrink="assume that handlers never overlap: write workers=1" * _may_overlap(m, oracle.reference_run),
         obstacle=_obstacle(oracle),
         components=components,

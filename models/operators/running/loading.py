@@ -230,7 +230,8 @@ def is_installed(file: str) -> bool:
     """Whether a file belongs to Python or to a library."""
     if file.startswith(_INSTALLED) or "site-packages" in file or "dist-packages" in file:
         return True
-    return any(Path(file).is_relative_to(each) for folder in sys.path if folder for each in _packages_in(folder))
+    places = {Path(file), *Path(file).parents}
+    return any(places & _packages_in(folder) for folder in sys.path if folder)
 
 
 @cache

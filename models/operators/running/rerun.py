@@ -16,6 +16,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, SpecError
 from clusterproof.models.operators.api_server import ApiServer, Fresh, NotModelledError, Request, Response
+from clusterproof.models.operators.running import libraries  # noqa: F401  # pyright: ignore[reportUnusedImport]
 from clusterproof.models.operators.running.anything import TEXTS, Undescribed
 from clusterproof.models.operators.running.caches import Caches
 from clusterproof.models.operators.running.container import Container

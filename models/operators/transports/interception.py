@@ -55,6 +55,11 @@ _pending: dict[str, Callable[[Any], None]] = {
 """The patches that are not applied yet, by module."""
 
 
+def patch_on_import(name: str, patch: Callable[[Any], None]) -> None:
+    """Patch a module before the first intercepted code can use it."""
+    _pending[name] = patch
+
+
 def _patch(name: str) -> None:
     """A patch that fails stays pending, so that a library is never used without it."""
     try:

@@ -6,7 +6,7 @@ import attrs
 import pytest
 from support.operators.checking import answers, new
 
-from clusterproof.checker.check.reduced_start import reduced
+from clusterproof.checker.check.reduced_start import switched_on
 from clusterproof.models.operators.examples import systems
 from clusterproof.models.operators.history import operator_model
 from clusterproof.models.operators.oracle.comparable_state import comparable_state
@@ -64,7 +64,7 @@ def ends(system, *, postpones=False, merges=True):
     """The ends of all runs, and the number of states."""
     model, compiled = operator_model(system), Compiled(system)
     model.reduces_orders = merges
-    rows = [*(reduced(compiled) if postpones else compiled).initial_rows()]
+    rows = [*(switched_on(compiled, "is_reduced") if postpones else compiled).initial_rows()]
     seen = {*rows}
     for row in rows:
         following = {step.row for step in compiled.steps(row).steps} - seen

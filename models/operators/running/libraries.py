@@ -1,0 +1,83 @@
+"""Makes functions of libraries fit for replays: slow ones remember their answers, and keys come from the sandbox."""
+
+from __future__ import annotations
+
+import copy
+import math
+import pprint
+import random
+from collections.abc import Callable
+from functools import lru_cache, partial
+from typing import Any
+
+from clusterproof.models.operators.running.sandbox import entered_sandbox, stand_in
+from clusterproof.models.operators.transports.connection import replace
+from clusterproof.models.operators.transports.interception import patch_on_import
+
+_KEYS = "cryptography.hazmat.primitives.asymmetric"
+_PRIME_BITS = 512
+_SMALL_FACTORS = math.lcm(*range(2, 2000))
+
+
+@lru_cache(2**10)
+def _parsed(load: Callable[[str | bytes], object], text: str | bytes) -> object:
+    return load(text)
+
+
+def _patch_yaml(yaml: Any) -> None:
+    def load(original: Callable[[str | bytes], object], stream: Any) -> object:
+        return copy.deepcopy(_parsed(original, stream.read() if hasattr(stream, "read") else stream))
+
+    replace(yaml, "safe_load", load)
+
+
+def _pretty(_sandbox: object, value: object, *others: Any, **named: Any) -> str:
+    """The models of the official client print themselves like this, mostly for logs that nobody reads."""
+    key = repr((value, others, named))
+    if key not in _PRETTY:
+        _PRETTY[key] = _REAL_PRETTY(value, *others, **named)
+    return _PRETTY[key]
+
+
+_PRETTY: dict[str, str] = {}
+_REAL_PRETTY = pprint.pformat
+stand_in(pprint, "pformat", _pretty)
+
+
+# ---------------------------------------------------------------- keys, which OpenSSL would draw behind the sandbox
+def _patch_key_class(name: str, module: Any) -> None:
+    replace(
+        getattr(module, name), "generate", lambda _, cls: cls.from_private_bytes(entered_sandbox().random_bytes(32))
+    )
+
+
+def _patch_elliptic_curves(ec: Any) -> None:
+    def generate(_: Any, curve: Any, *__: Any, **___: Any) -> object:
+        return ec.derive_private_key(int.from_bytes(entered_sandbox().random_bytes(16)) + 1, curve)
+
+    replace(ec, "generate_private_key", generate)
+
+
+def _patch_rsa(rsa: Any) -> None:
+    def generate(_: Any, public_exponent: int, *__: Any, **___: Any) -> object:
+        return _rsa_key(rsa, public_exponent, entered_sandbox().random_bytes(16))
+
+    replace(rsa, "generate_private_key", generate)
+
+
+@lru_cache(2**10)
+def _rsa_key(rsa: Any, exponent: int, seed: bytes) -> object:
+    """A short key, whatever size the code asks for, because a long one takes seconds in Python."""
+    draw = random.Random(seed).getrandbits  # noqa: S311
+    odd = iter(lambda: draw(_PRIME_BITS) | 3 << (_PRIME_BITS - 2) | 1, None)
+    primes = (n for n in odd if 1 == math.gcd(n, _SMALL_FACTORS) == math.gcd(n - 1, exponent) == pow(2, n - 1, n))
+    p, q = next(primes), next(primes)
+    d, public = pow(exponent, -1, (p - 1) * (q - 1)), rsa.RSAPublicNumbers(exponent, p * q)
+    return rsa.RSAPrivateNumbers(p, q, d, d % (p - 1), d % (q - 1), pow(q, -1, p), public).private_key()
+
+
+patch_on_import("yaml", _patch_yaml)
+patch_on_import(f"{_KEYS}.ec", _patch_elliptic_curves)
+patch_on_import(f"{_KEYS}.rsa", _patch_rsa)
+patch_on_import(f"{_KEYS}.ed25519", partial(_patch_key_class, "Ed25519PrivateKey"))
+patch_on_import(f"{_KEYS}.x25519", partial(_patch_key_class, "X25519PrivateKey"))
