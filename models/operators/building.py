@@ -34,7 +34,8 @@ def kind_named(server: ApiServer, name: str, api_version: str = "") -> Kind:
     try:
         return server.kind(name, api_version)
     except LookupError as error:
-        raise SpecError(f"{error} in crds=") from None
+        versions = ", ".join(each.api_version for each in server.kinds if each.kind == name)
+        raise SpecError(f"{error} in crds=" + f"\n  the cluster has it in {versions}" * bool(versions)) from None
 
 
 def script_of(server: ApiServer, user: Sequence[UserStep], here: Path) -> Iterator[UserCommand]:

@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.api.rest.values import Body
 from clusterproof.models.operators.api_server import ApiServer, CrdError, Request, Response
 
 DEFINITION = "CustomResourceDefinition"
+_ANY_FIELDS = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
 _LIST = re.compile(r"/apis/(?P<version>[^/]+/[^/]+)(/namespaces/[^/]+)?/(?P<plural>[a-z0-9]+)/?")
 
 
@@ -70,7 +71,7 @@ class Definitions:
 
     def _define(self, crd: Body) -> None:
         try:
-            self.server.define(crd)
+            self.server.define(_upgraded(crd) if crd["apiVersion"].endswith("/v1beta1") else crd)
         except CrdError as error:
             raise SpecError(f"crds: {error}") from None
 
@@ -82,8 +83,12 @@ class Definitions:
             or any(each.group == group and not each.is_custom for each in self.server.kinds)
         ):
             return False
-        schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
-        version = {"name": body["apiVersion"].rpartition("/")[2], "served": True, "storage": True, "schema": schema}
+        version = {
+            "name": body["apiVersion"].rpartition("/")[2],
+            "served": True,
+            "storage": True,
+            "schema": _ANY_FIELDS,
+        }
         spec: Body = {
             "group": group,
             "scope": "Namespaced" if is_namespaced else "Cluster",
@@ -95,6 +100,26 @@ class Definitions:
             {"apiVersion": "apiextensions.k8s.io/v1", "kind": DEFINITION, "metadata": {"name": name}, "spec": spec}
         )
         return True
+
+
+def _upgraded(crd: Body) -> Body:
+    """A definition of the API that Kubernetes 1.22 removed, with its names, scope and subresources, for any fields."""
+    spec = crd.get("spec") or {}
+    versions = spec.get("versions") or [{"name": spec.get("version"), "served": True, "storage": True}]
+    served = [{"subresources": spec.get("subresources") or {}, **each, "schema": _ANY_FIELDS} for each in versions]
+    return crd | {"apiVersion": "apiextensions.k8s.io/v1", "spec": {"scope": "Namespaced", **spec, "versions": served}}
+
+
+def missing_object(path: str) -> str:
+    """Advice for an object of a kind without a definition: an example of it, for which one is made up."""
+    found = _LIST.match(path)
+    plural = found["plural"] if found else ""
+    kinds = [each for each in (plural[:-3] + "y", plural[:-1], plural[:-2]) if each and _plural(each) == plural]
+    if not (found and kinds and found[2]):
+        return "its CRD into crds="
+    metadata = {"name": path[found.end() :].partition("/")[0] or "a", "namespace": found[2].rpartition("/")[2]}
+    manifest = json.dumps({"apiVersion": found["version"], "kind": kinds[0].capitalize(), "metadata": metadata})
+    return f"existing=[{manifest}], with the fields that it reads, or its CRD into crds="
 
 
 def _sent(request: Request) -> Body:

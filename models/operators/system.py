@@ -5,12 +5,14 @@ from __future__ import annotations
 import sys
 import weakref
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from itertools import pairwise
 from pathlib import Path
 from types import ModuleType
+from typing import Any
 
 from clusterproof import Component, System
-from clusterproof.errors import SpecError, UnsupportedStep
+from clusterproof.errors import SpecError, UnsupportedStep, UserCodeError
 from clusterproof.models.operators.actions import (
     OperatorState,
     Resource,
@@ -29,6 +31,8 @@ from clusterproof.models.operators.narration import objects_shown, worth_showing
 from clusterproof.models.operators.oracle.counting import what_is_counted
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.oracle import Oracle
+from clusterproof.models.operators.oracle.waiting import ends_in_errors
+from clusterproof.models.operators.pasting import Additions, joined, with_later_advice
 from clusterproof.models.operators.running.container import Container
 from clusterproof.models.operators.running.loading import existing_path
 from clusterproof.models.operators.running.replacing import functions_in, services_in
@@ -70,7 +74,47 @@ def operator_system(
     Paths are relative to the file that calls this function, or else to the current folder.
     """
     here = Path(sys._getframe(1).f_globals.get("__file__") or "-").resolve().parent  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
-    steps, present, invariants = checked_steps(user), [*objects_in(existing, here)], tuple(invariants)
+    given: dict[str, Any] = {"crds": crds, "existing": existing, "files": files, "outside": outside}
+    given |= {"ignore": ignore, "without": without}
+    build = partial(_built, operator, here, user, (kind, owns, watches), cached, workers, faults, tuple(invariants))
+
+    def stop_with(additions: Additions) -> str:
+        try:
+            return build(**given | {name: joined(given[name], each) for name, each in additions.items()}).obstacle
+        except (SpecError, UserCodeError) as error:
+            return str(error)
+
+    if not isinstance(operator, str | Path):  # it cannot be imported anew
+        return build(**given)
+    try:
+        system = build(**given)
+    except (SpecError, UserCodeError) as error:
+        error.args = (with_later_advice(str(error), stop_with),)
+        raise
+    if advised := system.obstacle and with_later_advice(system.obstacle, stop_with).removeprefix(system.obstacle):
+        object.__setattr__(system, "obstacle", type(system.obstacle)(system.obstacle + advised))
+    return system
+
+
+def _built(
+    operator: object,
+    here: Path,
+    user: Sequence[UserStep],
+    triggers: tuple[str, Sequence[str], Sequence[str]],
+    cached: bool | int,
+    workers: int | None,
+    faults: Mapping[str, int] | None,
+    invariants: Sequence[Invariant],
+    *,
+    crds: GivenManifests,
+    existing: GivenManifests,
+    files: Mapping[str, str | Path] | None,
+    outside: Mapping[str, Callable[..., object] | str] | None,
+    ignore: Sequence[str],
+    without: Sequence[str],
+) -> System[OperatorState]:
+    kind, owns, watches = triggers
+    steps, present = checked_steps(user), [*objects_in(existing, here)]
     applied = [body for each in steps if isinstance(each, Apply) for body in objects_in(each.manifests, here)]
     definitions, (stand_ins, undescribed) = Definitions(), functions_in(outside or {})
     definitions.read([*objects_in(crds, here)], [*present, *applied])
@@ -78,7 +122,7 @@ def operator_system(
     setup.create(present, tuple(script_of(server, steps, here)))
     mounts = {inside: existing_path(local, here).resolve() for inside, local in (files or {}).items()}
     loader = Loader(setup, Container(here, mounts), stand_ins, _as_tuple(without))
-    loader.runner.undescribed = undescribed
+    loader.runner.undescribed, loader.program.replaced_names = undescribed, {*stand_ins}
     loader.load(operator)
     kopf = None if loader.registry is None else loader.use_kopf()
     script = tuple(script_of(server, steps, here))  # the operator may have defined kinds
@@ -161,6 +205,7 @@ def _may_overlap(m: Model, run: FaultFreeRun) -> bool:
 def _obstacle(oracle: Oracle) -> str:
     """What stops the reference run. No property can be proved without that run."""
     failure = oracle.reference_run.failure or next(map(CannotFollowError, oracle.awaited.values()), "")
+    failure = failure or next(map(CannotFollowError, ends_in_errors(oracle.model, oracle.reference_run)), "")
     return UnsupportedStep(failure) if isinstance(failure, CannotFollowError) else str(failure)
 
 

@@ -7,10 +7,12 @@ from collections.abc import Iterator, Sequence
 from itertools import takewhile
 
 from clusterproof.models.operators.api_server import Key, Request, Response
+from clusterproof.models.operators.definitions import missing_object
 from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.steps.move import Move
-from clusterproof.models.operators.steps.requests import request_title
-from clusterproof.models.operators.steps.workloads import BECOME_READY
+from clusterproof.models.operators.steps.requests import changes, request_title
+from clusterproof.models.operators.steps.workloads import BECOME_READY, PODS
 from clusterproof.models.operators.world import DelayedTask, Sleep, Task
 
 
@@ -20,6 +22,22 @@ def lacks_of_the_container(m: Model, moves: Sequence[Move]) -> Iterator[tuple[Ke
         for error in (move.ended.error, *move.ended.mishaps) if move.ended else ():
             if move.task and (advice := m.runner.container.advice_for(error, is_fatal=False)):
                 yield move.task.key, f"{error}\n  write {advice}"
+
+
+def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
+    """The reason if the operator gives up after an error before it has done anything, so a proof would say nothing."""
+    for before, move in run.steps():
+        written = {key for key, _, _ in changes(before.objects, move.world.objects)}
+        if move.task and (written - {move.task.key} or before.outside != move.world.outside):
+            return
+    retries = any(each.error for rest in run.rests.values() for each in rest.delayed)
+    for at, move in enumerate(() if retries or run.is_endless else run.moves):
+        if move.task and move.ended and move.ended.mishaps and move.task.key in (e.key for e in m.script if e.kind):
+            if reason := _awaited_object(m, run.moves[: at + 1], move.task):
+                yield f"{move.ended.mishaps[0]}, and it makes nothing: {reason}"
+            elif "gives up" in move.ended.error:
+                advice = m.runner.container.advice_for(move.ended.error, is_fatal=True) or "a scenario that it accepts"
+                yield f"only an error branch would be checked: {move.ended.error}\n  write {advice}"
 
 
 def what_is_lacking(m: Model, moves: Sequence[Move], stuck: DelayedTask) -> str:
@@ -35,7 +53,9 @@ def what_is_lacking(m: Model, moves: Sequence[Move], stuck: DelayedTask) -> str:
 def _awaited_object(m: Model, moves: Sequence[Move], task: Task) -> str:
     """What the last request of a task's last failure has found missing."""
     own = [each for each in moves if each.task and (each.task.key, each.task.timer) == (task.key, task.timer)]
-    end = max((at for at, each in enumerate(own) if each.ended and each.ended.error), default=-1)
+    end = max(
+        (at for at, each in enumerate(own) if each.ended and (each.ended.error or each.ended.mishaps)), default=-1
+    )
     calls = [*takewhile(lambda each: each.call, reversed(own[: end + 1]))]
     for move in calls:
         assert move.call is not None
@@ -62,7 +82,8 @@ def _lack(m: Model, moves: Sequence[Move], request: Request, reply: Response, *,
     kind, name, namespace = target.kind, target.name, target.namespace
     ever = {each.key for w in (m.start, *(move.world for move in moves)) for each in w.objects}
     if kind is None or (kind.is_custom and reply.code == 404 and name and kind.namespaced != bool(namespace)):
-        return f"needs {request.path}, for which the cluster has no fitting CRD\n  write it into crds="
+        advice = "it into crds=" if kind else missing_object(request.path)
+        return f"needs {request.path}, for which the cluster has no fitting CRD\n  write {advice}"
     if target.verb == "create" and reply.code == 404:
         kind, name, namespace = m.server.kind("Namespace", "v1"), namespace, ""
     elif request.method != "GET" and (reply.code != 404 or any(key[0] == kind.resource for key in ever)):
@@ -74,6 +95,10 @@ def _lack(m: Model, moves: Sequence[Move], request: Request, reply: Response, *,
         title = m.title((kind.resource, namespace, name)) if name else f"a {kind.kind}"
         advice = f"existing=[{manifest}], with the fields that it reads"
         return f"waits for {title}, which the scenario never creates\n  write {advice}"
+    if kind.resource == PODS and is_patient and body.get("spec", {}).get("restartPolicy", "Always") != "Always":
+        title = m.title((PODS, namespace, name))
+        advice = f'edit("{title}", status={{"phase": "Succeeded"}}) into user='
+        return f"waits for {title}, which runs forever in the model\n  write {advice}"
     is_driven = kind.resource in BECOME_READY or (kind.is_custom and m.operator.watches(kind.resource))
     if reply.code == 200 and is_patient and not is_driven:
         title = m.title((kind.resource, namespace, name)) if name else f"{kind.kind}/NAME"

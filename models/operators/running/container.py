@@ -17,6 +17,13 @@ _ACCOUNT_FOLDER = Path(__file__).with_name("service_account")
 _SAYS_MISSING = re.compile("no such|not ?found|not exist|missing", re.IGNORECASE)
 
 
+def _value_for(variable: str) -> str:
+    """A value that most code accepts. "1" is a name, a number and a truth value."""
+    if re.search("URL|URI|ENDPOINT", variable):
+        return "https://service.example.com"
+    return "default" if "NAMESPACE" in variable else "1"
+
+
 @define(eq=False)
 class Container:
     """The surroundings of an operator's process, with a record of what it has looked for in vain."""
@@ -26,8 +33,8 @@ class Container:
     files: Mapping[str, str | Path] = field(factory=dict)
     """For paths in the container, the local files or folders."""
     missed: dict[str, None] = field(factory=dict)
-    unset: dict[str, None] = field(factory=dict)
-    """The environment variables that the operator's own code has read without a default."""
+    unset: dict[str, bool] = field(factory=dict)
+    """The missing environment variables, and whether the operator's own code has read them without a default."""
 
     def local(self, path: object) -> object:
         """The local file that the operator gets when it reads a path."""
@@ -46,8 +53,16 @@ class Container:
         is_fatal: whether the operator never gets past it. Then a None may come from any variable that is not set.
         """
         words = {*re.findall(r"[\w.-]+", error)}
-        if names := [each for each in self.unset if each in words] or [*self.unset] * (is_fatal and "None" in error):
-            return "; ".join(f'os.environ["{each}"] = "..."' for each in names) + " before operator_system"
+        own = [name for name, is_own in self.unset.items() if is_own]
+        named = [name for name, is_own in self.unset.items() if name in words and (is_own or "_" in name)]
+        if names := named or own[-1:] * (is_fatal and "None" in error):
+            return (
+                "; ".join(f'os.environ["{each}"] = "{_value_for(each)}"' for each in names) + " before operator_system"
+            )
+        if old := re.search(r"module '(\w+)[\w.]*' has no attribute|cannot import name '\w+' from '(\w+)", error):
+            return f"pip install {old[1] or old[2]}==VERSION, with the version that the operator needs"
+        if error.startswith("SyntaxError"):
+            return "the command with the version of Python that the operator needs"
         for path in reversed(self.missed) if _SAYS_MISSING.search(error) else ():
             if PurePosixPath(path).name in words:
                 return self._mount_for(PurePosixPath(path))

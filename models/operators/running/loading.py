@@ -9,12 +9,13 @@ import importlib.util
 import re
 import sys
 import sysconfig
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Collection, Generator, Iterable
 from contextlib import contextmanager
 from functools import cache, partial
+from itertools import takewhile
 from pathlib import Path
 from traceback import walk_stack
-from types import FrameType, ModuleType
+from types import CodeType, FrameType, ModuleType
 from typing import Any
 
 from attrs import field
@@ -43,6 +44,8 @@ class Program:
     private: dict[str, ModuleType] = field(factory=dict)
     replacements: list[tuple[dict[str, object] | type, str, object]] = field(factory=list)
     """The global variables and class attributes that hold a stand-in for a service or a cache while it runs."""
+    replaced_names: set[str] = field(factory=set)
+    """The keys of `outside`. Advice never names one of them again."""
     _own: dict[str, bool] = field(factory=dict)
 
     def is_own(self, name: str) -> bool:
@@ -78,8 +81,16 @@ class Program:
         names = [_function_name(each) for each in candidates if each is not None]
         if by_a_client and called is not None:
             names.insert(0, _client_name(called))
-        name = next((each for each in names if "<" not in each and not each.startswith("clusterproof.")), "")
-        return place_of(frames[0]), name and stand_in_advice(name)
+        return place_of(frames[0]), self._advice_for_one_of(names)
+
+    def wrapper_advice(self, excluded: Collection[CodeType]) -> str:
+        """The advice that replaces the operator's innermost running function, but no handler or excluded one."""
+        frames = self.own_frames(sys._getframe())[:-1]  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+        return self._advice_for_one_of(map(_function_name, takewhile(lambda each: each.f_code not in excluded, frames)))
+
+    def _advice_for_one_of(self, names: Iterable[str]) -> str:
+        usable = (each for each in names if "<" not in each and not each.startswith("clusterproof."))
+        return next((stand_in_advice(each) for each in usable if each not in self.replaced_names), "")
 
     def _waiting_frames(self) -> list[FrameType]:
         """The operator's frames in an asyncio task that waits, because a library may send from a task of its own."""
@@ -148,13 +159,21 @@ class Program:
         root = file.parent
         while (root / "__init__.py").is_file() and root.name.isidentifier():
             root = root.parent
-        self.folders = (*dict.fromkeys(map(str, (file.parent, root, relative_to, Path.cwd()))),)
+        between = [each for each in root.parents if each.is_relative_to(relative_to)]  # such as src/
+        self.folders = (*dict.fromkeys(map(str, (file.parent, root, *between, relative_to, Path.cwd()))),)
         parts = [*file.relative_to(root).with_suffix("").parts]
         is_shadowed = len(parts) > 1 and (file.parent / parts[0]).is_dir()
-        if parts[0] in sys.modules or parts[0] in sys.stdlib_module_names or "clusterproof" in parts or is_shadowed:
+        is_taken = parts[0] in sys.modules or parts[0] in sys.stdlib_module_names or "clusterproof" in parts
+        needs_a_package = (is_taken or len(parts) == 1) and _RELATIVE_IMPORT.search(file.read_bytes())
+        if needs_a_package:
+            parts = [FILE_PREFIX + "package", file.stem]
+        elif is_taken or is_shadowed:
             parts = [FILE_PREFIX + file.stem]  # for example, operator.py
         self.package = parts[0]
         with self.importable():
+            if needs_a_package:
+                sys.modules[parts[0]] = ModuleType(parts[0])
+                sys.modules[parts[0]].__path__ = [str(file.parent)]
             if len(parts) > 1:
                 return importlib.import_module(".".join(parts).removesuffix(".__init__"))
             description = importlib.util.spec_from_file_location(parts[0], file)
@@ -197,6 +216,7 @@ class Program:
 
 
 _BOTTOM = Program.call.__code__
+_RELATIVE_IMPORT = re.compile(rb"^from \.\w* import", re.MULTILINE)
 _CACHED = type(cache(len))
 _RANDOM_WRAPPERS = ("clusterproof", "random", "secrets", "uuid")
 

@@ -29,7 +29,7 @@ class _Process(subprocess.Popen[Any]):
         self._sandbox, self._options, self._words = sandbox, options, _words(args, shell=bool(options.get("shell")))
         self._name = PurePath(self._words[0]).name
         if self._name not in sandbox.programs:
-            advice = stand_in_advice(PROGRAM + self._name, 'lambda args: (0, "")')
+            advice = stand_in_advice(PROGRAM + self._name)
             sandbox.refuse(f"starts a program, {self._name}", advice)
         self._is_text = any(options.get(each) for each in ("text", "universal_newlines", "encoding", "errors"))
         self._input = _Input() if options.get("stdin") == subprocess.PIPE else None

@@ -8,7 +8,7 @@ import sys
 from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import contextmanager
 from traceback import walk_stack
-from types import FrameType
+from types import CodeType, FrameType
 from typing import Any, NamedTuple, NoReturn
 
 from attrs import field
@@ -100,6 +100,10 @@ class Runner:
     _failed: dict[tuple[RunInput, Replies], Exception] = field(factory=dict)
     _constant: dict[Request, Response | None] = field(factory=dict)
     _attempt: _Attempt | None = None
+    _cluster_callers: set[CodeType] = field(factory=set)
+    """The operator's functions that have sent requests to the API server. A stand-in would hide these."""
+    _wrappers: dict[str, str] = field(factory=dict)
+    """For each stand-in, the advice that replaces the function which last got its empty answer."""
     caches: Caches = field(init=False)
 
     def __attrs_post_init__(self) -> None:
@@ -221,7 +225,8 @@ class Runner:
 
     def after_an_empty_answer(self, name: str, error: str) -> str:
         """The line that the checker has proposed for a stand-in may be the cause of an error, so that is no finding."""
-        advice = "a stand-in that answers as the real one does" if name in self.undescribed else stand_in_advice(name)
+        wider = self._wrappers.get(name) or "a stand-in that answers as the real one does"
+        advice = wider if name in self.undescribed else stand_in_advice(name)
         advice = self.container.advice_for(error, is_fatal=False) or advice
         return f"{error}, after the empty answer of the stand-in for {name}\n  write {advice}"
 
@@ -239,6 +244,7 @@ class Runner:
 
         if (name or attempt.empty_answer) and not attempt.is_over:
             attempt.empty_answer = name
+            self._wrappers[name] = name and self.program.wrapper_advice(self._cluster_callers)
             sys.settrace(trace if name else None)
             for frame in self.program.own_frames(sys._getframe()):  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
                 frame.f_trace = trace
@@ -317,6 +323,8 @@ class Runner:
 
     def _call(self, attempt: _Attempt, request: Request | ServiceCall | Sleep) -> Call:
         sandbox, (place, advice) = attempt.sandbox, self._caller()
+        if self.undescribed and isinstance(request, Request) and "://" not in request.path:
+            self._cluster_callers.update(each.f_code for each in self.program.own_frames(sys._getframe()))  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
         if len(attempt.calls) >= MAX_CALLS:
             sandbox.refuse(f"makes more than {MAX_CALLS} calls without returning")
         return Call(

@@ -433,8 +433,8 @@ def _variable(sandbox: Sandbox, environment: object, name: str) -> object:
         frame = sys._getframe(2)  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
         while frame.f_back and frame.f_code.co_name in ("get", "getenv") and frame.f_locals.get("default", 0) is None:
             frame = frame.f_back
-        if sandbox.is_own(frame.f_globals.get("__name__", "")):
-            sandbox.container.unset[name] = None
+        unset = sandbox.container.unset
+        unset[name] = unset.pop(name, False) or sandbox.is_own(frame.f_globals.get("__name__", ""))
         raise
 
 

@@ -150,7 +150,7 @@ def test_files_and_variables_of_the_container_are_named(system, tmp_path, monkey
     files = {"/no/such/app/templates": tmp_path}
     assert 'files={"/no/such/app/templates' in answers(system(source))["comes-to-rest"].reason
     reason = answers(system(source, files=files))["comes-to-rest"].reason
-    assert reason.endswith('write os.environ["THING_ZONE"] = "..." before operator_system')
+    assert reason.endswith('write os.environ["THING_ZONE"] = "1" before operator_system')
     monkeypatch.setenv("THING_ZONE", "a")
 
     assert answers(system(source, files=files)) == {}

@@ -1,0 +1,96 @@
+"""What stands between an unknown operator and its first verdict."""
+
+import os
+import textwrap
+
+import pytest
+from support.operators.checking import answers, new, system_of
+
+from clusterproof.checker.check import single_faults
+from clusterproof.errors import UserCodeError
+from clusterproof.operators import edit
+
+MAKES_A_CHILD = 'api.apply({"kind": "ConfigMap", "metadata": {"name": name}})'
+
+
+@pytest.fixture
+def system(tmp_path):
+    def made(source, user=None, **arguments):
+        (tmp_path / "tool.py").write_text("import json, os, subprocess\n" + textwrap.dedent(source))
+        return system_of(tmp_path / "tool.py", user or [new()], **{"faults": {}, **arguments})
+
+    return made
+
+
+def test_one_message_names_all_that_is_missing(system):
+    """Trial runs follow the advice, up to the function that cannot use an invented answer."""
+    source = f"""
+        PORT, ZONE = int(os.environ["THING_PORT"]), os.environ["THING_ZONE"]
+
+        def version():
+            return float(subprocess.check_output(["helm", "version"]))
+
+        def reconcile(api, name):
+            version()
+            {MAKES_A_CHILD}
+    """
+    with pytest.raises(UserCodeError, match=r'(?s)THING_PORT.*THING_ZONE.*program:helm.*"tool.version": "anything"'):
+        system(source)
+
+    assert "THING_PORT" not in os.environ
+
+
+def test_removed_version_of_definitions_is_read(system):
+    """Many repositories still have one."""
+    spec = {"group": "example.com", "version": "v1", "names": {"kind": "Thing", "plural": "things"}}
+    crd = {"apiVersion": "apiextensions.k8s.io/v1beta1", "kind": "CustomResourceDefinition", "spec": spec}
+    source = f"def reconcile(api, name): {MAKES_A_CHILD}"
+
+    assert answers(system(source, crds=crd | {"metadata": {"name": "things.example.com"}})) == {}
+
+
+def test_file_with_a_relative_import_is_loaded(system, tmp_path):
+    """Its folder need not be a package."""
+    (tmp_path / "work.py").write_text(f"def reconcile(api, name): {MAKES_A_CHILD}")
+
+    assert answers(system("from .work import reconcile")) == {}
+
+
+@pytest.mark.parametrize(
+    ("work", "says"),
+    [
+        ("raise kopf.PermanentError('no size')", "only an error branch"),
+        ("client.CustomObjectsApi().get_namespaced_custom_object('a.io', 'v1', 'default', 'routes', 'r')", '"Route"'),
+    ],
+)
+def test_operator_that_only_fails_is_not_proved(system, work, says):
+    """None of its real work would be checked."""
+    source = f"""
+        import kopf
+        from kubernetes import client
+
+        @kopf.on.create("things")
+        def create(logger, **_):
+            try:
+                {work}
+            except client.ApiException:
+                logger.exception("no route")
+    """
+    result = answers(system(source))["same-end"]
+
+    assert result.verdict.name == "UNDETERMINED"
+    assert says in result.reason
+
+
+def test_calm_runs_show_a_bug_of_a_large_system(system, monkeypatch):
+    """Their trace is one of the whole system."""
+    monkeypatch.setattr(single_faults, "_MANY_STATES", 0)
+    source = """
+        def reconcile(api, name):
+            if "status" not in api.get("Thing", name):
+                api.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"generateName": "a-"}})
+                api.patch_status("Thing", name, {"done": True})
+    """
+    found = answers(system(source, [new(), edit("Thing/x", spec={"size": 2})], faults={"crash": 1}))
+
+    assert found["same-end"].verdict.name == "REFUTED"
