@@ -38,7 +38,7 @@ def _follow(advice: str, additions: Additions) -> bool:
         os.environ.update({name: value for name, value in variables if name not in os.environ})
         return True
     found = _ARGUMENT.search(advice)
-    if found is None:
+    if found is None or "a local file" in advice:
         return False
     try:
         value = json.JSONDecoder().raw_decode(advice, found.end())[0]

@@ -25,11 +25,16 @@ def lacks_of_the_container(m: Model, moves: Sequence[Move]) -> Iterator[tuple[Ke
 
 
 def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
-    """The reason if the operator gives up after an error before it has done anything, so a proof would say nothing."""
+    """The reason if the operator makes nothing after an error or an invented answer, so a proof would say nothing."""
     for before, move in run.steps():
         written = {key for key, _, _ in changes(before.objects, move.world.objects)}
         if move.task and (written - {move.task.key} or before.outside != move.world.outside):
             return
+    for name in m.runner.undescribed:
+        if name == "program:kubectl" or name.partition(".")[0] in m.runner.program.private:
+            advice = "a class for it, or a function that answers as the real one does"
+            yield f"the operator makes nothing while {name} gives invented answers\n  write {advice}"
+    yield from _empty_inputs(m, run.moves)
     retries = any(each.error for rest in run.rests.values() for each in rest.delayed)
     for at, move in enumerate(() if retries or run.is_endless else run.moves):
         if move.task and move.ended and move.ended.mishaps and move.task.key in (e.key for e in m.script if e.kind):
@@ -40,9 +45,19 @@ def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
                 yield f"only an error branch would be checked: {move.ended.error}\n  write {advice}"
 
 
+def _empty_inputs(m: Model, moves: Sequence[Move]) -> Iterator[str]:
+    """Advice for each object of `existing` that has only a name, although the operator reads it."""
+    requests = [each.request for move in moves if move.call for each in move.exchanges if each.request.method == "GET"]
+    for stored in m.start.objects:
+        is_empty = {*stored.body()} <= {"apiVersion", "kind", "metadata", "type"}
+        has_content = m.kind_of(stored.key).is_custom or stored.resource in ("secrets", "configmaps")
+        if is_empty and has_content and any(_is_about(m, each, stored.key) for each in requests):
+            yield f"the operator reads {m.title(stored.key)}, which is empty\n  write the fields that it needs into it"
+
+
 def what_is_lacking(m: Model, moves: Sequence[Move], stuck: DelayedTask) -> str:
     """Why a task of the reference run fails forever, with advice; empty if the operator is at fault."""
-    if reason := _awaited_object(m, moves, stuck.task):
+    if reason := _awaited_object(m, moves, stuck.task) or (stuck.error and next(_empty_inputs(m, moves), "")):
         return reason
     if advice := m.runner.container.advice_for(stuck.error, is_fatal=True):
         return f"{stuck.error}\n  write {advice}"
@@ -98,6 +113,8 @@ def _lack(m: Model, moves: Sequence[Move], request: Request, reply: Response, *,
     if kind.resource == PODS and is_patient and body.get("spec", {}).get("restartPolicy", "Always") != "Always":
         title = m.title((PODS, namespace, name))
         advice = f'edit("{title}", status={{"phase": "Succeeded"}}) into user='
+        if any(each.verb == "edit" and each.targets((PODS, namespace, name)) for each in m.script):
+            return f"waits for {title}, and still fails after the user has ended that pod"
         return f"waits for {title}, which runs forever in the model\n  write {advice}"
     is_driven = kind.resource in BECOME_READY or (kind.is_custom and m.operator.watches(kind.resource))
     if reply.code == 200 and is_patient and not is_driven:

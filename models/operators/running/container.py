@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import sys
 from collections.abc import Mapping
 from itertools import takewhile
 from pathlib import Path, PurePosixPath
@@ -59,7 +60,8 @@ class Container:
             return (
                 "; ".join(f'os.environ["{each}"] = "{_value_for(each)}"' for each in names) + " before operator_system"
             )
-        if old := re.search(r"module '(\w+)[\w.]*' has no attribute|cannot import name '\w+' from '(\w+)", error):
+        old = re.search(r"module '(\w+)[\w.]*' has no attribute|cannot import name '\w+' from '(\w+)", error)
+        if old and (old[1] or old[2]) in sys.modules.keys() - sys.stdlib_module_names:  # the operator's own are private
             return f"pip install {old[1] or old[2]}==VERSION, with the version that the operator needs"
         if error.startswith("SyntaxError"):
             return "the command with the version of Python that the operator needs"

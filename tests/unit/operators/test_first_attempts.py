@@ -82,6 +82,19 @@ def test_operator_that_only_fails_is_not_proved(system, work, says):
     assert says in result.reason
 
 
+def test_empty_input_proves_nothing(system):
+    """The printed line for a missing object has only its name."""
+    source = f"""
+        def reconcile(api, name):
+            if api.get("Secret", "login").get("data"):
+                {MAKES_A_CHILD}
+    """
+    login = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "login"}}
+
+    assert "which is empty" in answers(system(source, existing=[login]))["same-end"].reason
+    assert answers(system(source, existing=[login | {"stringData": {"a": "b"}}])) == {}
+
+
 def test_calm_runs_show_a_bug_of_a_large_system(system, monkeypatch):
     """Their trace is one of the whole system."""
     monkeypatch.setattr(single_faults, "_MANY_STATES", 0)
