@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from pathlib import Path
 from typing import Any
 
 from attrs import evolve
@@ -26,6 +27,7 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
     if not is_watched and not m.operator.at_start(m.start.objects):
         message = "the operator watches none of the user's objects.\n"
         raise SpecError(message + "  compare their kinds with crds= and the handlers")
+    m.own_classes = _own_classes(m)
     run = _with_accepted_answers(m, _first_run(m))
     while _defines_kinds(definitions, run):
         m.runner.forget()
@@ -46,6 +48,15 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
     m.workers = workers or (1 if is_serial else 2)
     _refuse_idle_scenario(m, run)
     return m
+
+
+def _own_classes(m: Model) -> frozenset[str]:
+    """The StorageClasses whose provisioner the operator's code names, if it watches claims."""
+    files = (getattr(each, "__file__", None) for each in m.runner.program.modules() if m.operator.watches(CLAIMS))
+    source = "".join(Path(each).read_text(encoding="utf-8", errors="replace") for each in files if each)
+    bodies = [*(each.body() for each in m.start.objects), *(each.body for each in m.script)]
+    classes = (each for each in bodies if each.get("kind") == "StorageClass" and each.get("provisioner"))
+    return frozenset(each["metadata"]["name"] for each in classes if each["provisioner"] in source)
 
 
 def _first_run(m: Model) -> FaultFreeRun:

@@ -71,6 +71,8 @@ class Model:
     """Whether the operator changes global variables."""
     makes_pods: bool = False
     """Whether workloads get pods and claims. They do if the operator, an invariant or a status may depend on them."""
+    own_classes: frozenset[str] = frozenset()
+    """The StorageClasses that the operator provisions. Their claims are bound only when a volume names them."""
     variations: Variations = field(init=False)
     handle: Callable[[Objects, Request, Fresh], tuple[Objects, Response]] = field(init=False)
     target: Callable[[Request], Target] = field(init=False)

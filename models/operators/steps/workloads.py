@@ -86,9 +86,17 @@ def _next_request(m: Model, objects: Objects, stored: Stored) -> Request | Canno
         return next(_pod_requests(m, objects, stored, own), None) or _status_request(
             m, stored, own if is_counted else None
         )
+    if stored.resource == CLAIMS and m.own_classes and _waits_for_a_volume(m, objects, stored):
+        return None
     if holds_back_pods(stored):
         return CannotFollowError("holds back pods, but only after a fault or a race; add an invariant about Pod")
     return _status_request(m, stored)
+
+
+def _waits_for_a_volume(m: Model, objects: Objects, claim: Stored) -> bool:
+    references = (value_at(e.body(), "spec.claimRef") or {} for e in objects if e.resource == "persistentvolumes")
+    is_named = any((each.get("namespace"), each.get("name")) == claim.key[1:] for each in references)
+    return not is_named and value_at(claim.body(), "spec.storageClassName") in m.own_classes
 
 
 @lru_cache(2**10)

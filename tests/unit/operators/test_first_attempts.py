@@ -8,7 +8,7 @@ from support.operators.checking import answers, new, system_of
 
 from clusterproof.checker.check import single_faults
 from clusterproof.errors import UserCodeError
-from clusterproof.operators import edit
+from clusterproof.operators import apply, edit
 
 MAKES_A_CHILD = 'api.apply({"kind": "ConfigMap", "metadata": {"name": name}})'
 
@@ -93,6 +93,21 @@ def test_empty_input_proves_nothing(system):
 
     assert "which is empty" in answers(system(source, existing=[login]))["same-end"].reason
     assert answers(system(source, existing=[login | {"stringData": {"a": "b"}}])) == {}
+
+
+def test_claim_waits_for_its_provisioner(system):
+    """Otherwise the code that makes the volume would never run."""
+    source = """
+        PROVISIONER = "example.com/disks"
+
+        def reconcile(api, name):
+            assert api.get("PersistentVolumeClaim", name)["status"]["phase"] == "Pending"
+    """
+    disks = {"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "provisioner": "example.com/disks"}
+    spec = {"storageClassName": "a", "accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    claim = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "c"}, "spec": spec}
+
+    assert answers(system(source, [apply(claim)], existing=disks | {"metadata": {"name": "a"}})) == {}
 
 
 def test_calm_runs_show_a_bug_of_a_large_system(system, monkeypatch):
