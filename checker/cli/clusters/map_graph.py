@@ -9,7 +9,7 @@ import graphviz  # type: ignore[import-untyped]
 
 from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.drill.planning import planned_drill
-from clusterproof.checker.drill.report.gaps import gaps_of
+from clusterproof.checker.drill.report.coverage import gaps_of
 from clusterproof.checker.drill.report.service_map import service_map
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.errors import UsageError

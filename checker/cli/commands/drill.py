@@ -23,7 +23,7 @@ from clusterproof.checker.drill.change.report import baseline_summary, change_js
 from clusterproof.checker.drill.change.run import ChangePlan, ChangeResult, planned_change
 from clusterproof.checker.drill.plan.comparison import compare
 from clusterproof.checker.drill.planning import planned_drill
-from clusterproof.checker.drill.report.gaps import gaps_of
+from clusterproof.checker.drill.report.coverage import gaps_of
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.report.screen import Screen

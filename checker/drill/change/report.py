@@ -11,6 +11,7 @@ from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, ServiceResult
 from clusterproof.checker.drill.plan.comparison import Change
+from clusterproof.checker.drill.report.coverage import coverage_text, missing_part
 from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.names import short_names, some_names
 from clusterproof.checker.drill.report.notes import fix, joined, says
@@ -42,7 +43,7 @@ def baseline_summary(result: DrillResult, baseline: Baseline, paths: Sequence[st
     mistakes = {each.rule for each in result.notes if each.severity is Severity.MISTAKE}
     checked = {*(each.name for each in result.played), *(RULES.keys() - mistakes)}  # an old mistake is no finding now
     earlier = {key: each for key, each in earlier.items() if each.name in checked}
-    footer = [result.coverage.text] if result.coverage.omitted or result.is_interrupted else []
+    footer = [coverage_text(result.coverage)] if result.coverage.omitted or result.is_interrupted else []
     footer += _unanswered(result)
     if baseline.warnings is None and mistakes:
         footer.append("The baseline has no warnings, so none counts as new; write it again with --json.")
@@ -174,8 +175,8 @@ def _limits(found: ChangeResult) -> Iterator[str]:
     """What the answer does not cover, and what became of the old findings."""
     result, change = found.result, found.change
     unread = [each for each in change.new.gaps.values() if each.reason is not Reason.REFUSED]
-    if result.coverage.headline:
-        yield result.coverage.headline
+    if missing_part(result.coverage):
+        yield missing_part(result.coverage)
     elif unread:
         yield f"Not compared: {summary(unread)}."
     if namespace := change.old.assumed_namespace or change.new.assumed_namespace:

@@ -10,18 +10,18 @@ from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, Reach
 from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
-from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
+from clusterproof.checker.drill.model.story import EVENT, Reason, Why
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.documents import key_of
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, object_fix
 from clusterproof.models.kubernetes.explain.catalogue.resources import hard_limits
-from clusterproof.models.kubernetes.setup.workloads import bare_name
 
 MAX_ROUNDS = 5
 """The limit on drills of the whole cluster. If they do not confirm the fixes, all of them become questions."""
@@ -101,20 +101,20 @@ def _confirmed(cluster: DrilledCluster, results: list[ApplicationResult], drill:
         changed = _with_all_fixes(cluster, results)
         rows = _rows(changed, drill)
         if rows is None:
-            question = "does it help in the whole cluster, too? The drill was interrupted before it could try that."
+            doubt = Reason(Why.UNTRIED_TOGETHER)
             break
         worse = {number: found for number, one in enumerate(results) if (found := _regressions(one, rows))}
         if suspects := _suspects(changed, results, worse):
-            question = _regression_question(next(iter(worse.values()))[0])
-            results = [_as_questions(one, suspects.get(n, ()), question) for n, one in enumerate(results)]
+            doubt = _doubt(next(iter(worse.values()))[0])
+            results = [_as_questions(one, suspects.get(n, ()), doubt) for n, one in enumerate(results)]
             continue
         seen = [_with_observed_outcomes(one, rows) for one in results]
         if all(len(new.fixes) == len(old.fixes) for new, old in zip(seen, results, strict=True)):
             return seen
         results = [new if new.fixes else attrs.evolve(new, fixed_rows=new.rows) for new in seen]
     else:
-        question = "does it help together with the other changes? The drill could not confirm that."
-    return [_as_questions(one, one.fixes, question) for one in results]
+        doubt = Reason(Why.NO_GAIN_TOGETHER)
+    return [_as_questions(one, one.fixes, doubt) for one in results]
 
 
 def _rows(cluster: DrilledCluster, drill: Drill) -> Rows | None:
@@ -147,11 +147,9 @@ def _is_nearly_equal(effect: Effect) -> bool:
     )
 
 
-def _regression_question(effect: Effect) -> str:
-    name, event = bare_name(effect.service), " ".join(BY_NAME[effect.event].heading)
-    if loses_answer(effect):
-        return f"does it help in the whole cluster, too? With all changes together, {name} has no answer ({event})."
-    return f"can you make room for it? With all changes together, {name} gets worse ({event})."
+def _doubt(regression: Effect) -> Reason:
+    kind = Why.NO_ANSWER_TOGETHER if loses_answer(regression) else Why.WORSE_TOGETHER
+    return Reason(kind, (Ref.named(regression.service),), data=(Ref(EVENT, regression.event),))
 
 
 def _suspects(
@@ -159,8 +157,8 @@ def _suspects(
 ) -> dict[int, Sequence[ProposedFix]]:
     """The fixes to take back, by application.
 
-    If room is short, the fixes that add pods come first. Next come the fixes of the applications that got worse, and
-    last the other fixes that move pods. The remaining fixes take no room and move no pod, so a neighbour can differ
+    If capacity is short, the fixes that add pods come first. Next come those of the applications that got worse, and
+    last the other fixes that move pods. The remaining fixes take no capacity and move no pod, so a neighbour can differ
     with them only because its random placements differ.
     """
     adding, moving = (
@@ -179,11 +177,11 @@ def _suspects(
     )
 
 
-def _as_questions(result: ApplicationResult, fixes: Sequence[ProposedFix], question: str) -> ApplicationResult:
+def _as_questions(result: ApplicationResult, fixes: Sequence[ProposedFix], doubt: Reason) -> ApplicationResult:
     """Turn some fixes into questions. `fixed_rows` is reset until the next drill of the whole cluster."""
     if not fixes:
         return result
-    asked = (attrs.evolve(each, question=question) for each in fixes)
+    asked = (attrs.evolve(each, doubt=doubt) for each in fixes)
     left = tuple(each for each in result.fixes if each not in fixes)
     return attrs.evolve(result, fixes=left, questions=(*asked, *result.questions), fixed_rows=result.rows)
 

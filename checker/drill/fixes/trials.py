@@ -32,7 +32,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
 
 SMALL_CLUSTER = 12
-"""Up to this many nodes, a trial always includes the neighbours if room is short. In larger clusters that is slow."""
+"""Up to this many nodes, a trial always includes the neighbours if capacity is short. With more, that is slow."""
 DRAWN_WITH_NEIGHBOURS = 3
 
 

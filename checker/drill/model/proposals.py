@@ -5,6 +5,7 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.checker.drill.model.outcome import Outcome
+from clusterproof.checker.drill.model.story import Reason
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import Sender
@@ -31,6 +32,8 @@ class ProposedFix(Fix):
     """The full name of the workload."""
     effects: tuple[Effect, ...]
     """The outcomes that it changed in the trial."""
+    doubt: Reason | None = None
+    """Why the drill of the whole cluster has made a question of it."""
 
     @classmethod
     def of(cls, fix: Fix, rule: str, workload: str, effects: tuple[Effect, ...]) -> ProposedFix:

@@ -1,11 +1,13 @@
 """The records of which stories and explanations consist. Their words are in report/story.py."""
 
 from enum import Enum, auto
+from typing import Any
 
 from attrs import Factory
 
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.picture import Picture
 from clusterproof.system import Diagnosis
@@ -110,6 +112,9 @@ class Why(Enum):
     FAILING_NOW = auto()
     # Why a subject does not work before any event
     DIAGNOSED = auto()
+    WRONG_SELECTOR = auto()
+    KILLED_WHILE_STARTING = auto()
+    OUTSIDE_LIMIT_RANGE = auto()
     NEEDS_BROKEN = auto()
     PROXY_BROKEN = auto()
     BLOCKED = auto()
@@ -126,6 +131,12 @@ class Why(Enum):
     # Why an outage does not count
     UNAVOIDABLE = auto()
     SAME_AS = auto()
+    # Why a fix is not confirmed
+    UNTRIED_TOGETHER = auto()
+    NO_GAIN_TOGETHER = auto()
+    NO_ANSWER_TOGETHER = auto()
+    WORSE_TOGETHER = auto()
+
     # What the user has to do
     CREATE_POD = auto()
     ROLL_BACK = auto()
@@ -163,3 +174,7 @@ class Reason:
     evidence: Dependency | None = None
     placements: tuple[int, int] | None = None
     """In how many of how many placements it holds; None for all."""
+    data: tuple[Any, ...] = ()
+    """The numbers, labels and events that its words need."""
+    source: api.Source | None = None
+    """The place of the first object, if that is the one to change."""

@@ -13,11 +13,11 @@ from clusterproof.checker.drill.plan.addresses import Address, addresses_by_serv
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import services_by_workload, services_without_workload
 from clusterproof.checker.drill.simulate.subjects import subjects_of
+from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, selects_a_leader
 from clusterproof.models.kubernetes.api.traffic import Backend
-from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
@@ -28,7 +28,6 @@ from clusterproof.models.kubernetes.setup.workloads import (
     template_of,
     workloads_of,
 )
-from clusterproof.system import Diagnosis
 
 
 def too_large(application: Application, events: Iterable[str]) -> list[ServiceResult]:
@@ -73,17 +72,11 @@ def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Wor
 
 def never_answering(manifests: api.Manifests, events: Iterable[str]) -> list[ServiceResult]:
     """The rows of Services with a wrong selector, which are down in every event."""
-    outcome = permanent_outage(Reason(Why.CORRECT_SELECTOR))
-    outcomes = dict.fromkeys(events, outcome)
-    found = []
+    outcomes, found = dict.fromkeys(events, permanent_outage(Reason(Why.CORRECT_SELECTOR))), []
     for service, workload in wrong_selectors(manifests):
-        name = f"Service/{name_of(service)}"
-        labels = ", ".join(f"{key}={value}" for key, value in (service.selector or {}).items())
-        broken = Diagnosis(
-            happened=(f"it selects no pod, because {full_name(workload)} does not have the labels {labels}",),
-            change=(change(service.source, name, selector_advice(selector_of(workload).match_labels)),),
-        )
-        why, behind = Reason(Why.DIAGNOSED, quoted=broken), (full_name(workload),)
+        name, behind = service_name(service), (full_name(workload),)
+        labels = service.selector, selector_of(workload).match_labels
+        why = Reason(Why.WRONG_SELECTOR, (Ref.to(service), Ref.to(workload)), data=labels, source=service.source)
         found.append(
             ServiceResult(name=name, workloads=behind, pods=replicas_of(workload), outcomes=outcomes, broken=why)
         )

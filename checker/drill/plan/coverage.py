@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from typing import Any
+from collections.abc import Sequence
 
 import attrs
 
 from clusterproof.checker.drill.plan.grouping import Application, runs_permanently
 from clusterproof.checker.inputs.repository.deployed import Deployed
-from clusterproof.checker.inputs.targets.omissions import choices, fixtures, headline, sentence, summary, unit_rows
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import makes_pods
 from clusterproof.models.kubernetes.manifests.kinds import READERS
 from clusterproof.models.kubernetes.setup.workloads import FIELDS, full_name, workloads_of
-from clusterproof.wording import counted, listed
 
 WITHOUT_PODS = {kind for _, kind in READERS} - {*FIELDS.values()}
 """A missing object of these kinds is no missing workload."""
@@ -64,11 +61,6 @@ class Coverage:
         return any(each.missing and each.declaration is None for each in self.folders)
 
     @property
-    def headline(self) -> str:
-        """The sentence that comes before any finding; empty unless an essential unit is missing."""
-        return headline(self.folders)
-
-    @property
     def is_partial(self) -> bool:
         """Whether there may be pods or outages that the answers say nothing about."""
         return bool(self.omitted or self.unknown_kinds or self.jobs or self.idle)
@@ -81,68 +73,6 @@ class Coverage:
         return attrs.evolve(
             self, drilled=self.drilled - len(missing), in_part=in_part, omitted=(*self.omitted, *missing)
         )
-
-    @property
-    def text(self) -> str:
-        """The numbers, in a few sentences."""
-        in_part = f", {self.in_part} of them only in part" * bool(self.in_part)
-        parts = [f"Drilled {self.drilled} of {counted(self.workloads, 'workload')}{in_part}."]
-        parts += [f"Not drilled: {summary(self.omitted)}."] if self.omitted else []
-        parts += [f"Objects of unknown kinds may make pods, too: {listed(self.unknown_kinds)}."] * bool(
-            self.unknown_kinds
-        )
-        others = [counted(self.jobs, "Job")] * bool(self.jobs)
-        others += [f"{listed(self.idle)} (a load test, or 0 replicas)"] * bool(self.idle)
-        return " ".join([*parts, *([f"Left out on purpose: {' and '.join(others)}."] if others else [])])
-
-    def first_lines(self) -> Iterator[str]:
-        """The numbers, the refused objects, and the choices that were made in folders."""
-        yield from filter(None, (self.headline, self.text))
-        yield from (f"Refused: {sentence(each)}" for each in self.refused)
-        yield from filter(None, (" ".join(choices(each)) for each in self.folders))
-
-    def notes(self, *, verbose: bool) -> Iterator[str]:
-        """The names of what was not drilled, and the reasons that the numbers do not give."""
-        plain = {
-            Reason.OPERATOR: "a controller that is not simulated makes the pods",
-            Reason.REMOTE: "nothing is downloaded without --fetch",
-        }
-        said = (Reason.REFUSED, Reason.INTERRUPTED, Reason.NO_PROGRAM, Reason.NOT_ALLOWED, Reason.FORBIDDEN, *plain)
-        own = [
-            each for each in self.omitted if (verbose and each.reason is not Reason.REFUSED) or each.reason not in said
-        ]
-        yield from (f"Not drilled: {text}" for text in map(sentence, own) if text not in self.headline)
-        for reason, why in () if verbose else plain.items():
-            names = [
-                f"{o.kind}/{o.name}" if o.kind[0].isupper() else o.name for o in self.omitted if o.reason is reason
-            ]
-            yield from [f"Not drilled: {listed(sorted(names, key=len))}, because {why}."] if names else ()
-        yield from fixtures(self.folders)
-
-    def to_json(self) -> dict[str, Any]:
-        """Plain values; docs/drill-json.md has the schema."""
-        return {
-            "text": self.text,
-            "drilled": self.drilled,
-            "workloads": self.workloads,
-            "complete": not (self.omitted or self.in_part),
-            "guessed": any(each.guessed_in is not None for each in self.folders),
-            "not_drilled": [
-                {
-                    "kind": each.kind,
-                    "name": each.name,
-                    "reason": each.reason.value,
-                    "text": sentence(each),
-                    "file": each.source and each.source.file,
-                    "line": each.source and each.source.line,
-                }
-                for each in self.omitted
-            ],
-            "unknown_kinds": [*self.unknown_kinds],
-            "environment": next((each.environment for each in self.folders if each.environment), None),
-            "environments": [name for each in self.folders for name in each.environments],
-            "units": [row for each in self.folders for row in unit_rows(each)],
-        }
 
 
 def coverage_of(manifests: Manifests, applications: Sequence[Application], folders: Sequence[Deployed]) -> Coverage:

@@ -10,7 +10,7 @@ from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResu
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
 from clusterproof.checker.drill.report.names import short_names, some_names
-from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, reason_text
+from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, question_of, reason_text
 from clusterproof.checker.drill.report.words import cell, duration, outage_text
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.reports.answers import Answer, is_expected
@@ -72,9 +72,8 @@ class _Answers:
         fixes = ((name, fix_for(self._result, name, event, is_stuck=bool(fact.stuck))) for name in (row.name, *causes))
         owner, fix = next((each for each in fixes if each[1]), ((row.name, *causes)[-1], None))
         place, _ = self._result.places(fix.workload if fix else self.rows[owner].workloads[0], fix)
-        what_to_do = (
-            "" if fix is None else f"{fix.question} If so, {fix.what_to_do}" if fix.question else fix.what_to_do
-        )
+        question = f"{question_of(fix)} If so, " if fix and question_of(fix) else ""
+        what_to_do = question + fix.what_to_do if fix else ""
         whose = f"for {bare_name(owner)}: " if fix and owner != row.name else ""
         addresses = [] if fact.stuck else self._addresses.get(row.name, [])
         down = [each.name for each in addresses if each.outcomes[event.name].seconds]

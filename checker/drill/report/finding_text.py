@@ -10,7 +10,7 @@ from clusterproof.checker.drill.report.findings import Finding, Harm, Ranking
 from clusterproof.checker.drill.report.names import short_names, some_names
 from clusterproof.checker.drill.report.needs import NEEDED_FOR
 from clusterproof.checker.drill.report.notes import says
-from clusterproof.checker.drill.report.story import diagnosis_of
+from clusterproof.checker.drill.report.story import diagnosis_of, question_of
 from clusterproof.checker.drill.report.values_to_set import values_to_set
 from clusterproof.checker.drill.report.words import duration, length, outage_text
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
@@ -129,8 +129,8 @@ class Wording:
         match harm.cause:
             case ProposedFix() as fix if _asks_for_a_second_pod(fix):
                 return "Question", f"may two pods run at once? If so, add a pod. {twice} drills it with two."
-            case ProposedFix() as fix if fix.question:
-                return "Question", f"{fix.question} If so, {fix.what_to_do}."
+            case ProposedFix() as fix if question_of(fix):
+                return "Question", f"{question_of(fix)} If so, {fix.what_to_do}."
             case ProposedFix() as fix:
                 return "Fix", fix.what_to_do + (f". That is safe, because {fix.evidence}." if fix.evidence else ".")
             case Evidence(answer=answer, reason=reason, detail=detail):
@@ -164,7 +164,7 @@ class Wording:
             if own := [effect for effect in fix.effects if effect.event == event.name]:
                 gains.setdefault(_gain(own, [*map(self._result.after, own)]), []).append(" ".join(event.heading))
         parts = [f"{gain} ({', '.join(names)}){but}" for (gain, but), names in gains.items()]
-        is_complete = not fix.question and all(each.after.badness <= each.before.badness for each in fix.effects)
+        is_complete = not question_of(fix) and all(each.after.badness <= each.before.badness for each in fix.effects)
         return f"it {'; '.join(parts)}.{' Nothing gets worse.' * is_complete}" if parts else ""
 
     def yaml(self, fix: ProposedFix) -> str:

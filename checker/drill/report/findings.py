@@ -69,7 +69,7 @@ class Harm:
         """Equal for harms with the same cause, and if `by_advice` also the same advice."""
         match self.cause:
             case ProposedFix() as fix:
-                return fix.rule, fix.cause, by_advice and (fix.what_to_do, fix.question)
+                return fix.rule, fix.cause, by_advice and (fix.what_to_do, fix.question, repr(fix.doubt))
             case Evidence() as single:
                 return Evidence, by_advice and single.reason
             case Reason() as defect:

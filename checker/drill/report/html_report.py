@@ -6,6 +6,7 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.report.answers import fix_for
+from clusterproof.checker.drill.report.coverage import coverage_lines, coverage_notes, missing_part
 from clusterproof.checker.drill.report.finding_text import Wording, pause_facts
 from clusterproof.checker.drill.report.findings import Ranking, findings_of
 from clusterproof.checker.drill.report.headline import headline
@@ -51,7 +52,7 @@ def drill_document(result: DrillResult) -> Document:
     return Document(
         title="clusterproof drill",
         command=command_of(asked, "drill"),
-        headline=f"{result.coverage.headline} {headline(ranking)}".lstrip(),
+        headline=f"{missing_part(result.coverage)} {headline(ranking)}".lstrip(),
         grade="bad" if is_bad else "waiting" if result.exit_code == NO_ANSWER else "good",
         table=_table(ranking, drawn, stories),
         map=drawn,
@@ -59,9 +60,9 @@ def drill_document(result: DrillResult) -> Document:
         heading="Findings, the worst first",
         cards=(*_notes_that_come_first(result), *_findings(ranking, stories), *_pauses(result)),
         facts=(
-            ("Covered", tuple(result.coverage.first_lines())),
+            ("Covered", tuple(coverage_lines(result.coverage))),
             ("Accepted", tuple(accepted_lines(result.answers))),
-            ("Notes", (*result.coverage.notes(verbose=True), *notes)),
+            ("Notes", (*coverage_notes(result.coverage, verbose=True), *notes)),
         ),
     )
 

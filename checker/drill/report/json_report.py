@@ -8,8 +8,9 @@ from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import MissingPause, ProposedFix
 from clusterproof.checker.drill.model.story import Reason
 from clusterproof.checker.drill.outcomes.entry_points import same_outage
+from clusterproof.checker.drill.report.coverage import coverage_json, coverage_notes
 from clusterproof.checker.drill.report.notes import joined, note_json, says, sentences
-from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, reason_text
+from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, question_of, reason_text
 from clusterproof.checker.drill.report.values_to_set import values_to_set
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
@@ -31,8 +32,11 @@ def json_report(result: DrillResult) -> dict[str, Any]:
         "shown_events": [event.name for event in result.events],
         "not_drilled": result.not_drilled,
         "placements": result.drawn,
-        "coverage": result.coverage.to_json(),
-        "notes": [*result.coverage.notes(verbose=False), *(sentences(*group) for group in joined(result.notes))],
+        "coverage": coverage_json(result.coverage),
+        "notes": [
+            *coverage_notes(result.coverage, verbose=False),
+            *(sentences(*group) for group in joined(result.notes)),
+        ],
         "warnings": [*map(note_json, result.notes)],
         "shortage": " ".join(says(*group) for group in joined(result.notes) if group[0].rule == "no-capacity"),
         "findings": [finding.to_json() for finding in all_findings(result.answers)],
@@ -47,7 +51,7 @@ def json_report(result: DrillResult) -> dict[str, Any]:
         "dependencies": [*map(_dependency, result.dependencies)],
         "changes": [_fix(each, result) | _edits(each, result) for one in result.drilled for each in one.fixes],
         # A question has no edits, so that no program applies a fix that may do harm.
-        "questions": [{"question": q.question} | _fix(q, result) for one in result.drilled for q in one.questions],
+        "questions": [{"question": question_of(q)} | _fix(q, result) for one in result.drilled for q in one.questions],
         "missing_pauses": [*map(_pause, result.pauses)],
     }
 

@@ -11,6 +11,7 @@ from attrs import evolve
 
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.report.commands import commands_for
+from clusterproof.checker.drill.report.coverage import coverage_notes, coverage_text, missing_part
 from clusterproof.checker.drill.report.finding_text import Wording, acceptance, general_advice, pause_facts
 from clusterproof.checker.drill.report.findings import Finding, Ranking, findings_of
 from clusterproof.checker.drill.report.headline import headline
@@ -125,7 +126,7 @@ class Screen:
         """The texts of each list."""
         result, full, names = self._result, self._is_full, self._ranking.names
         coverage = result.coverage
-        drilled = coverage.text if result.request is not None and result.request.manifests else ""
+        drilled = coverage_text(coverage) if result.request is not None and result.request.manifests else ""
         always = [says(note).strip() for rule in ALWAYS_SHOWN for note in result.notes if note.rule == rule]
         assumed = " ".join(["Assumed:", *always]) if always and not full else ""
         answers = sorted(result.answers, key=lambda answer: answer.state != "finding")  # expired acceptances first
@@ -133,7 +134,7 @@ class Screen:
             "scope": [both] if len(both := f"{drilled} {assumed}".strip()) <= PLAIN_WIDTH else [drilled, assumed],
             "read": [text for each in coverage.folders for text in choices(each)],
             "refused": [f"Refused: {sentence(each)}" for each in coverage.refused],
-            "remarks": [*missing_pods(self._rows, names), *coverage.notes(verbose=full)],
+            "remarks": [*missing_pods(self._rows, names), *coverage_notes(coverage, verbose=full)],
             "accepted": [*accepted_lines(answers), *(f"{n.rule}, {n.accepted}" for n in result.notes if n.accepted)],
         }
         lists = {key: [] if self._about else texts for key, texts in of_all.items()} | {
@@ -172,7 +173,7 @@ class Screen:
 
     def _opening(self) -> Iterator[str]:
         """What is wrong now, the worst outage, what was drilled, and the mistakes that may explain the table."""
-        yield from self._paragraph(self._result.coverage.headline)
+        yield from self._paragraph(missing_part(self._result.coverage))
         yield from self._list("now")
         yield from (line for text in (self._headline, *self._lists["scope"]) for line in self._paragraph(text))
         yield from (*self._list("read", flows=True), *self._list("refused"), *self._list("mistakes"))

@@ -1,10 +1,15 @@
 """The words for stories, obstacles, remedies and excuses. {0} is the first object that a record is about."""
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from functools import partial
 
+from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import Grade, Outcome
+from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Clause, Happening, Line, Reason, Why
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
+from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
 
 CLAUSES: Mapping[Happening, str] = {
@@ -83,6 +88,12 @@ REASONS: Mapping[Why, str] = {
     Why.NOT_MOUNTED: "a new pod cannot mount its volume",
     Why.FAILING_NOW: "pods of {0} are not ready, and nothing shows that new ones would be",
     Why.DIAGNOSED: "its pods do not answer",
+    Why.WRONG_SELECTOR: "it selects no pod, because {full[1]} does not have the labels {data[0]}",
+    Why.KILLED_WHILE_STARTING: (
+        "the {data[0]} of {0} kills the container after {data[1]} seconds, "
+        "but it listens only {data[2]} seconds after its start"
+    ),
+    Why.OUTSIDE_LIMIT_RANGE: "LimitRange/{0} refuses new pods: {data[0]}",
     Why.NEEDS_BROKEN: "it needs {0}, which never answers ({evidence})",
     Why.PROXY_BROKEN: "its proxy {0} never answers",
     Why.BLOCKED: "the NetworkPolicy {0} blocks the connection to {1}",
@@ -97,6 +108,12 @@ REASONS: Mapping[Why, str] = {
     Why.LACKS_PODS: "its pods do not all run where this event was tried",
     Why.UNAVOIDABLE: "only an outage that does not end counts for this event",
     Why.SAME_AS: "this counts as the finding of {0}",
+    Why.UNTRIED_TOGETHER: "does it help in the whole cluster, too? The drill was interrupted before it could try that.",
+    Why.NO_GAIN_TOGETHER: "does it help together with the other changes? The drill could not confirm that.",
+    Why.NO_ANSWER_TOGETHER: (
+        "does it help in the whole cluster, too? With all changes together, {0} has no answer ({data[0]})."
+    ),
+    Why.WORSE_TOGETHER: "do you have the capacity for it? With all changes together, {0} gets worse ({data[0]}).",
     Why.CREATE_POD: "create the pod again, which a Deployment would do by itself",
     Why.ROLL_BACK: "roll the release back",
     Why.ROLL_BACK_AND_DELETE: "roll the release back and delete its broken pods",
@@ -163,15 +180,44 @@ def diagnosis_of(reason: Reason) -> Diagnosis:
     """Everything that is known about a subject that does not work before any event."""
     first, *others = reason.quoted.happened or (reason_text(reason),)
     often = "in {} of {} placements, ".format(*reason.placements) if reason.placements else ""
-    advice: tuple[str, ...] = (_SHARE_VOLUME,) if reason.kind is Why.NOT_MOUNTED else ()
-    advice += (_filled(REASONS[Why.RENEW], reason),) if reason.kind is Why.EXPIRED else ()
-    return Diagnosis(happened=(often + first, *others), change=(*reason.quoted.change, *advice))
+    return Diagnosis(happened=(often + first, *others), change=(*reason.quoted.change, *_advice(reason)))
+
+
+def _advice(reason: Reason) -> Iterator[str]:
+    """The change against a defect that the drill has found itself."""
+    placed = partial(SuggestedChange, object_name="".join(map(str, reason.about[:1])), place=str(reason.source))
+    match reason.kind, reason.data:
+        case Why.NOT_MOUNTED, _:
+            yield _SHARE_VOLUME
+        case Why.EXPIRED, _:
+            yield _filled(REASONS[Why.RENEW], reason)
+        case Why.OUTSIDE_LIMIT_RANGE, _:
+            yield placed("change its amounts, or write requests and limits that it allows into the containers")
+        case Why.KILLED_WHILE_STARTING, ("startupProbe", *_, threshold):
+            yield placed(f"set failureThreshold: {threshold} in the startupProbe")
+        case Why.KILLED_WHILE_STARTING, (*_, threshold):
+            yield placed(f"add a startupProbe like the livenessProbe, with failureThreshold: {threshold}")
+        case Why.WRONG_SELECTOR, (_, labels):
+            yield placed(selector_advice(labels), "spec.selector")
+
+
+def question_of(fix: ProposedFix) -> str:
+    """What the user has to answer before making a fix; empty if it is safe."""
+    return fix.question or reason_text(fix.doubt)
 
 
 def _filled(words: str, record: Clause | Reason, count: int = 1) -> str:
     names = [*map(_name, record.about)]
     article = "an" if names and names[0].startswith(tuple("aeiou")) else "a"
-    return words.format(*names, a=article, n=count, evidence=record.evidence and record.evidence.why)
+    data = [*map(_value, record.data)] if isinstance(record, Reason) else []
+    evidence = record.evidence and record.evidence.why
+    return words.format(*names, full=record.about, data=data, a=article, n=count, evidence=evidence)
+
+
+def _value(value: object) -> object:
+    if isinstance(value, Mapping):
+        return ", ".join(f"{key}={each}" for key, each in value.items())
+    return " ".join(BY_NAME[value.name].heading) if isinstance(value, Ref) else value
 
 
 def _name(about: Ref) -> str:

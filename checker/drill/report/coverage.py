@@ -1,0 +1,102 @@
+"""The words for what a drill covers and what it leaves out: on the screen, in JSON, and as gaps in report files."""
+
+from collections.abc import Iterator
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.drill.plan.coverage import Coverage
+from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.inputs.targets import omissions
+from clusterproof.checker.inputs.targets.omissions import choices, fixtures, sentence, summary, unit_rows
+from clusterproof.checker.reports.gaps import Gap, omission_gaps
+from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.wording import counted, listed
+
+INTERRUPTED = "The drill was interrupted before all placements and fixes were tried."
+_WITHOUT_DETAILS = {
+    Reason.OPERATOR: "a controller that is not simulated makes the pods",
+    Reason.REMOTE: "nothing is downloaded without --fetch",
+}
+_COUNTED = (Reason.INTERRUPTED, Reason.NO_PROGRAM, Reason.NOT_ALLOWED, Reason.FORBIDDEN, *_WITHOUT_DETAILS)
+"""The default report gives no line to each omission with one of these reasons."""
+
+
+def coverage_text(coverage: Coverage) -> str:
+    """The numbers, in a few sentences."""
+    in_part = f", {coverage.in_part} of them only in part" * bool(coverage.in_part)
+    parts = [f"Drilled {coverage.drilled} of {counted(coverage.workloads, 'workload')}{in_part}."]
+    if coverage.omitted:
+        parts.append(f"Not drilled: {summary(coverage.omitted)}.")
+    if coverage.unknown_kinds:
+        parts.append(f"Objects of unknown kinds may make pods, too: {listed(coverage.unknown_kinds)}.")
+    others = [counted(coverage.jobs, "Job")] * bool(coverage.jobs)
+    others += [f"{listed(coverage.idle)} (a load test, or 0 replicas)"] * bool(coverage.idle)
+    return " ".join([*parts, *([f"Left out on purpose: {' and '.join(others)}."] if others else [])])
+
+
+def missing_part(coverage: Coverage) -> str:
+    """The sentence that comes before any finding; empty unless an essential unit is missing."""
+    return omissions.headline(coverage.folders)
+
+
+def coverage_lines(coverage: Coverage) -> Iterator[str]:
+    """The numbers, the refused objects, and the choices that were made in folders."""
+    yield from filter(None, (missing_part(coverage), coverage_text(coverage)))
+    yield from (f"Refused: {sentence(each)}" for each in coverage.refused)
+    yield from filter(None, (" ".join(choices(each)) for each in coverage.folders))
+
+
+def coverage_notes(coverage: Coverage, *, verbose: bool) -> Iterator[str]:
+    """The names of what was not drilled, and the reasons that the numbers do not give."""
+    said = [*coverage.refused, *[each for folder in coverage.folders for each in folder.missing][:1]]
+    own = (each for each in coverage.omitted if each not in said and (verbose or each.reason not in _COUNTED))
+    yield from (f"Not drilled: {sentence(each)}" for each in own)
+    for reason, why in () if verbose else _WITHOUT_DETAILS.items():
+        same = (each for each in coverage.omitted if each.reason is reason)
+        if names := [f"{each.kind}/{each.name}" if each.kind[0].isupper() else each.name for each in same]:
+            yield f"Not drilled: {listed(sorted(names, key=len))}, because {why}."
+    yield from fixtures(coverage.folders)
+
+
+def coverage_json(coverage: Coverage) -> dict[str, Any]:
+    """Plain values; docs/drill-json.md has the schema."""
+    return {
+        "text": coverage_text(coverage),
+        "drilled": coverage.drilled,
+        "workloads": coverage.workloads,
+        "complete": not (coverage.omitted or coverage.in_part),
+        "guessed": any(each.guessed_in is not None for each in coverage.folders),
+        "not_drilled": [
+            {
+                "kind": each.kind,
+                "name": each.name,
+                "reason": each.reason.value,
+                "text": sentence(each),
+                "file": each.source and each.source.file,
+                "line": each.source and each.source.line,
+            }
+            for each in coverage.omitted
+        ],
+        "unknown_kinds": [*coverage.unknown_kinds],
+        "environment": next((each.environment for each in coverage.folders if each.environment), None),
+        "environments": [name for each in coverage.folders for name in each.environments],
+        "units": [row for each in coverage.folders for row in unit_rows(each)],
+    }
+
+
+def gaps_of(result: DrillResult) -> Iterator[Gap]:
+    """Every reason why the answers are not about all that is deployed. The first one sums them up."""
+    coverage = result.coverage
+    if result.is_interrupted:
+        yield Gap(kind="interrupted", text=coverage_text(coverage) if result.not_drilled else INTERRUPTED)
+    elif coverage.omitted or coverage.unknown_kinds:
+        yield Gap(kind="left out", text=coverage_text(coverage), fails=False)
+    if result.is_idle:
+        yield Gap(kind="no answer", text="None of the events can happen here, so nothing was simulated.")
+    omitted = (each for each in coverage.omitted if each.reason is not Reason.INTERRUPTED)
+    new = [each for each in omitted if each not in result.known_refusals]
+    new += [each for each in result.unrendered if each not in coverage.omitted]
+    yield from omission_gaps(new, is_strict=result.is_strict, failing=(*coverage.missing, *result.unrendered))
+    for each in omission_gaps(result.known_refusals):
+        yield attrs.evolve(each, kind="left out", fails=result.is_strict)
