@@ -7,15 +7,14 @@ from functools import cached_property
 
 from attrs import Factory, evolve
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
-from clusterproof.checker.drill.model.proposals import Effect, MissingPause, ProposedFix
+from clusterproof.checker.drill.model.proposals import ApplicationResult, Effect, MissingPause, ProposedFix
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.reports.answers import Answer, findings, name_of
+from clusterproof.checker.reports.answers import Answer, findings
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission
@@ -99,8 +98,13 @@ class DrillResult:
         return [*self.entry_points, *self.rows]
 
     @cached_property
+    def by_name(self) -> Mapping[str, ServiceResult]:
+        """The same rows by their names."""
+        return {row.name: row for row in self.all_rows}
+
+    @cached_property
     def _objects(self) -> Mapping[str, WrittenObject]:
-        return {name_of(each): each for each in reversed(self.written)}
+        return {str(Ref.to(each)): each for each in reversed(self.written)}
 
     @cached_property
     def effects(self) -> Mapping[tuple[str, str], Sequence[tuple[ProposedFix, Effect]]]:

@@ -7,16 +7,13 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.fixes.application_drill import (
-    ApplicationResult,
-    application_result,
-)
 from clusterproof.checker.drill.fixes.confirmation import confirmed, with_memory_requests
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
-from clusterproof.checker.drill.fixes.trials import with_fixes
+from clusterproof.checker.drill.fixes.trials import application_result, with_fixes
 from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
+from clusterproof.checker.drill.model.proposals import ApplicationResult
 from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Drill, with_scenes
 from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
 from clusterproof.checker.drill.outcomes.feared import with_feared

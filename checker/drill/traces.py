@@ -14,8 +14,8 @@ from clusterproof.checker.drill.model.outcome import Origin
 from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.outcomes.player import SPARE_NAMES, Player
 from clusterproof.checker.drill.planning import planned_drill
-from clusterproof.checker.drill.report.names import short_names, some_names
 from clusterproof.checker.drill.report.story import reason_text
+from clusterproof.checker.drill.report.words import short_names, some_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster

@@ -29,9 +29,9 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, render
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.render.escape import file_stem, printable
-from clusterproof.checker.reports.answers import name_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line, yaml_text
@@ -80,7 +80,7 @@ def _units_of_objects(result: DrillResult) -> dict[str, Rendered]:
         for each in unit.resources:
             found.setdefault((each.file, each.node.line, each.name), {})[each.namespace] = unit
     return {
-        name_of(each): units.get(each.metadata.namespace) or units.get("") or next(iter(units.values()))
+        str(Ref.to(each)): units.get(each.metadata.namespace) or units.get("") or next(iter(units.values()))
         for each in result.written
         if (units := found.get((each.source.file, each.source.line, each.made_by or each.metadata.name)))
     }

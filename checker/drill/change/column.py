@@ -6,9 +6,9 @@ from collections.abc import Iterable, Mapping
 
 import attrs
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
+from clusterproof.checker.drill.model.proposals import ApplicationResult
 from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.models.kubernetes.api import Manifests
@@ -26,7 +26,7 @@ def with_column(
     drilled = [
         attrs.evolve(one, rows=extended(one.rows), fixed_rows=extended(one.fixed_rows)) for one in result.drilled
     ]
-    gone = old.keys() - {row.name for row in result.all_rows}
+    gone = old.keys() - result.by_name.keys()
     others = dict.fromkeys((each.name for each in result.played), NOT_POSSIBLE)
     more = [
         attrs.evolve(row, outcomes={**row.outcomes, **others}, broken=None, without_calls=None)

@@ -13,9 +13,8 @@ from clusterproof.checker.drill.model.outcome import FOREVER, Grade, ServiceResu
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.report.coverage import coverage_text, missing_part
 from clusterproof.checker.drill.report.json_report import json_report
-from clusterproof.checker.drill.report.names import short_names, some_names
 from clusterproof.checker.drill.report.notes import fix, joined, says
-from clusterproof.checker.drill.report.words import duration
+from clusterproof.checker.drill.report.words import duration, short_names, some_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.omissions import sentence, summary
@@ -38,7 +37,7 @@ def baseline_summary(result: DrillResult, baseline: Baseline, paths: Sequence[st
     """The differences from the JSON of an earlier run."""
     earlier = baseline.findings
     if result.coverage.omitted or result.is_interrupted:  # a finding about what was not drilled is not gone
-        drilled = {row.name for row in result.all_rows}
+        drilled = result.by_name.keys()
         earlier = {key: each for key, each in earlier.items() if each.about in drilled}
     mistakes = {each.rule for each in result.notes if each.severity is Severity.MISTAKE}
     checked = {*(each.name for each in result.played), *(RULES.keys() - mistakes)}  # an old mistake is no finding now
@@ -96,7 +95,7 @@ def _headline(found: ChangeResult) -> str:
     rows = [row for row in result.all_rows if not applied.isdisjoint((row.name, *row.services, *row.controllers))]
     longest = max((FOREVER if row.broken else row.outcomes[CHANGE.name].seconds for row in rows), default=0)
     refused = "The API server would refuse a part of this change." if result.is_refused else ""
-    existed = {row.name for row in found.earlier.all_rows}
+    existed = found.earlier.by_name.keys()
     if longest and not refused and existed.isdisjoint(row.name for row in rows):
         return f"This change adds {some_names([names[row.name] for row in rows])}, which would never work."
     if longest:

@@ -115,9 +115,9 @@ class ChangePlan:
     def _result(
         self, plan: DrillPlan, ordinary: DrillResult, earlier: DrillResult, played: Mapping[str, ServiceResult]
     ) -> ChangeResult:
-        old = {row.name: row for row in earlier.all_rows}
+        old = earlier.by_name
         result = with_column(ordinary, played, old, self.change.before)
-        rows = {row.name: row for row in result.all_rows}
+        rows = result.by_name
         cells = with_accepted(drill_answers(attrs.evolve(result, events=[CHANGE])), plan.facts.accepted)
         applied = [_with_cause(each, ordinary) for each in of_the_change(cells, rows, old)]
         stopped = {each.about for each in applied if each.seconds == FOREVER and each.state != "known"}

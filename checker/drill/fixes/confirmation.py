@@ -6,13 +6,12 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 
 import attrs
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, Reach
 from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.model.present import Eviction
-from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
+from clusterproof.checker.drill.model.proposals import ApplicationResult, Effect, ProposedFix
 from clusterproof.checker.drill.model.story import EVENT, Reason, Why
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.plan.grouping import Application

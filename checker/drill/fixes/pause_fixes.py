@@ -6,10 +6,9 @@ from collections.abc import Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import BY_NAME, Kind
 from clusterproof.checker.drill.model.outcome import Grade
-from clusterproof.checker.drill.model.proposals import MissingPause
+from clusterproof.checker.drill.model.proposals import ApplicationResult, MissingPause
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster

@@ -98,7 +98,7 @@ def _repeats_question(fix: Fix, effects: Sequence[Effect], found: Sequence[Propo
 def _targeted(rule: FixRule, workload: str, rows: Rows) -> list[Event]:
     """The events that harm a workload, and that a rule may help with."""
     outcomes = [(name, outcome) for row in rows if workload in row.workloads for name, outcome in row.outcomes.items()]
-    wrong = {name for name, outcome in outcomes if outcome.is_outage or _stays_degraded(outcome)}
+    wrong = {name for name, outcome in outcomes if outcome.is_outage or outcome.stays_degraded}
     if rule.finds_places:
         wrong |= {name for name, outcome in outcomes if outcome.lacks_pods}
     return [event for event in EVENTS if event.name in wrong and event.kinds.intersection(rule.helps)]
@@ -114,7 +114,7 @@ def _evaluate(
     good, the rule is applied to the other workloads behind the Service too, because only the last of them ends that.
     """
     first_effects = effects_between(rows, tried)
-    if not any(helps(effect) or (is_repeated and _stays_degraded(effect.after)) for effect in first_effects):
+    if not any(helps(effect) or (is_repeated and effect.after.stays_degraded) for effect in first_effects):
         return None
     if any(map(loses_answer, first_effects)):
         return None
@@ -158,18 +158,13 @@ def effects_between(before: Sequence[ServiceResult], after: Sequence[ServiceResu
     ]
 
 
-def _stays_degraded(outcome: Outcome) -> bool:
-    """Whether a part of the requests fails until somebody does something."""
-    return outcome.grade is Grade.SOME and outcome.partly_seconds == FOREVER
-
-
 def helps(effect: Effect, *, only_ends: bool = False) -> bool:
     """Whether an outage is over, or clearly shorter."""
     before, after = effect.before, effect.after
     if after.grade is Grade.NO_ANSWER or loses_answer(effect):
         return False
     if not before.is_outage:
-        was, stays = (_stays_degraded(each) or each.lacks_pods for each in (before, after))
+        was, stays = (each.stays_degraded or each.lacks_pods for each in (before, after))
         return was and not after.badness[0] and not stays
     if after.grade in (Grade.OK, Grade.SOME) or (after.excuse and before.grade is Grade.NEVER is not after.grade):
         return True

@@ -10,18 +10,19 @@ from functools import partial
 
 import attrs
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult, application_result
+from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
 from clusterproof.checker.drill.fixes.search import Rows, find_fixes, is_harm
 from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
-from clusterproof.checker.drill.model.proposals import ProposedFix
+from clusterproof.checker.drill.model.proposals import ApplicationResult, ProposedFix
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.outcomes.renaming import Renaming
 from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application, parts_of
+from clusterproof.checker.drill.plan.second_pods import may_run_twice
 from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -218,3 +219,19 @@ def _extrapolated(new: Outcome, old: Outcome, whole: Outcome) -> Outcome:
         if new.seconds + more > 0:
             return attrs.evolve(new, seconds=new.seconds + more, partly_seconds=new.partly_seconds + more)
     return new
+
+
+def application_result(
+    application: Application, rows: tuple[ServiceResult, ...], found: Sequence[ProposedFix] = ()
+) -> ApplicationResult:
+    """The result of an application whose fixes are yet to be confirmed."""
+    grown = {each.workload for each in found if RULES_BY_NAME[each.rule].is_for_operators}
+    single = (each for each in application.workloads if replicas_of(each) == 1 and full_name(each) not in grown)
+    return ApplicationResult(
+        rows=rows,
+        fixed_rows=rows,
+        fixes=tuple(each for each in found if not each.question),
+        questions=tuple(each for each in found if each.question),
+        sources={full_name(each): each.source for each in application.workloads},
+        single_pods={full_name(each): why for each in single if (why := may_run_twice(application, each)).is_against},
+    )

@@ -12,6 +12,7 @@ from clusterproof.checker.drill.model.placement import Placement
 from clusterproof.checker.drill.model.story import Line, Reason, Scene
 from clusterproof.data_classes import frozen
 
+HOUR, DAY, WEEK = 3600, 86_400, 604_800
 FOREVER = float("inf")
 """The length of an outage that does not end by itself."""
 BLIP_SECONDS = 5
@@ -138,6 +139,11 @@ class Outcome:
     def is_blip(self) -> bool:
         """Whether only some requests fail, and only for as long as proxies need to learn that a pod has stopped."""
         return self.grade is Grade.SOME and self.partly_seconds <= BLIP_SECONDS
+
+    @property
+    def stays_degraded(self) -> bool:
+        """Whether a part of the requests fails until somebody does something."""
+        return self.grade is Grade.SOME and self.partly_seconds == FOREVER
 
     @property
     def lacks_pods(self) -> bool:

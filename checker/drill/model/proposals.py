@@ -1,15 +1,19 @@
-"""The fixes that a drill proposes, each with the outcomes that it changed when it was tried."""
+"""The fixes that a drill proposes for an application, each with the outcomes that it changed when it was tried."""
 
 from __future__ import annotations
 
-import attrs
+from collections.abc import Mapping
 
-from clusterproof.checker.drill.model.outcome import Outcome
+import attrs
+from attrs import Factory
+
+from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.story import Reason
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import Sender
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
+from clusterproof.models.kubernetes.explain.catalogue.target import Evidence
 
 
 @frozen(kw_only=True)
@@ -54,3 +58,20 @@ class MissingPause(Fix):
     failing_seconds: int
     pause_seconds: int
     """The proposed pause."""
+
+
+@frozen(kw_only=True)
+class ApplicationResult:
+    """The rows of one application before and after its fixes."""
+
+    rows: tuple[ServiceResult, ...]
+    """The rows of its Services, workloads and addresses."""
+    fixed_rows: tuple[ServiceResult, ...]
+    """The same rows with all `fixes` applied."""
+    fixes: tuple[ProposedFix, ...] = ()
+    sources: Mapping[str, api.Source] = Factory(dict)
+    """The file and line of each workload."""
+    single_pods: Mapping[str, Evidence] = Factory(dict)
+    """The workloads that have one pod and should not get another, each with the reason."""
+    questions: tuple[ProposedFix, ...] = ()
+    """Fixes that help but may do harm, so the user has to decide. `fixed_rows` does not include them."""

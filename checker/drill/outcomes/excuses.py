@@ -1,8 +1,8 @@
-"""Hides an outage of a conditional event if a standard event already reports it, or if it is expected."""
+"""Finds the outages that are no findings of their own, because another row or event reports them already."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 import attrs
 
@@ -73,3 +73,19 @@ def with_only(rows: Iterable[ServiceResult], events: Sequence[Event]) -> tuple[S
         return attrs.evolve(row, outcomes=outcomes, without_calls=row.without_calls and cut(row.without_calls))
 
     return tuple(map(cut, rows))
+
+
+def same_outage(row: ServiceResult, event: str, rows: Mapping[str, ServiceResult], fact: Outcome | None = None) -> str:
+    """The name of the row whose finding an address repeats, possibly for longer; empty if the outage is its own.
+
+    fact: one of the facts of its cell; by default the worst. Outages in a row are longer than each, so they count.
+    """
+    own = fact or row.outcomes[event]
+    balancers = (each.replace("Service/", "LoadBalancer/", 1) for each in row.controllers)
+    others = [rows[name] for name in (*row.services, *row.controllers, *own.fails_with, *balancers) if name in rows]
+    is_sum = own.seconds > max(each.outcomes[event].seconds for each in (row.own, *others))
+    for other in others:
+        grades = {each.grade for each in other.outcomes[event].facts}
+        if other.broken or (not row.broken and not is_sum and grades & {own.grade, Grade.NEVER}):
+            return other.name
+    return ""

@@ -61,7 +61,7 @@ def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Wor
     }
     for service in manifests.services:
         workload = workloads.get(name_of(service))
-        if workload is None or f"Service/{name_of(service)}" not in idle or selects_a_leader(service.selector or ()):
+        if workload is None or service_name(service) not in idle or selects_a_leader(service.selector or ()):
             continue
         labels, wanted = template_of(workload).labels, service.selector or {}
         if REVISION_LABELS.get(kind_of(workload)) in wanted:

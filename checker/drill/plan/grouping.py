@@ -12,7 +12,7 @@ from attrs import Factory
 from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
 from clusterproof.checker.drill.plan.leaders import failover_seconds
-from clusterproof.checker.drill.plan.programs import is_load_generator
+from clusterproof.checker.drill.plan.programs import is_load_generator, without_probes_of_sidecars
 from clusterproof.checker.drill.plan.quorums import Quorum, group_of, quorum_of, shared_quorum
 from clusterproof.checker.drill.plan.real_workloads import container_uses
 from clusterproof.checker.drill.plan.related_objects import RelatedObjects, claims_of
@@ -25,8 +25,8 @@ from clusterproof.checker.drill.plan.selecting import (
     services_of_members,
     services_of_peers,
 )
-from clusterproof.checker.drill.plan.sidecars import without_probes_of_sidecars
 from clusterproof.checker.drill.plan.undeclared_ports import with_undeclared_ports, without_idle_side_ports
+from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.documents import Documents
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.data_classes import frozen
@@ -138,7 +138,7 @@ def applications(
     running = [each for each in workloads_of(written) if replicas_of(each) != 0 and runs_permanently(each)]
     index = WorkloadIndex(each for each in running if served[full_name(each)] or not is_load_generator(each))
     left_out = {*services_of_members(written), *services_of_peers(written)}
-    services = [each for each in written.services if f"Service/{name_of(each)}" not in left_out]
+    services = [each for each in written.services if service_name(each) not in left_out]
     selecting: list[Selecting] = [*services, *written.pod_disruption_budgets]
     chosen = [(by, found) for by in selecting if (found := selected(by, index))]
     component_of = _groups(index, [found for _, found in chosen])
@@ -188,17 +188,14 @@ def _application(
 
 def with_addresses(found: Sequence[Application], backends: Iterable[Backend]) -> list[Application]:
     """The applications, each with the addresses whose first Service it has."""
-
-    def names(application: Application) -> dict[str, api.Service]:
-        return {f"Service/{name_of(each)}": each for each in application.manifests.services}
-
     behind = {
-        name: [full_name(each) for each in application.workloads if selects(service, each)]
+        service_name(service): [full_name(each) for each in application.workloads if selects(service, each)]
         for application in found
-        for name, service in names(application).items()
+        for service in application.manifests.services
     }
     own = addresses_by_service(backends, behind)
-    return [attrs.evolve(each, addresses=tuple(a for name in names(each) for a in own.get(name, ()))) for each in found]
+    addresses = (tuple(a for s in each.manifests.services for a in own.get(service_name(s), ())) for each in found)
+    return [attrs.evolve(each, addresses=its) for each, its in zip(found, addresses, strict=True)]
 
 
 def parts_of(application: Application, ignored: Collection[str]) -> list[Application]:
@@ -206,7 +203,7 @@ def parts_of(application: Application, ignored: Collection[str]) -> list[Applica
     manifests, index = application.manifests, WorkloadIndex(application.workloads)
     if manifests.resource_quotas or manifests.webhook_configurations:
         return [application]
-    services = [each for each in manifests.services if f"Service/{name_of(each)}" not in ignored]
+    services = [each for each in manifests.services if service_name(each) not in ignored]
     selecting: list[Selecting] = [*services, *manifests.pod_disruption_budgets]
     chosen = [selected(by, index) for by in selecting]
     joining = [each for each in application.addresses if each.name not in ignored]
@@ -231,7 +228,7 @@ def _groups(index: WorkloadIndex, selected_together: Iterable[Sequence[Workload]
     sharing: dict[object, list[str]] = {}
     for name, workload in zip(names, index.workloads, strict=True):
         for claim in claims_of(workload):
-            sharing.setdefault(("claim", claim), []).append(name)
+            sharing.setdefault(claim, []).append(name)
         if group := group_of(workload):
             sharing.setdefault(("quorum", group), []).append(name)
     near = ([names[number] for number in (own, *others)] for own, others in enumerate(index.neighbours()))

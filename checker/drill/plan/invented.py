@@ -6,19 +6,20 @@ the likely value, and what gets worse becomes a question.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
 
+from clusterproof.checker.drill.plan.related_objects import claims_of
 from clusterproof.checker.inputs.clusters.assumed_labels import asked_keys
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.refs import Ref, qualified
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.setup.constants.storage import claims_given
 from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, workloads_of
 from clusterproof.models.kubernetes.state.names import ClaimId
 
-CLAIM, LABEL = "PersistentVolumeClaim", "label"
+LABEL = "label"
 
 
 @frozen(kw_only=True)
@@ -33,7 +34,7 @@ class Invented:
     def of(self, workload: Workload) -> list[Ref]:
         """The claims and labels among them that a workload uses."""
         labels = sorted(self.labels & asked_keys(template_of(workload).spec))
-        return [*(each for each in _claims(workload) if each in self.claims), *(Ref(LABEL, key) for key in labels)]
+        return [*(each for each in claims_of(workload) if each in self.claims), *(Ref(LABEL, key) for key in labels)]
 
     @property
     def shared_claims(self) -> tuple[PersistentVolumeClaim, ...]:
@@ -50,7 +51,7 @@ class Invented:
 
 def missing_claims(manifests: api.Manifests) -> list[Ref]:
     """The claims that pods use, and that neither a manifest nor a StatefulSet creates."""
-    used = {ClaimId(qualified(c.namespace, c.name)): c for each in workloads_of(manifests) for c in _claims(each)}
+    used = {ClaimId(c.qualified_name): c for each in workloads_of(manifests) for c in claims_of(each)}
     given = claims_given([manifests], used)
     return [claim for name, claim in used.items() if name not in given]
 
@@ -64,7 +65,3 @@ def invented_facts(manifests: api.Manifests, given: api.Topology, labelled: api.
     return Invented(
         claims=missing_claims(manifests) if can_share else (), labels=frozenset(k for k in keys if keys.count(k) > 1)
     )
-
-
-def _claims(workload: Workload) -> Iterator[Ref]:
-    return (Ref(CLAIM, name, workload.metadata.namespace) for name in template_of(workload).spec.claims)

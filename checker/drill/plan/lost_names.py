@@ -12,6 +12,8 @@ import attrs
 from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.plan.comparison import Change, with_objects
+from clusterproof.checker.drill.plan.related_objects import CLAIM
+from clusterproof.checker.drill.plan.simplifying import keys_in
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin, Purpose
 from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
@@ -87,7 +89,7 @@ def named_by(spec: PodSpec, namespace: str) -> list[Ref]:
     containers = (*spec.init_containers, *spec.containers)
     config_maps = (*spec.config_map_volumes, *(name for each in containers for name in each.config_map_env_from))
     found = [("ConfigMap", name) for name in config_maps] + [(each.kind, each.name) for each in spec.required_keys]
-    found += [("PersistentVolumeClaim", name) for name in spec.claims] + [("PriorityClass", spec.priority_class_name)]
+    found += [(CLAIM, name) for name in spec.claims] + [("PriorityClass", spec.priority_class_name)]
     found += [(kind, name) for kind, _, name in (each.partition("/") for each in spec.required_objects)]
     named = (each for each in dict.fromkeys(found) if each not in MADE_IN_EACH_NAMESPACE)
     return [Ref(kind, name, "default" if kind.endswith("Class") else namespace) for kind, name in named]
@@ -131,7 +133,7 @@ class _Names:
 
     def of_pods(self) -> Iterator[LostName]:
         """A Job that does not change has run already."""
-        before, after = _keys_in(self.change.before), _keys_in(self.change.after)
+        before, after = keys_in(self.change.before), keys_in(self.change.after)
         for user, source, spec in pods_in(self.change.after):
             if user not in self.change.new.objects or (user.kind == "Job" and not self._runs_again(user)):
                 continue
@@ -256,8 +258,3 @@ def _ports_named(text: str, service: Ref, namespace: str) -> set[int]:
 
 def _backend(route: Route) -> Ref:
     return Ref("Service", route.service, route.namespace)
-
-
-def _keys_in(manifests: Manifests) -> dict[Ref, frozenset[str]]:
-    found = {Ref.to(each): each.binary_keys.union(each.data) for each in manifests.config_maps}
-    return found | {Ref.to(each): each.keys for each in manifests.secrets}

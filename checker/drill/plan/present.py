@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 import attrs
 
+from clusterproof.checker.drill.model.outcome import DAY
 from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.real_workloads import Observer, pods_by_workload
@@ -30,7 +31,6 @@ from clusterproof.models.kubernetes.setup.workloads import (
     with_pod_spec,
 )
 
-DAY = 86_400
 TAINTS = {
     "MemoryPressure": "node.kubernetes.io/memory-pressure",
     "DiskPressure": "node.kubernetes.io/disk-pressure",

@@ -8,9 +8,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
-from clusterproof.checker.drill.plan.programs import named, program_of, settings_of
+from clusterproof.checker.drill.plan.programs import application_containers, named, program_of, settings_of
 from clusterproof.checker.drill.plan.selecting import selects
-from clusterproof.checker.drill.plan.sidecars import application_containers
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import QUORUM, QUORUM_GROUP

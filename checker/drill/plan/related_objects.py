@@ -12,8 +12,11 @@ from clusterproof.checker.drill.plan.quotas import remaining_quotas, tight_quota
 from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.storage import PersistentVolume
 from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, workloads_of
+
+CLAIM = "PersistentVolumeClaim"
 
 Item = TypeVar("Item")
 
@@ -29,7 +32,7 @@ class RelatedObjects:
         self._limit_ranges = _by(manifests.limit_ranges, _namespace)
         self._config_maps = _by(manifests.config_maps, _name)
         self._secrets = _by(manifests.secrets, _name)
-        self._claims = _by(manifests.persistent_volume_claims, _name)
+        self._claims = _by(manifests.persistent_volume_claims, Ref.to)
         self._volumes = _by(manifests.persistent_volumes, lambda each: each.claim and _without_ordinal(*each.claim))
         self._of_class = {each.storage_class: each for each in manifests.persistent_volumes}
 
@@ -75,7 +78,7 @@ class RelatedObjects:
 
     def _volumes_of(self, workloads: Sequence[Workload]) -> tuple[PersistentVolume, ...]:
         """The free volumes, those of the workloads, and one of each other class to show that the class is static."""
-        names = [_without_ordinal(*claim) for each in workloads for claim in claims_of(each)]
+        names = [_without_ordinal(claim.namespace, claim.name) for each in workloads for claim in claims_of(each)]
         for each in workloads:
             templates = each.volume_claim_templates if isinstance(each, api.StatefulSet) else ()
             names += [(each.metadata.namespace, f"{one.metadata.name}-{each.metadata.name}") for one in templates]
@@ -86,20 +89,20 @@ class RelatedObjects:
         return (*found, *(volume for name, volume in self._of_class.items() if name not in classes))
 
 
-def claims_of(workload: Workload) -> list[tuple[str, str]]:
-    """Namespace and name of the PersistentVolumeClaims that its pods share."""
-    return [(workload.metadata.namespace, claim) for claim in template_of(workload).spec.claims]
+def claims_of(workload: Workload) -> list[Ref]:
+    """The PersistentVolumeClaims that its pods share."""
+    return [Ref(CLAIM, name, workload.metadata.namespace) for name in template_of(workload).spec.claims]
 
 
 def disk_users(workloads: Iterable[Workload], manifests: api.Manifests) -> list[list[Workload]]:
     """For each claim that only one node at a time can have, the workloads that use it."""
-    users: dict[tuple[str, str], list[Workload]] = {}
+    users: dict[Ref, list[Workload]] = {}
     for each in workloads:
         for name in dict.fromkeys(claims_of(each)):
             users.setdefault(name, []).append(each)
     for claim in manifests.persistent_volume_claims:
         if not {"ReadWriteMany", "ReadOnlyMany"}.isdisjoint(claim.access_modes):
-            users.pop((claim.metadata.namespace, claim.metadata.name), None)
+            users.pop(Ref.to(claim), None)
     return [*users.values()]
 
 

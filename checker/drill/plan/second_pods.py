@@ -5,9 +5,8 @@ from __future__ import annotations
 import re
 
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.drill.plan.programs import named, program_of, settings_of
+from clusterproof.checker.drill.plan.programs import application_containers, named, program_of, settings_of
 from clusterproof.checker.drill.plan.selecting import selects
-from clusterproof.checker.drill.plan.sidecars import application_containers
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.explain.catalogue.target import Evidence, Twice

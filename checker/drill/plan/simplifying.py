@@ -10,9 +10,8 @@ import attrs
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.refs import qualified
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.pod_security_admission import ENFORCE
-from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, with_template
 
 DEFAULT_GRACE_SECONDS = 30
@@ -29,11 +28,8 @@ class Simplifier:
     manifests: api.Manifests
 
     @cached_property
-    def _keys(self) -> Mapping[tuple[str, str], frozenset[str]]:
-        """The keys of each ConfigMap and Secret."""
-        found = {("ConfigMap", name_of(m)): m.binary_keys | m.data.keys() for m in self.manifests.config_maps}
-        secrets = self.manifests.secrets
-        return found | {("Secret", qualified(s.metadata.namespace, s.metadata.name)): s.keys for s in secrets}
+    def _keys(self) -> Mapping[Ref, frozenset[str]]:
+        return keys_in(self.manifests)
 
     @cached_property
     def _secure(self) -> frozenset[str]:
@@ -67,10 +63,16 @@ class Simplifier:
         """Whether ConfigMaps and Secrets decide whether the containers of a workload start."""
         namespace, spec = workload.metadata.namespace, template_of(workload).spec
         for ref in spec.required_keys:
-            keys = self._keys.get((ref.kind, qualified(namespace, ref.name)))
+            keys = self._keys.get(Ref(ref.kind, ref.name, namespace))
             if keys is not None and ref.key not in keys:
                 return True
         return False
+
+
+def keys_in(manifests: api.Manifests) -> dict[Ref, frozenset[str]]:
+    """The keys of each ConfigMap and Secret."""
+    found = {Ref.to(each): each.binary_keys.union(each.data) for each in manifests.config_maps}
+    return found | {Ref.to(each): each.keys for each in manifests.secrets}
 
 
 def _simple(container: api.Container, *, keeps_settings: bool) -> api.Container:

@@ -8,10 +8,9 @@ import attrs
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import ProposedFix
-from clusterproof.checker.drill.outcomes.entry_points import same_outage
-from clusterproof.checker.drill.report.names import short_names, some_names
+from clusterproof.checker.drill.outcomes.excuses import same_outage
 from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, question_of, reason_text
-from clusterproof.checker.drill.report.words import cell, duration, outage_text
+from clusterproof.checker.drill.report.words import cell, duration, outage_text, short_names, some_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.repository import in_repository
@@ -35,7 +34,7 @@ class _Answers:
     """Makes the answers of a result."""
 
     def __init__(self, result: DrillResult) -> None:
-        self._result, self.rows = result, {row.name: row for row in result.all_rows}
+        self._result, self.rows = result, result.by_name
         self._names = short_names(self.rows)
         self._addresses: dict[str, list[ServiceResult]] = {}  # those that lead to or through each Service
         for row in result.entry_points:
@@ -109,7 +108,7 @@ def accepted_outages(result: DrillResult) -> Accepted:
     failing = set(result.outages)  # a cell whose outage is accepted may still be stuck
     expected = (a for a in result.answers if is_expected(a) and (a.about, a.name) not in failing)
     found: dict[tuple[str, str], str] = {(a.about, a.name): a.state for a in expected}
-    rows = {row.name: row for row in result.all_rows}
+    rows = result.by_name
     for row in result.entry_points if found else ():
         for event, outcome in row.outcomes.items():
             fails = any((name, event) in failing for name in (row.name, *row.services, *outcome.fails_with))

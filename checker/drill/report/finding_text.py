@@ -3,16 +3,15 @@
 from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.drill.model.notes import Note
-from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, HOUR, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, MissingPause, ProposedFix
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.report.findings import Finding, Harm, Ranking
-from clusterproof.checker.drill.report.names import short_names, some_names
 from clusterproof.checker.drill.report.needs import NEEDED_FOR
 from clusterproof.checker.drill.report.notes import says
 from clusterproof.checker.drill.report.story import diagnosis_of, question_of
 from clusterproof.checker.drill.report.values_to_set import values_to_set
-from clusterproof.checker.drill.report.words import duration, length, outage_text
+from clusterproof.checker.drill.report.words import duration, length, outage_text, short_names, some_names
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
 from clusterproof.checker.reports.accepted import FOR_GOOD
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -22,7 +21,6 @@ from clusterproof.models.kubernetes.setup.workloads import bare_name
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import counted, series
 
-HOUR = 3600
 MAX_NAMED = 2
 """More addresses or Services than this are counted."""
 

@@ -3,14 +3,13 @@
 from collections import ChainMap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import Event, Kind
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
-from clusterproof.checker.drill.model.proposals import ProposedFix
+from clusterproof.checker.drill.model.proposals import ApplicationResult, ProposedFix
 from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.outcomes.entry_points import same_outage
+from clusterproof.checker.drill.outcomes.excuses import same_outage
 from clusterproof.checker.drill.report.answers import accepted_outages
-from clusterproof.checker.drill.report.names import short_names
+from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.explain.catalogue.target import Evidence
@@ -98,7 +97,7 @@ class Ranking:
 
     def __init__(self, result: DrillResult) -> None:
         self.result, self.accepted = result, accepted_outages(result)
-        self._rows = {row.name: row for row in result.all_rows}
+        self._rows = dict(result.by_name)
         self.names = short_names(self._rows)
         # A bad release does at least as much harm as a good one, so it is not blamed if both do the same.
         self._events = {event.name: event for event in sorted(result.events, key=lambda each: each.release != "good")}

@@ -7,9 +7,8 @@ from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.model.story import Reason
 from clusterproof.checker.drill.report.findings import Harm, Ranking
-from clusterproof.checker.drill.report.names import plural, some_names
 from clusterproof.checker.drill.report.notes import warns
-from clusterproof.checker.drill.report.words import circumstances, how_long
+from clusterproof.checker.drill.report.words import circumstances, how_long, plural, some_names
 from clusterproof.wording import counted
 
 

@@ -11,13 +11,12 @@ from clusterproof.checker.drill.report.finding_text import Wording, pause_facts
 from clusterproof.checker.drill.report.findings import Ranking, findings_of
 from clusterproof.checker.drill.report.headline import headline
 from clusterproof.checker.drill.report.legend import harmless_events, missing_pods
-from clusterproof.checker.drill.report.names import MAX_NAMES, short_names, some_names
 from clusterproof.checker.drill.report.needs import dependency_lines
 from clusterproof.checker.drill.report.notes import joined, sentences
 from clusterproof.checker.drill.report.service_map import service_map
 from clusterproof.checker.drill.report.story import line_text
 from clusterproof.checker.drill.report.table import harmful
-from clusterproof.checker.drill.report.words import outage_text
+from clusterproof.checker.drill.report.words import MAX_NAMES, outage_text, short_names, some_names
 from clusterproof.checker.drill.result import NO_ANSWER, DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.request import Request

@@ -7,7 +7,7 @@ from typing import Any
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import MissingPause, ProposedFix
 from clusterproof.checker.drill.model.story import Reason
-from clusterproof.checker.drill.outcomes.entry_points import same_outage
+from clusterproof.checker.drill.outcomes.excuses import same_outage
 from clusterproof.checker.drill.report.coverage import coverage_json, coverage_notes
 from clusterproof.checker.drill.report.notes import joined, note_json, says, sentences
 from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, question_of, reason_text

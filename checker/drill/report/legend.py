@@ -3,11 +3,10 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.checker.drill.model.events import Event
-from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.report.names import some_names
+from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.table import harmful
-from clusterproof.checker.drill.report.words import duration, how_often
+from clusterproof.checker.drill.report.words import duration, how_often, some_names
 from clusterproof.wording import series
 
 
@@ -16,7 +15,7 @@ def legend(rows: Sequence[ServiceResult], cells: Sequence[Outcome], *, verbose: 
     grades = {fact.grade for each in cells for fact in each.shown.facts}
     down = {"every request fails" if row.takes_requests else "no pod runs" for row in rows}
     unknown = [*dict.fromkeys(reason_text(each.unknown).rstrip(".") for each in cells if each.unknown)]
-    partly = {each.shown.partly_seconds == FOREVER for each in cells if each.shown.grade is Grade.SOME}
+    partly = {each.shown.stays_degraded for each in cells if each.shown.grade is Grade.SOME}
     often = [each.shown.likelihood for each in cells if each.shown.likelihood]
     seen = next((each for each in often if each.count and not each.now), None)
     rare = next((each for each in often if not each.count and not each.now), None)

@@ -19,8 +19,7 @@ from typing import Any
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
-from clusterproof.checker.drill.report.names import some_names
-from clusterproof.checker.drill.report.words import age, amount, date, duration, moment
+from clusterproof.checker.drill.report.words import age, amount, date, duration, moment, some_names
 from clusterproof.checker.drill.rules.rule import Wording
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.render.escape import printable

@@ -16,12 +16,11 @@ from clusterproof.checker.drill.report.finding_text import Wording, acceptance, 
 from clusterproof.checker.drill.report.findings import Finding, Ranking, findings_of
 from clusterproof.checker.drill.report.headline import headline
 from clusterproof.checker.drill.report.legend import harmless_events, legend, missing_pods
-from clusterproof.checker.drill.report.names import some_names
 from clusterproof.checker.drill.report.needs import dependency_lines
 from clusterproof.checker.drill.report.notes import joined, says, sentences
 from clusterproof.checker.drill.report.story import line_text
 from clusterproof.checker.drill.report.table import table_of
-from clusterproof.checker.drill.report.words import duration
+from clusterproof.checker.drill.report.words import duration, some_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.omissions import choices, sentence

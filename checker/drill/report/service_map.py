@@ -9,10 +9,9 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.report.findings import Ranking
 from clusterproof.checker.drill.report.legend import legend
-from clusterproof.checker.drill.report.names import some_names
 from clusterproof.checker.drill.report.needs import NEEDED_FOR, needs_of
 from clusterproof.checker.drill.report.story import reason_text
-from clusterproof.checker.drill.report.words import cell, how_often
+from clusterproof.checker.drill.report.words import cell, how_often, some_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.render.maps.service_map import Box, Fate, Level, Link, MapEvent, Role, ServiceMap, Status

@@ -5,8 +5,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.report.findings import Harm
-from clusterproof.checker.drill.report.names import plural
-from clusterproof.checker.drill.report.words import cell
+from clusterproof.checker.drill.report.words import cell, plural
 from clusterproof.data_classes import frozen
 
 WIDTH, GAP = 100, 2

@@ -1,12 +1,18 @@
-"""The words for durations, for the cells of the table, and for outages."""
+"""The words for names, for durations, for the cells of the table, and for outages."""
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
 from math import ceil, inf
 
 from clusterproof.checker.drill.model.events import Event, Kind
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome
 from clusterproof.checker.drill.report.story import reason_text
+from clusterproof.checker.render.escape import printable
+from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
+from clusterproof.wording import listed, series
+
+MAX_NAMES = 3
 
 
 def duration(seconds: float) -> str:
@@ -104,10 +110,34 @@ def cell(outcome: Outcome) -> str:
     words = {
         Grade.NOT_POSSIBLE: "-",
         Grade.OK: "ok",
-        Grade.SOME: "errors stay" if outcome.partly_seconds == inf else f"errors {duration(outcome.partly_seconds)}",
+        Grade.SOME: "errors stay" if outcome.stays_degraded else f"errors {duration(outcome.partly_seconds)}",
         Grade.DOWN: f"DOWN {duration(outcome.seconds)}",
         Grade.NEVER: "STAYS DOWN",
         Grade.UNFINISHED: "STUCK",
         Grade.NO_ANSWER: "?",
     }
     return words[outcome.grade] + marks + (", STUCK" if outcome.stuck and outcome.seconds else "")
+
+
+def short_names(names: Iterable[str]) -> dict[str, str]:
+    """The names to show: a Service without its kind, and a namespace only where the name alone means several."""
+    refs = {name: Ref.named(name) for name in names}
+    namesakes = Counter((each.kind, each.name) for each in refs.values())
+    return {
+        name: printable(
+            f"{each.kind}/" * (each.kind not in ("Service", ADDRESS))
+            + (each.qualified_name if namesakes[each.kind, each.name] > 1 else each.name)
+        )
+        for name, each in refs.items()
+    }
+
+
+def plural(sort: str) -> str:
+    """The plural of `ServiceResult.sort`."""
+    return f"{sort}es" if sort == "address" else f"{sort}s"
+
+
+def some_names(names: Iterable[str]) -> str:
+    """The first few different names, and the number of the others."""
+    found = [*dict.fromkeys(names)]
+    return series(found) if 0 < len(found) <= MAX_NAMES else listed(found, MAX_NAMES)

@@ -3,14 +3,14 @@
 from collections.abc import Collection, Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
+from clusterproof.checker.drill.model.outcome import DAY, HOUR
 from clusterproof.checker.drill.rules.rule import Facts, assumption, error, unchecked, warning
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.status import Certificate
 from clusterproof.models.kubernetes.manifests.certificates import served_secrets
 
-DAY = 86_400
 SOON = 14 * DAY
-OVERDUE = DAY // 24
+OVERDUE = HOUR
 """A renewal takes minutes, and cert-manager repeats a failed one after an hour."""
 
 

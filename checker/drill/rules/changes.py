@@ -9,6 +9,7 @@ from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.appliers import Delivery
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.lost_names import LostName, Use, named_by, pods_in
+from clusterproof.checker.drill.plan.related_objects import claims_of
 from clusterproof.checker.drill.plan.selecting import selects, services_by_workload
 from clusterproof.checker.drill.rules.rule import Facts, error, question, warning
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
@@ -21,7 +22,6 @@ from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
 
 _RELOADERS = ("reloader.stakater.com/", "wave.pusher.com/")
 """The annotations of controllers that restart a workload when its settings change."""
-CLAIM = "PersistentVolumeClaim"
 
 
 def _on_field(update: RefusedUpdate, written: WrittenObject, case: str = "") -> Note:
@@ -289,7 +289,7 @@ def _images(workload: Workload) -> set[str]:
 
 def _lost_claims(change: Change, old: Workload, new: Workload) -> Iterator[Note]:
     user = Ref.to(new)
-    before, after = ([Ref(CLAIM, n, Ref.to(w).namespace) for n in template_of(w).spec.claims] for w in (old, new))
+    before, after = claims_of(old), claims_of(new)
     others = [ref for ref in after if ref not in before]
     empty = [ref for ref in others if ref in change.added and not _gets_data(change.new.objects[ref].written)]
     note = partial(Note, source=new.source)

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
-from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.drill.plan.quorums import is_protected
 from clusterproof.checker.drill.rules.rule import Facts, assumption, warning
-from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 
 def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:
@@ -53,12 +53,8 @@ def reset_replicas(facts: Facts) -> Iterator[Note]:
 )
 def drain_pace(facts: Facts) -> Iterator[Note]:
     """The Services that survive an upgrade only because of its pace: no budget holds back the next drain."""
-    unprotected = {
-        full_name(workload)
-        for each in facts.applications
-        for workload in workloads_of(each.as_written)
-        if not any(selects(budget, workload) for budget in each.as_written.pod_disruption_budgets)
-    }
+    own = ((each, one.as_written.pod_disruption_budgets) for one in facts.applications for each in one.workloads)
+    unprotected = {full_name(workload) for workload, budgets in own if not is_protected(workload, budgets)}
     for row in facts.services:
         is_exposed = row.takes_requests and row.broken is None and unprotected.issuperset(row.workloads)
         if is_exposed and row.survives_with_several_pods("upgrade"):

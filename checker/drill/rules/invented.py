@@ -3,7 +3,8 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
-from clusterproof.checker.drill.plan.invented import CLAIM, LABEL
+from clusterproof.checker.drill.plan.invented import LABEL
+from clusterproof.checker.drill.plan.related_objects import CLAIM
 from clusterproof.checker.drill.plan.selecting import services_without_workload
 from clusterproof.checker.drill.rules.rule import Facts, question
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name

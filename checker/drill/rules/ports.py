@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
+from clusterproof.checker.drill.plan.programs import probed_sidecars
 from clusterproof.checker.drill.plan.selecting import selected, services_by_workload
-from clusterproof.checker.drill.plan.sidecars import probed_sidecars
 from clusterproof.checker.drill.plan.undeclared_ports import (
     PortGuess,
     UndeclaredPort,

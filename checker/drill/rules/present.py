@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
-from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
+from clusterproof.checker.drill.model.outcome import DAY, HOUR, WEEK, Grade, ServiceResult
 from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.plan.real_workloads import CRASHING, STARTING
 from clusterproof.checker.drill.rules.rule import Facts, assumption, error, unchecked, warning
@@ -14,7 +14,6 @@ from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import NOT_READY, ContainerStatus, PodStatus
 from clusterproof.models.kubernetes.setup.workloads import full_name
 
-HOUR, DAY, WEEK = 3600, 86_400, 604_800
 MANY_RESTARTS = 3
 KILLED_FOR_MEMORY = "OOMKilled"
 MAX_MESSAGE = 110

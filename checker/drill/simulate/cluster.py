@@ -33,7 +33,7 @@ from clusterproof.checker.drill.simulate.capacity import has_ample_capacity
 from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.drill.simulate.versions import versions_of, with_missing
 from clusterproof.checker.inputs.clusters.assumed_labels import without_labels
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose, service_name
 from clusterproof.checker.inputs.clusters.dependencies.modelled import with_needs
 from clusterproof.checker.inputs.clusters.node_pools import Pools
 from clusterproof.checker.inputs.clusters.workers import workers_of
@@ -268,7 +268,7 @@ def _has_cycle(needs: Mapping[str, tuple[Need, ...]], applications: Sequence[App
     graph = {name: [need.target for need in own] for name, own in needs.items()}
     for one in applications if needs else ():
         for service in one.manifests.services:
-            graph[f"Service/{name_of(service)}"] = [full_name(each) for each in one.workloads if selects(service, each)]
+            graph[service_name(service)] = [full_name(each) for each in one.workloads if selects(service, each)]
     try:
         TopologicalSorter(graph).prepare()
     except CycleError:

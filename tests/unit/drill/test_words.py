@@ -10,12 +10,12 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from support.harness.effort import scaled
 
-from clusterproof.checker.drill.fixes.application_drill import ApplicationResult
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
 from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, ServiceResult, Stuck, permanent_outage
+from clusterproof.checker.drill.model.proposals import ApplicationResult
 from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.report.names import short_names
 from clusterproof.checker.drill.report.screen import Screen
+from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.models.kubernetes.api import Source
