@@ -1,7 +1,5 @@
 """Plans a drill from a request: reads the inputs, and chooses the applications, the nodes and the events."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 import attrs

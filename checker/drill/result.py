@@ -1,7 +1,5 @@
 """The result of a drill, from which all reports are made."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """The runs of a drill as traces of the model, which `replay`, `kubectl` and `serve` show."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime
 from pathlib import Path

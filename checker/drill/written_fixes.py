@@ -1,7 +1,5 @@
 """`--write-fixes`: writes values for each chart and a component for each kustomization, and drills the result."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys

@@ -1,7 +1,5 @@
 """Plans the event `change`: what each tool really applies, and in which order."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from math import inf
 

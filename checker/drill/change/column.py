@@ -1,7 +1,5 @@
 """Adds the event `change`, which is played on a cluster of its own, to the result for the new version."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 import attrs

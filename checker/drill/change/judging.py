@@ -1,7 +1,5 @@
 """Decides which findings, notes and refusals of a drill are new, and so fail a build."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path

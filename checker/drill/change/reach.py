@@ -1,7 +1,5 @@
 """Finds the applications whose cells a change can alter, so that the others need no simulation."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 import attrs

@@ -1,7 +1,5 @@
 """Reads the two versions of a change."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

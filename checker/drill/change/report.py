@@ -1,7 +1,5 @@
 """The words for what differs from an earlier version or an earlier run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Drills a change: both versions as far as it reaches, and the way from one to the other."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Drills the whole cluster with all fixes together, because each was tried on its application alone."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
 import attrs

@@ -4,8 +4,6 @@ The objects are read before and after the patch. The fields that differ are then
 other fields stay as the plan has prepared them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Finds the workloads that need a preStop pause. It only ends errors of a few seconds, so it gets no trial."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 import attrs

@@ -1,7 +1,5 @@
 """The fixes of the catalogue that a drill tries, each with the events that it may help with."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from enum import Enum, auto
 

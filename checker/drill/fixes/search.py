@@ -1,7 +1,5 @@
 """A greedy search for fixes that end the outages of an application. Each fix is tested with a drill."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Drills a cluster: chooses the placements, plays the events, and merges the outcomes for each Service."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 import attrs

@@ -1,7 +1,5 @@
 """Finds the outages that are no findings of their own, because another row or event reports them already."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 import attrs

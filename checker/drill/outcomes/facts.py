@@ -1,7 +1,5 @@
 """Reads the facts about each subject from a run. This is the only place where an outage passes to a caller."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from enum import Enum, auto
 

@@ -1,7 +1,5 @@
 """Finds the outcomes that are worse if an invented fact has its likely value, and not its most harmless one."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import attrs

@@ -1,7 +1,5 @@
 """Copies the outcomes of one application to another one of the same shape, with references to the other's objects."""
 
-from __future__ import annotations
-
 from typing import TypeVar
 
 import attrs

@@ -1,7 +1,5 @@
 """Outages in pictures: the part of the cluster that matters, before the event and after each thing that happens."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 import attrs

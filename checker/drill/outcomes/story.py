@@ -1,7 +1,5 @@
 """The story of an outage in a few lines: what was done to the cluster, what followed, and when it was over."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome

@@ -1,7 +1,5 @@
 """The rows that are known without a simulation: they have too many pods, or select none because of a wrong label."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 import attrs

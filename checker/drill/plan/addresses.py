@@ -1,7 +1,5 @@
 """The addresses that users call, each with the Services and workloads behind it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from clusterproof.data_classes import frozen

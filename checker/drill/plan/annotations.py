@@ -1,7 +1,5 @@
 """Checks the drill's own annotations, so that a wrong or misplaced one is never silently ignored."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -4,8 +4,6 @@ Sources: helm/helm (pkg/kube/client.go), argoproj/gitops-engine (pkg/sync/sync_t
 fluxcd/pkg (ssa/manager_apply.go), fluxcd/kustomize-controller (reconcile)
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 

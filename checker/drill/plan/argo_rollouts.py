@@ -3,8 +3,6 @@
 Source: https://argo-rollouts.readthedocs.io/en/stable/features/specification/
 """
 
-from __future__ import annotations
-
 import attrs
 
 from clusterproof.models.kubernetes.api import Manifests, ObjectMeta, Rollout, Source

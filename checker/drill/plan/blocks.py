@@ -3,8 +3,6 @@
 The policies in the manifests are assumed to be all, and the network plugin to enforce them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from enum import Enum
 from itertools import islice, product

@@ -1,7 +1,5 @@
 """The dependencies of a drill, between the Services and workloads that get a row."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 import attrs

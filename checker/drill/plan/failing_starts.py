@@ -1,7 +1,5 @@
 """Workloads whose pods never start, for reasons that the manifests show and the simulation does not."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 from math import ceil

@@ -1,7 +1,5 @@
 """Shrinks a cluster to a few workers of each kind, so that a fix is tried as quickly on 500 nodes as on ten."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from functools import cache
 from math import ceil

@@ -1,7 +1,5 @@
 """Shrinks large Deployments whose pods nothing counts. With ample capacity, eight of these go down like eighty."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 import attrs

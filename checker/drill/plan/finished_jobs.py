@@ -3,8 +3,6 @@
 Source: pkg/controller/disruption/disruption.go (getExpectedScale)
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 import attrs

@@ -1,7 +1,5 @@
 """Divides manifests into applications: workloads with a common Service or budget, or with pods that interact."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any

@@ -4,8 +4,6 @@ A drill gives each of them its most harmless value, so that no finding depends o
 the likely value, and what gets worse becomes a question.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from clusterproof.checker.drill.plan.related_objects import claims_of

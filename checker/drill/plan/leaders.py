@@ -1,7 +1,5 @@
 """Services that lead to one pod at a time: the leader of a StatefulSet, which gives itself a label."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

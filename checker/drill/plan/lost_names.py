@@ -1,7 +1,5 @@
 """The names that lead nowhere after a change. One version alone looks as if somebody else provides the object."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping
 from enum import Enum

@@ -1,7 +1,5 @@
 """Plans where a drill starts if a dump or `--live` shows a real cluster, and what that leaves of each node."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Guesses the programs that a pod runs from its images and arguments, and tells its application from its sidecars."""
 
-from __future__ import annotations
-
 import re
 
 import attrs

@@ -3,8 +3,6 @@
 A PodDisruptionBudget alone does not say it: many charts write one for every StatefulSet, also for read replicas.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """ResourceQuotas, as far as they keep the pods of an application from being replaced."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 

@@ -3,8 +3,6 @@
 Where a status leaves doubt, the worse reading counts, because an answer must not be better than the truth.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from statistics import median_high

@@ -1,7 +1,5 @@
 """The objects of a cluster that one application depends on, besides its workloads, Services and budgets."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from typing import Any, TypeVar
 

@@ -3,8 +3,6 @@
 Source: https://keda.sh/docs/latest/reference/scaledobject-spec/
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import attrs

@@ -1,7 +1,5 @@
 """Decides whether a workload may run twice. A second bot answers twice, and a second database has other data."""
 
-from __future__ import annotations
-
 import re
 
 from clusterproof.checker.drill.plan.grouping import Application

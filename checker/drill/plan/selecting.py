@@ -1,7 +1,5 @@
 """Finds the workloads that a Service or a PodDisruptionBudget selects, and the Services that select none."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name

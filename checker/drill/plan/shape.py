@@ -1,7 +1,5 @@
 """The shape of an application is its manifests without names. Applications of one shape are simulated once."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 

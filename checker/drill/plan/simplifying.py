@@ -1,7 +1,5 @@
 """Removes everything from workloads that makes no difference to a drill, so that equal ones are drilled once."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cached_property
 from typing import Any

@@ -4,8 +4,6 @@
 Source: k8s.io/api/core/v1/types.go (Container.Ports)
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from enum import Enum, auto
@@ -18,11 +16,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE
 from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
-from clusterproof.models.kubernetes.setup.workloads import (
-    Workload,
-    template_of,
-    with_pod_spec,
-)
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, with_pod_spec
 
 
 class PortGuess(Enum):

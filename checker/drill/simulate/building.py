@@ -1,7 +1,5 @@
 """Builds the simulated cluster from manifests and nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import Any
 

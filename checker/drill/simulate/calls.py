@@ -3,8 +3,6 @@
 A run combines their timelines instead, in `Calls.timeline`. Probes and starts that need a Service are in needs.py.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from enum import IntEnum
 

@@ -1,7 +1,5 @@
 """Decides whether the size of the nodes can change an outcome."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 

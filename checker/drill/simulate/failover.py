@@ -1,7 +1,5 @@
 """The failovers of a Service that leads to one leader. Any pod may lead, so each pod that stops is assumed to."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from clusterproof.checker.drill.model.outcome import FOREVER

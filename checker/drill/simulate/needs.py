@@ -1,7 +1,5 @@
 """Finds the Services that take others down in a run, through probes, the start of pods, or admission."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 

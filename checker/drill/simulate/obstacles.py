@@ -1,7 +1,5 @@
 """Explains why a cluster does not recover by itself, and what its users have to do."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain, islice
 

@@ -1,7 +1,5 @@
 """Runs the independent tasks of a drill on all cores, or on other machines."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TypeVar

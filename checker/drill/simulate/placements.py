@@ -4,8 +4,6 @@ Kubernetes leaves three things open: the order in which pods reach the scheduler
 score, and the order in which lost nodes are tainted. A placement decides them, for the deployment and for all events.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any

@@ -4,8 +4,6 @@ The cluster is first deployed as a healthy one, and then damaged, because a fail
 siblings were created.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Lists the ways in which an event can strike a quiet cluster, and marks those that may give a new outcome."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 

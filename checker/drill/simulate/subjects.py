@@ -1,7 +1,5 @@
 """The subjects that a drill watches: each address, each Service, and each workload that has no Service."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
@@ -16,13 +14,7 @@ from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.components.addresses import address_availability
 from clusterproof.models.kubernetes.components.endpoints import Availability, availability, listens
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
-from clusterproof.models.kubernetes.setup.workloads import (
-    Workload,
-    full_name,
-    pods_of,
-    replicas_of,
-    waits_for_deletion,
-)
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, pods_of, replicas_of, waits_for_deletion
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import AddressId, PodId, ServiceId
 

@@ -4,8 +4,6 @@ On nodes without a size, a worst placement puts equal applications on the same n
 the same time. If nothing else refers to one, its absence changes nothing: a drain still waits for its twin.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.plan.grouping import Application

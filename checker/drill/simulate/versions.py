@@ -1,7 +1,5 @@
 """The manifests that a simulation applies for a change, and for pods that lack an object which was deleted."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 import attrs

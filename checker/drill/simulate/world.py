@@ -1,7 +1,5 @@
 """A simulated cluster that a drill deploys, strikes, and takes back to an earlier moment."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager

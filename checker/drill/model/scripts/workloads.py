@@ -1,7 +1,5 @@
 """The scripts for releases, changes, autoscalers and faults of workloads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from itertools import zip_longest
