@@ -7,7 +7,7 @@ from pathlib import Path
 import attrs
 
 from clusterproof.checker.drill.model.notes import Note, Severity
-from clusterproof.checker.drill.model.outcome import FOREVER, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, LONGER_SECONDS, ServiceResult
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.reports.answers import Answer, all_findings
@@ -15,8 +15,6 @@ from clusterproof.checker.reports.baseline import Baseline, with_known
 from clusterproof.models.kubernetes.setup.workloads import bare_name
 
 ROLLOUT = "rollout"
-LONGER_SECONDS = 60
-"""Between two versions, an outage fails only if it grows by more. A probe or a preStop pause adds some seconds."""
 
 
 def since_baseline(result: DrillResult, baseline: Baseline) -> DrillResult:

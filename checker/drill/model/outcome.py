@@ -16,6 +16,8 @@ HOUR, DAY, WEEK = 3600, 86_400, 604_800
 FOREVER = float("inf")
 """The length of an outage that does not end by itself."""
 BLIP_SECONDS = 5
+LONGER_SECONDS = 60
+"""An outage is another one if it lasts more than this longer. A probe or a preStop pause adds some seconds."""
 
 
 class Grade(Enum):

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME, Event
-from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, LONGER_SECONDS, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.story import EVENT, Reason, Why
 from clusterproof.models.kubernetes.api.refs import Ref
 
@@ -30,13 +30,13 @@ def _excuse(row: ServiceResult, event: Event) -> Reason | None:
 
 
 def _as_bad(row: ServiceResult, event: Event) -> str:
-    """The first event in `compared_with` that does the same harm, even if for a shorter time; empty if none does."""
+    """The first event in `compared_with` that does the same harm for about as long; empty if none does."""
     outcome = row.outcomes[event.name]
     for name in (name for name in event.compared_with if name in row.outcomes):
         other = row.outcomes[name]
-        if row.broken or (
-            _level(other) >= _level(outcome) and (other.stuck or not outcome.stuck or other.seconds == FOREVER)
-        ):
+        is_as_long = other.seconds + LONGER_SECONDS >= outcome.seconds
+        is_as_stuck = other.stuck or not outcome.stuck or other.seconds == FOREVER
+        if row.broken or (_level(other) >= _level(outcome) and is_as_long and is_as_stuck):
             return name
     return ""
 

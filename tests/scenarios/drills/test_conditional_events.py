@@ -25,6 +25,16 @@ def test_the_same_outage_again_fails_no_build() -> None:
     assert [found.cell("web", event)["outcome"] for event in events] == ["down", "down", "never"]
 
 
+def test_a_much_longer_outage_is_not_excused_by_an_accepted_short_one() -> None:
+    """Without a spare node, the pod waits two minutes for a new one. An upgrade moves it in ten seconds."""
+    how = "--set replacement=gke --set new_nodes_first=none --set nodes_at_a_time=2"
+
+    found = drill_cells("", app(), options=f"{workers(2)} {how} {ACCEPTED}")
+
+    assert [found.cell("web", event)["seconds"] > 120 for event in ("upgrade", "node-replacement")] == [False, True]
+    assert (found.code, "node-replacement" in found.data["shown_events"]) == (1, True)
+
+
 @pytest.mark.slow
 def test_two_faults_give_a_warning() -> None:
     """Two pods survive each crash, but not without their registry, which fails a build only if the event is named."""
