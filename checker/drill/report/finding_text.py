@@ -66,8 +66,10 @@ class Wording:
                 return f"{who} is down now"
             case Reason() if row.broken:
                 return f"{who} never {'answers' if row.takes_requests else 'runs'}"
-            case Reason():
-                return f"{who} {'may never answer' if row.is_address else 'has too few pods'}"
+            case Reason() if row.is_address:
+                return f"{who} may never answer"
+            case Reason(placements=placements):
+                return f"{who} {'may have' if placements else 'has'} too few pods"
         event = " ".join(harm.event.heading)
         return f"{who} blocks the {event}" if harm.outcome.stuck else f"{who} goes down ({event})"
 
@@ -77,13 +79,11 @@ class Wording:
         if isinstance(harm.cause, Reason):
             first = f"{title}: {'; '.join(diagnosis_of(harm.cause).happened).rstrip('.')}."
             return " ".join([first, *self._reach(harm)]) if harm.row.broken else first
-        is_same = harm.cause is not None and Ref.named(harm.row.name).name == Ref.named(harm.workload).name
-        is_its_service = harm.cause is not None and harm.row.sort == "Service"
-        shown = "It" if is_same else f"Its Service {shown}" if is_its_service else shown
-        found = [
-            *[f"{title}."] * bool(harm.cause),
-            f"{outage_text(shown, harm.event, harm.outcome)}.",
-        ]
+        if harm.cause and (harm.outcome.stuck or Ref.named(harm.row.name).name == bare_name(harm.workload)):
+            shown = "It"
+        elif harm.cause and harm.row.sort == "Service":
+            shown = f"Its Service {shown}"
+        found = [*[f"{title}."] * bool(harm.cause), f"{outage_text(shown, harm.event, harm.outcome)}."]
         if harm.row.needed > 1 and harm.outcome.seconds:
             found.append(f"It is assumed to need a quorum of {harm.row.needed} pods.")
         return " ".join([*found, *self._reach(harm)])

@@ -21,8 +21,9 @@ def headline(ranking: Ranking) -> str:
         is_now = any(note.rule == "down-now" for note in result.notes)
         words = ("do not answer", "does not answer") if is_now else ("never answer", "never answers")
         found.append(f"{some_names(broken)} {words[len(broken) == 1]}.")
-    elif lacking := some_names(names[each.row.name] for each in ranking.harms if isinstance(each.cause, Reason)):
-        found.append(f"Some pods of {lacking} never run.")
+    elif defects := {names[h.row.name]: h.cause for h in ranking.harms if isinstance(h.cause, Reason)}:
+        may = "may " * any(each.placements is not None for each in defects.values())
+        found.append(f"Some pods of {some_names(defects)} {may}never run.")
     if any(note.rule == "certificate-expired" and note.severity is Severity.ERROR for note in result.notes):
         found.append("The rest assumes valid certificates.")
     if rows := [row for row in result.all_rows if not row.broken]:

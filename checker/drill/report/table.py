@@ -69,7 +69,7 @@ def table_of(
     others = [_column(event.heading, map(cell, cells)) for event, cells in zip(columns, worst, strict=True)]
     longest = MAX_LABEL if limit is None else min(MAX_LABEL, WIDTH - sum(len(each[0]) for each in (pods, *others)))
     labels = ["", "", *(_label(each, rows, columns, names, longest) for each in groups)]
-    width, blocks = max(len(each) for each in labels if len(each) <= longest), [pods]
+    width, blocks = min(max(map(len, labels)), longest), [pods]
     for column in others:
         if width + len(blocks[-1][0] + column[0]) > WIDTH:
             blocks.append(pods)

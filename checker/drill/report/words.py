@@ -91,7 +91,8 @@ def outage_text(who: str, event: Event, outcome: Outcome) -> str:
     when = f"when {circumstances(event, [outcome])}"
     if outcome.stuck and outcome.seconds != inf:
         what = "the drain" if event.kind is Kind.DRAIN else "the rollout" if event.release == "good" else "that"
-        return f"{who} blocks {what} permanently {when}: {reason_text(outcome.stuck.why).rstrip('.')}"
+        when = "" if event.name == "rollout" and outcome.likelihood is None else f" {when}"
+        return f"{who} blocks {what} permanently{when}: {reason_text(outcome.stuck.why).rstrip('.')}"
     if outcome.seconds:
         seconds, until = how_long([outcome])
         return f"{who} is down{seconds} {when}{until and ','}{until}"

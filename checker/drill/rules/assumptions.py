@@ -12,7 +12,7 @@ from clusterproof.checker.drill.simulate.failover import SWITCHOVER_SECONDS
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM
+from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, waits_for_deletion, workloads_of
 
@@ -66,8 +66,11 @@ def missing_claim(facts: Facts) -> Iterator[Note]:
 )
 def quorum(facts: Facts) -> Iterator[Note]:
     """The rows that need several pods, and the StatefulSets that have a budget but no other sign of a quorum."""
+    said = {full_name(each) for each in facts.workloads if {QUORUM, QUORUM_GROUP} & each.metadata.annotations.keys()}
     for row in (row for row in facts.services if row.needed > 1):
-        yield note_on(row.name, needed=row.needed)
+        yield note_on(
+            row.name, needed=row.needed, origin=Basis.ASSUMED if said.isdisjoint(row.workloads) else Basis.READ
+        )
     for one in facts.applications:
         for each in one.as_written.stateful_sets:
             is_open = each.replicas > 2 and QUORUM not in each.metadata.annotations and one.quorum(each) == 1

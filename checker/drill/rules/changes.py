@@ -46,7 +46,7 @@ def may_be_gone(job: Delivery) -> bool:
     {
         "": "The API server refuses the update of {0:kind}, because {1} cannot be changed.",
         "instead": "The API server refuses the update of {0:kind}, because {1} cannot be changed like this.",
-        "job": "Is {0:kind} deleted before each release? Otherwise the API server refuses the change of {1}.",
+        "job": "{0:Is|Are} {0:kind} deleted before each release? Otherwise the API server refuses the change of {1}.",
     },
     {
         "": "Keep the old value, or delete the object and create it again.",
@@ -228,10 +228,10 @@ def no_way_back(facts: Facts) -> Iterator[Note]:
 @error(
     "Data is deleted or left behind",
     {
-        "deleted": "{1:kind} is deleted with its data, while {0} stays.",
-        "replaced": "{1:kind} is deleted with its data and created again, while {0} stays.",
-        "left": "The data in {1:kind} is left behind: {0} starts with the empty claim {new}.",
-        "templates": "The data in the claims of {1:kind} is left behind: {0} starts with empty ones.",
+        "deleted": "{1:kind} is deleted with its data, while {0} {0:stays|stay}.",
+        "replaced": "{1:kind} is deleted with its data and created again, while {0} {0:stays|stay}.",
+        "left": "The data in {1:kind} is left behind: {0} {0:starts|start} with the empty claim {new}.",
+        "templates": "The data in the claims of {1:kind} is left behind: {0} {0:starts|start} with empty ones.",
         "volume": "Does {0} still get the data of {1:kind}? The claim is deleted.",
         "alike": "Does {0} replace {1:kind}, and need its data? It starts with other volumes.",
         "namespace": "{1:kind} is deleted with everything in it, although {0:kind} {0:is|are} still in the files.",

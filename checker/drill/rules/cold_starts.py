@@ -125,7 +125,7 @@ def vital_webhook(facts: Facts) -> Iterator[Note]:
 
 @warning(
     "The API server refuses writes while a webhook is down",
-    "While the webhook {0} is down, the API server refuses {operations} of {resources}.",
+    "While the {0:webhook|webhooks} {0} {0:is|are} down, the API server refuses {operations} of {resources}.",
 )
 def blocking_webhook(facts: Facts) -> Iterator[Note]:
     """The Services that go down in some event, and that answer a webhook with failurePolicy Fail."""

@@ -29,7 +29,8 @@ def _feared(facts: Facts, kind: str) -> Iterator[Note]:
 @question(
     "An outage depends on the access mode of a missing claim",
     {
-        "": "Can only one node at a time mount the claim {1}? Then {0} is down for longer, or more often ({events}).",
+        "": "Can only one node at a time mount the claim {1}? Then {0} {0:is|are} down for longer, or more often "
+        "({events}).",
         "stuck": "Can only one node at a time mount the claim {1}? Then a rollout of {0} can hang, because the new pod "
         "waits for the old one's volume.",
     },
@@ -45,7 +46,7 @@ def access_mode(facts: Facts) -> Iterator[Note]:
 
 @question(
     "An outage depends on invented labels of nodes",
-    "Do few workers have the label {1} that {0} asks for? Then it may go down ({events}).",
+    "Do few workers have the label {1} that {0} {0:asks|ask} for? Then {0:it|they} may go down ({events}).",
     "Pass --nodes.",
 )
 def node_pool(facts: Facts) -> Iterator[Note]:
@@ -55,7 +56,7 @@ def node_pool(facts: Facts) -> Iterator[Note]:
 
 @question(
     "A Service may select no pod of an operator",
-    "Does {0:kind} select pods of an operator? They are not known to have the labels {labels}.",
+    "{0:Does|Do} {0:kind} select pods of an operator? They are not known to have the labels {labels}.",
     "If they do not, it never answers.",
 )
 def operator_labels(facts: Facts) -> Iterator[Note]:

@@ -35,7 +35,7 @@ def _declared(workload: Workload) -> tuple[int, ...]:
 
 @warning(
     "A Service selects the pods of another application",
-    "{0:kind} also selects the pods of {1}, which declare no port {port}[[, only {declared}]]. "
+    "{0:kind} also {0:selects|select} the pods of {1}, which declare no port {port}[[, only {declared}]]. "
     "Their share of the requests probably fails all the time.",
     "Add a label to the selector that {1} does not have.",
 )
@@ -48,7 +48,8 @@ def wide_selector(facts: Facts) -> Iterator[Note]:
 
 @question(
     "A Service leads to a port that its pods do not declare",
-    "{0:kind} leads to port {port}, but {1} declares {declared}. The drill assumes that something listens on {port}.",
+    "{0:kind} {0:leads|lead} to port {port}, but {1} declares {declared}. "
+    "The drill assumes that something listens on {port}.",
     "If nothing does, not even an injected sidecar, every request fails until you correct the targetPort.",
 )
 def other_port(facts: Facts) -> Iterator[Note]:
@@ -100,7 +101,8 @@ def sidecar_probe(facts: Facts) -> Iterator[Note]:
 
 @question(
     "A port is used but not declared",
-    "Does {0} listen on port {port}? A probe or a Service asks it, and no container declares it. The drill assumes so.",
+    "{0:Does|Do} {0} listen on port {port}? A probe or a Service asks it, and no container declares it. "
+    "The drill assumes so.",
 )
 def undeclared_port(facts: Facts) -> Iterator[Note]:
     """Other ports of the same workload are declared and used."""

@@ -19,7 +19,7 @@ KILLED_FOR_MEMORY = "OOMKilled"
 MAX_MESSAGE = 110
 
 _WHY = "[[ ({why})]][[, for {age:age}]]"
-_SPARE = "{0} has {healthy:#healthy pod} of {wanted}" + _WHY + "."
+_SPARE = "{0} {0:has|each have} {healthy:#healthy pod} of {wanted}" + _WHY + "."
 
 
 @warning(

@@ -17,7 +17,7 @@ from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_o
     "A PodDisruptionBudget protects no pod",
     {
         "": "{0:kind} {0:protects|protect} no pod, because no workload in the namespace has the selected labels.",
-        "operator": "Does {0:kind} select pods of an operator? They are not known to have the selected labels.",
+        "operator": "{0:Does|Do} {0:kind} select pods of an operator? They are not known to have the selected labels.",
     },
     "Compare the selector with the labels of the pods.",
 )

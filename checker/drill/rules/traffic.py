@@ -106,7 +106,7 @@ def blocked_address(facts: Facts) -> Iterator[Note]:
         "": "{1:kind} keeps {0} from reaching {server} ({evidence}), and " + _NO_OTHER,
         "labels": "Does {1:kind} let {0} reach {server}? That depends on labels or addresses that are not in the "
         "manifests.",
-        "guess": "Does {0} need {server} ({evidence})? {1:kind} is not known to allow that.",
+        "guess": "{0:Does|Do} {0} need {server} ({evidence})? {1:kind} is not known to allow that.",
         "plugin": _PLUGIN,
     },
     {"": _ALLOW},

@@ -26,10 +26,16 @@ FINE = Outcome()
 STUCK = Outcome(stuck=Stuck(Reason(Why.NO_NODE)))
 
 
-def screen(cells: Mapping[str, Mapping[str, Outcome]], *, verbose: bool = False) -> str:
+def screen(cells: Mapping[str, Mapping[str, Outcome]], *, verbose: bool = False, lacks: Reason | None = None) -> str:
     """Return the report on some rows with their cells. A name without a kind is that of a Service."""
     rows = tuple(
-        ServiceResult(name=name if "/" in name else f"Service/{name}", workloads=(f"Pod/{name}",), pods=1, outcomes=own)
+        ServiceResult(
+            name=name if "/" in name else f"Service/{name}",
+            workloads=(f"Pod/{name}",),
+            pods=1,
+            outcomes=own,
+            lacks=lacks,
+        )
         for name, own in cells.items()
     )
     one = ApplicationResult(rows=rows, fixed_rows=rows, sources={f"Pod/{name}": Source("a", 1) for name in cells})
@@ -111,6 +117,21 @@ def test_many_events_do_not_make_the_table_too_wide() -> None:
 
     assert max(map(len, table.splitlines())) <= 100
     assert table.count("STAYS DOWN") == len(EVENTS) - 1  # a lost worker is as bad after an upgrade
+
+
+def test_cells_stay_clear_of_names_that_have_their_own_line() -> None:
+    """The cells are indented even if every name is too long for their line."""
+    lines = screen({"a-long-name-" * 6: {"worker-lost": SIX_MINUTES}}).splitlines()
+
+    assert next(line for line in lines if "DOWN 6m" in line).startswith(" " * 27)
+
+
+@pytest.mark.parametrize(("placements", "words"), [(None, "never run"), ((4, 20), "may never run")])
+def test_a_defect_of_some_placements_is_not_called_certain(placements: tuple[int, int] | None, words: str) -> None:
+    """Two workloads that share a disk both run if they happen to be on one worker."""
+    lacks = Reason(Why.NOT_MOUNTED, placements=placements)
+
+    assert screen({"web": {"worker-lost": FINE}}, lacks=lacks).startswith(f"Some pods of web {words}.")
 
 
 def test_no_kind_of_outage_hides_in_a_summed_line() -> None:
