@@ -185,7 +185,10 @@ def search_stepwise(
                 held[answer.instance].append(stage)
         is_large = not stage and (run.states > _MANY_STATES or stopped_by(run.cut) is StoppedBy.SECONDS)
         for fault in faults.names if is_large else ():
-            for instance, result in search_calmly(left, fault).items() if left else ():
+            calm = search_calmly(left, fault) if left else {}
+            if not calm:  # the next fault would not finish either, and random runs use the time better
+                break
+            for instance, result in calm.items():
                 if result.verdict is Verdict.PROVED:
                     held_calmly[instance].append(fault)
                 elif instance.prop.kind != "reachable":
