@@ -12,6 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 import attrs
 from attrs import Factory
 
+from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import is_expected
 from clusterproof.checker.reports.expected import ExpectedFindings
@@ -145,9 +146,15 @@ class Trials:
         preparation = preparation_for(subject.asked or subject.request, subject.request, bounds, now)
         with deferred_interrupts() as preparation.interrupted:
             changed = subject.prepare_changed(changes, preparation)
-        check = attrs.evolve(self.check, stop_at_first=False, verify=0, checkpoints=None)
+        check = attrs.evolve(self.check, stop_at_first=False, verify=0, checkpoints=None, audit=False)
         changed = attrs.evolve(with_time_left(changed, bounds, preparation), max_seconds=subject.max_seconds)
-        return check_subject(changed, self.progress, check)[0]
+        result = check_subject(changed, self.progress, check)[0]
+        refuted = {key for key, one in _by_key(self.first).items() if one.verdict is Verdict.REFUTED}
+        is_cure = any(one.verdict is Verdict.PROVED and key in refuted for key, one in _by_key(result).items())
+        if changed.groups or not is_cure:  # groups have had their audit, and without a cure no proof is reported
+            return result
+        left = bounds.seconds and max(bounds.seconds - (time.monotonic() - now), 0.0)
+        return with_audit(result, changed.system, attrs.evolve(bounds, seconds=left))
 
 
 def _judged(
