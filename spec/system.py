@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from typing import Any, Generic, Literal, NamedTuple, TypeVar
+from typing import Any, Generic, Literal, TypeVar
 
 from attrs import Factory, field
 
@@ -34,8 +34,9 @@ class Bounds:
     """The memory of the whole process."""
 
 
-class ChangedField(NamedTuple):
-    """A field that a step changed. The first four parts are text for people, and the others are for code."""
+@frozen
+class ChangedField:
+    """A field that a step changed. It unpacks as its first four parts, which are text; the others are for code."""
 
     object_name: str
     path: str
@@ -49,6 +50,12 @@ class ChangedField(NamedTuple):
     """The ids on that way."""
     values: tuple[Any, Any] = (None, None)
     """The old and the new value."""
+
+    def __iter__(self) -> Iterator[Any]:
+        return iter((self.object_name, self.path, self.before, self.after))
+
+    def __getitem__(self, index: int | slice) -> Any:
+        return (*self,)[index]
 
 
 def _no_lines(*_: object) -> Sequence[str]:

@@ -109,6 +109,15 @@ def test_the_system_may_explain():
     assert only_trace(system).why.notes == ("no job is lost: down",)
 
 
+def test_a_narration_gets_and_returns_changes_of_four_parts():
+    """A `tidy` function may unpack each change, and return plain tuples."""
+    shouting = Narration(tidy=lambda changes: [(name, "LOUD", old, new) for name, _, old, new in changes])
+
+    steps = only_trace(shop(nothing_is_lost, narration=shouting)).steps
+
+    assert {change.path for step in steps for change in step.changes} == {"LOUD"}
+
+
 def test_every_trace_replays_by_name():
     """The steps in a trace lead to the same states in a newly built system."""
     for make_system in (lambda: shop(two_claims), lambda: lease(nobody_notices), lambda: box(at_most_one_thing)):

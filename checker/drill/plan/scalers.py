@@ -11,7 +11,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
-from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
+from clusterproof.models.kubernetes.explain.catalogue.target import Scaler, scaler_of
 from clusterproof.models.kubernetes.setup.constants.autoscalers import target_of
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
@@ -40,15 +40,7 @@ def scalers(manifests: api.Manifests) -> dict[str, Scaler]:
     for each in manifests.autoscalers:
         shrinks = id(each) not in idle and (each.behavior is None or each.behavior.down.select_policy != "Disabled")
         target = f"{each.target_kind}/{qualified(each.metadata.namespace, each.target_name)}"
-        found[target] = Scaler(
-            api_version="autoscaling/v2",
-            kind="HorizontalPodAutoscaler",
-            name=each.metadata.name,
-            field="minReplicas",
-            min_replicas=each.min_replicas,
-            max_replicas=each.max_replicas if shrinks else each.min_replicas,
-            may_grow=each.max_replicas > 1,
-        )
+        found[target] = attrs.evolve(scaler_of(each), max_replicas=each.max_replicas if shrinks else each.min_replicas)
     for written in manifests.written:
         name = written.value("spec.scaleTargetRef.name")
         if written.kind == "ScaledObject" and isinstance(name, str):

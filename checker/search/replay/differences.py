@@ -50,7 +50,7 @@ class Differences:
         show, state = self.compiled.system.narration.show, self.compiled.schema.state
         changes = _shown_changes(show(state(before)), show(state(after))) if show else self._changes(before, after)
         tidied = self.compiled.system.narration.tidy([*changes])
-        return tuple(Change(object_name=n, path=path, before=old, after=new) for n, path, old, new, *_ in tidied)
+        return tuple(Change(object_name=n, path=path, before=old, after=new) for n, path, old, new in tidied)
 
     def _changes(self, before: str, after: str) -> Iterator[ChangedField]:
         schema = self.compiled.schema

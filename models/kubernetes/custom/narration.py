@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from attrs import evolve
+
 from clusterproof.models.kubernetes.explain import changed_fields, narration
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.system import ChangedField, Narration
@@ -23,7 +25,7 @@ def describe(c: Cluster) -> list[str]:
 def tidy(changes: Sequence[ChangedField]) -> list[ChangedField]:
     """As in every cluster, with the paths of a status, and without the count of pods: each new one is shown."""
     return [
-        each._replace(path=f".status.{each.ids[1]}") if each.names == ("custom_objects", "status") else each
+        evolve(each, path=f".status.{each.ids[1]}") if each.names == ("custom_objects", "status") else each
         for each in changed_fields.tidy(changes)
         if each.names != ("creates",)
     ]

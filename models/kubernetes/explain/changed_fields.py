@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from attrs import evolve
+
 from clusterproof.models.kubernetes.state import Disk
 from clusterproof.models.kubernetes.state.static_pods import ETCD
 from clusterproof.system import ChangedField
@@ -67,8 +69,8 @@ def _is_of_etcd(change: ChangedField) -> bool:
 def _in_words(change: ChangedField) -> ChangedField:
     old, new = change.values
     if _is_existence(change):
-        return change._replace(path="", before=None if new else "", after="" if new else None)
+        return evolve(change, path="", before=None if new else "", after="" if new else None)
     if change.names == ("containers", "silent"):
-        return change._replace(before=", ".join(old), after=", ".join(new))
+        return evolve(change, before=", ".join(old), after=", ".join(new))
     words = ("", "set") if change.names[1:] == ("deleting",) else _WORDS.get(change.names)
-    return change._replace(before=words[old], after=words[new]) if words else change
+    return evolve(change, before=words[old], after=words[new]) if words else change

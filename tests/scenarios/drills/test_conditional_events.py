@@ -26,7 +26,7 @@ def test_the_same_outage_again_fails_no_build() -> None:
 
 
 def test_a_much_longer_outage_is_not_excused_by_an_accepted_short_one() -> None:
-    """Without a spare node, the pod waits two minutes for a new one. An upgrade moves it in ten seconds."""
+    """Without a spare node, the pod waits two minutes for a new one, while an upgrade moves it in ten seconds."""
     how = "--set replacement=gke --set new_nodes_first=none --set nodes_at_a_time=2"
 
     found = drill_cells("", app(), options=f"{workers(2)} {how} {ACCEPTED}")
