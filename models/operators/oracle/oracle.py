@@ -134,17 +134,22 @@ class Oracle:
         waits = edits | {at for at in batched if m.script[at].body.get("propagationPolicy") == "Orphan"}
         if differing and waits:
             without_waits = self._differences_from_new(w, Plan(batched - waits))
-            may_drift = any({*m.script[at].body} != {"status"} for at in edits)
-            differing = [
-                each for each in differing if each in without_waits or (may_drift and each.expected is not None)
-            ]
+            by_hand = [m.script[at] for at in edits if {*m.script[at].body} != {"status"}]
+            edited = {m.title(each.key) for each in w.objects if any(edit.targets(each.key) for edit in by_hand)}
+            drift = [each for each in differing if each.path[0] in edited and each.expected is not None]
+            differing = [each for each in differing if each in without_waits or each in drift]
         if differing and w.clock != m.start.clock:
             differing = min(differing, self._differences_from_new(w, _ageing(m.script[: w.done], first)), key=len)
         return _describe(differing, "a new object with the same spec")
 
     def _is_an_input(self, key: Key) -> bool:
-        """Whether the operator only reads an object: it is none of its custom objects, and no task for it writes."""
+        """Whether the operator only reads an object: it is none of its custom objects, and no task for it writes.
+
+        An object whose status the user sets belongs to another controller.
+        """
         m = self.model
+        if any(each.verb == "edit" and each.targets(key) and "status" in each.body for each in m.script):
+            return True
         if m.operator.watches(key[0]) and m.kind_of(key).is_custom:
             return False
         return not any(

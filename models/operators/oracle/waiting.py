@@ -15,6 +15,8 @@ from clusterproof.models.operators.steps.requests import changes, request_title
 from clusterproof.models.operators.steps.workloads import BECOME_READY, PODS
 from clusterproof.models.operators.world import DelayedTask, Sleep, Task
 
+_WITH_DATA = ("secrets", "configmaps")
+
 
 def lacks_of_the_container(m: Model, moves: Sequence[Move]) -> Iterator[tuple[Key, str]]:
     """The errors that name a missing file, variable or library, each with the object of its task and with advice."""
@@ -50,7 +52,7 @@ def _empty_inputs(m: Model, moves: Sequence[Move]) -> Iterator[str]:
     requests = [each.request for move in moves if move.call for each in move.exchanges if each.request.method == "GET"]
     for stored in m.start.objects:
         is_empty = {*stored.body()} <= {"apiVersion", "kind", "metadata", "type"}
-        has_content = m.kind_of(stored.key).is_custom or stored.resource in ("secrets", "configmaps")
+        has_content = m.kind_of(stored.key).is_custom or stored.resource in _WITH_DATA
         if is_empty and has_content and any(_is_about(m, each, stored.key) for each in requests):
             yield f"the operator reads {m.title(stored.key)}, which is empty\n  write the fields that it needs into it"
 
@@ -119,6 +121,7 @@ def _lack(m: Model, moves: Sequence[Move], request: Request, reply: Response, *,
     is_driven = kind.resource in BECOME_READY or (kind.is_custom and m.operator.watches(kind.resource))
     if reply.code == 200 and is_patient and not is_driven:
         title = m.title((kind.resource, namespace, name)) if name else f"{kind.kind}/NAME"
-        advice = f'edit("{title}", status={{...}}) into user=, in place of its controller'
+        field = "data" if kind.resource in _WITH_DATA else "status"
+        advice = f'edit("{title}", {field}={{...}}) into user=, in place of its controller'
         return f"waits for a change after `{request_title(m, request)}` that nobody makes\n  write {advice}"
     return ""

@@ -97,6 +97,32 @@ def test_history_of_an_existing_object():
     assert '.data.size is "1"' in happened(system, "history-does-not-matter")
 
 
+def test_what_follows_from_a_filled_child_is_no_drift():
+    """The user fills a child in place of another controller, and the operator then goes on."""
+
+    def reconcile(api, name):
+        token = api.find("ConfigMap", "token") or api.create(config_map("token"))
+        api.apply(config_map(name, state="ready" if token.get("data") else "pending"))
+
+    user = [new(), edit("ConfigMap/token", data={"token": "t"})]
+
+    assert answers(system_of(reconcile, user, watches=["ConfigMap"], faults={})) == {}
+
+
+def test_an_object_of_another_controller_is_an_input():
+    """A value that was copied from its status may stay after it is deleted."""
+
+    def reconcile(api, name):
+        if image := (api.find("Thing", name) or {}).get("status", {}).get("image"):
+            api.patch("ConfigMap", "app", {"data": {"image": image}})
+
+    user = [new(), edit("Thing/x", status={"image": "2"}), delete("Thing/x")]
+
+    assert "history-does-not-matter" not in answers(
+        system_of(reconcile, user, existing=config_map("app", image="1"), faults={})
+    )
+
+
 @pytest.mark.parametrize(
     ("step", "refuted"),
     [
