@@ -33,9 +33,8 @@ def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
         if move.task and (written - {move.task.key} or before.outside != move.world.outside):
             return
     for name in m.runner.undescribed:
-        if name == "program:kubectl" or name.partition(".")[0] in m.runner.program.private:
-            advice = "a class for it, or a function that answers as the real one does"
-            yield f"the operator makes nothing while {name} gives invented answers\n  write {advice}"
+        advice = "a class that keeps its state, or a function if its effect does not matter"
+        yield f'the operator makes nothing that can be checked while {name} is "anything"\n  write {advice}'
     yield from _empty_inputs(m, run.moves)
     retries = any(each.error for rest in run.rests.values() for each in rest.delayed)
     for at, move in enumerate(() if retries or run.is_endless else run.moves):

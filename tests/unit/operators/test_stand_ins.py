@@ -73,7 +73,7 @@ def test_library_function_is_replaced_during_the_import(system):
         create_connection(("127.0.0.1", 1))
 
         def reconcile(api, name):
-            api.find("Thing", name)
+            api.apply({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}})
     """
     with pytest.raises(SpecError, match=r"tool.py:4 connects to 127.0.0.1") as refusal:
         system(source)
@@ -164,6 +164,7 @@ def test_error_after_an_empty_answer_is_no_finding(system):
         def reconcile(api, name):
             api.find("Thing", name)
             json.loads(subprocess.check_output(["helm", "list"]))
+            api.apply({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}})
     """
     result = answers(system(source, outside={"program:helm": lambda args: (0, "")}))["comes-to-rest"]
 
@@ -190,6 +191,19 @@ def test_caught_error_of_anything_proves_nothing(system, use):
 
     assert result.verdict.name == "UNDETERMINED"
     assert "tool.py:9" in result.reason
+
+
+def test_work_that_is_all_behind_anything_is_not_proved(system):
+    """A second CREATE DATABASE would fail forever after a crash, which a stand-in without state cannot show."""
+    source = """
+        def reconcile(api, name):
+            if api.find("Thing", name):
+                subprocess.run(["createdb", name], check=True)
+    """
+    result = answers(system(source, outside={"program:createdb": "anything"}))["same-end"]
+
+    assert result.verdict.name == "UNDETERMINED"
+    assert 'program:createdb is "anything"' in result.reason
 
 
 def test_verdict_names_the_branch_that_anything_hides(system):
