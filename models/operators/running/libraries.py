@@ -46,9 +46,10 @@ stand_in(pprint, "pformat", _pretty)
 
 # ---------------------------------------------------------------- keys, which OpenSSL would draw behind the sandbox
 def _patch_key_class(name: str, module: Any) -> None:
-    replace(
-        getattr(module, name), "generate", lambda _, cls: cls.from_private_bytes(entered_sandbox().random_bytes(32))
-    )
+    def generate(_: Any, cls: Any) -> object:
+        return cls.from_private_bytes(entered_sandbox().random_bytes(32))
+
+    replace(getattr(module, name), "generate", generate)
 
 
 def _patch_elliptic_curves(ec: Any) -> None:
