@@ -8,7 +8,7 @@ from support.operators.checking import answers, new, system_of
 
 from clusterproof.checker.check import single_faults
 from clusterproof.errors import UserCodeError
-from clusterproof.operators import apply, edit
+from clusterproof.operators import apply, delete, edit
 
 MAKES_A_CHILD = 'api.apply({"kind": "ConfigMap", "metadata": {"name": name}})'
 
@@ -122,3 +122,52 @@ def test_calm_runs_show_a_bug_of_a_large_system(system, monkeypatch):
     found = answers(system(source, [new(), edit("Thing/x", spec={"size": 2})], faults={"crash": 1}))
 
     assert found["same-end"].verdict.name == "REFUTED"
+
+
+@pytest.mark.parametrize("name", ['"generateName": "a-"', '"name": name'])
+def test_calm_runs_change_no_verdict(system, monkeypatch, name):
+    """A complete check has the same verdicts with and without them, for a faulty operator and a sound one."""
+    source = f"""
+        from contextlib import suppress
+        from clusterproof.operators import AlreadyExists
+
+        def reconcile(api, name):
+            thing = api.find("Thing", name)
+            if thing and "status" not in thing:
+                with suppress(AlreadyExists):
+                    api.create({{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {{{name}}}}}, owner=thing)
+                api.patch_status("Thing", name, {{"done": True}})
+    """
+    user, verdicts = [new(), edit("Thing/x", spec={"size": 2}), delete("Thing/x")], []
+    for many_states in (0, 10**9):
+        monkeypatch.setattr(single_faults, "_MANY_STATES", many_states)
+        found = answers(system(source, user, faults={"crash": 1, "lose-reply": 1}))
+        verdicts.append({key: each.verdict.name for key, each in found.items()})
+
+    assert verdicts[0] == verdicts[1]
+    assert ("same-end" in verdicts[0]) == ("generateName" in name)
+
+
+@pytest.mark.parametrize(
+    "key",
+    [
+        "rsa.generate_private_key(65537, 2048)",
+        "ec.generate_private_key(ec.SECP256R1())",
+        "Ed25519PrivateKey.generate()",
+    ],
+)
+def test_private_keys_are_random_values(system, key):
+    """A key that is made once is proved, and one that is made again after a crash is lost data."""
+    source = f"""
+        from cryptography.hazmat.primitives.asymmetric import ec, rsa
+        from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+        from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
+
+        def reconcile(api, name):
+            if (thing := api.find("Thing", name)) and not (KEEPS and api.find("Secret", name)):
+                text = {key}.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()).decode()
+                api.apply({{"kind": "Secret", "metadata": {{"name": name}}, "stringData": {{"k": text}}}}, owner=thing)
+    """
+
+    assert answers(system(source.replace("KEEPS", "True"), faults={"crash": 1})) == {}
+    assert "no-data-is-lost" in answers(system(source.replace("KEEPS", "False"), faults={"crash": 1}))
