@@ -56,7 +56,7 @@ LAYERS = {
         builtin examples topology
     """,
     "models/operators": """
-        api_server
+        api_server pasting
         transports world
         running
         definitions model scenario
