@@ -34,8 +34,8 @@ if __name__ == "__main__":
 """Runs a command with several numbers of cores, the last time in processes that are no copies of the first."""
 
 RUNS = ("1", "2", "8", "anew")
-OF_THE_RUN = re.compile(r'"(seconds|peak_mib)": [0-9.]+|time="[0-9.]+"|[0-9.,]+ (s|MiB)\b')
-"""Times and memory, which differ from run to run."""
+OF_THE_RUN = re.compile(r'"(seconds|peak_mib)": [0-9.]+|time="[0-9.]+"|[0-9.,]+ (s|MiB)\b|\d{4}-\d\d-\d\d')
+"""Times, memory and the date, which differ from run to run."""
 
 CHECK = [
     "check",

@@ -157,4 +157,5 @@ def test_an_alarm_names_the_field(tmp_path, capsys):
     text = " ".join(capsys.readouterr().out.split())
 
     assert "REFUTED replicas-converge Deployment/argocd-redis-ha-haproxy, StatefulSet/argocd-redis-ha-server" in text
-    assert "spec.template.spec.affinity.podAntiAffinity" in text
+    assert "spec.template.spec: {affinity: {podAntiAffinity:" in text
+    assert "with the changed manifests, replicas-converge is PROVED" in text
