@@ -97,7 +97,7 @@ def _why_by_hand(fix: ProposedFix, unit: Rendered | None, result: DrillResult) -
         return "a command renders it"
     if isinstance(_owner(unit), Unit):
         return "" if values_to_set(fix, result.written) else "no value of the chart was found for it"
-    return "" if fix.patches or fix.resources else "kustomize would replace whole lists of a custom kind"
+    return "" if fix.documents else "kustomize would replace whole lists of a custom kind"
 
 
 def _groups(fixes: Sequence[ProposedFix], units: Mapping[str, Rendered], directory: Path) -> list[_Group]:

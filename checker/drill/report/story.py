@@ -9,7 +9,7 @@ from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Clause, Happening, Line, Reason, Why
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
-from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
 from clusterproof.system import Diagnosis
 
 CLAUSES: Mapping[Happening, str] = {
@@ -185,7 +185,7 @@ def diagnosis_of(reason: Reason) -> Diagnosis:
 
 def _advice(reason: Reason) -> Iterator[str]:
     """The change against a defect that the drill has found itself."""
-    placed = partial(SuggestedChange, object_name="".join(map(str, reason.about[:1])), place=str(reason.source))
+    placed = partial(change, str(reason.source), "".join(map(str, reason.about[:1])))
     match reason.kind, reason.data:
         case Why.NOT_MOUNTED, _:
             yield _SHARE_VOLUME
@@ -198,7 +198,7 @@ def _advice(reason: Reason) -> Iterator[str]:
         case Why.KILLED_WHILE_STARTING, (*_, threshold):
             yield placed(f"add a startupProbe like the livenessProbe, with failureThreshold: {threshold}")
         case Why.WRONG_SELECTOR, (_, labels):
-            yield placed(selector_advice(labels), "spec.selector")
+            yield placed(selector_advice(labels))
 
 
 def question_of(fix: ProposedFix) -> str:

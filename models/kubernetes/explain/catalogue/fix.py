@@ -89,9 +89,14 @@ def pod_fix(workload: Workload, spec: Yaml) -> Fix:
 
 def field_fix(head: Yaml, field: str, value: Any, what_to_do: str) -> Fix:
     """A fix of one field, such as spec.paused, which its words state completely. The value None removes the field."""
+    return Fix(patches=(field_patch(head, field, value),), shown={}).saying(f"A wrong {field}", what_to_do)
+
+
+def field_patch(head: Yaml, field: str, value: Any) -> Yaml:
+    """The patch that gives one field of an object a value."""
     for name in reversed(field.split(".")):
         value = {name: value}
-    return Fix(patches=({**head, **value},), shown={}).saying(f"A wrong {field}", what_to_do)
+    return {**head, **value}
 
 
 def object_fix(first: Yaml, *others: Yaml) -> Fix:

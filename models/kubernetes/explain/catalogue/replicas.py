@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import attrs
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.explain.catalogue.fix import (
     Fix,
+    field_patch,
     head_of,
     object_fix,
     spec_fix,
@@ -56,11 +55,8 @@ def more_instances(target: Target) -> Fix | None:
         return None
     if not isinstance(workload, api.Deployment | api.StatefulSet) or workload.replicas >= maker.safe_replicas:
         return None
-    fields: Any = maker.safe_replicas
-    for name in reversed(maker.replicas_field.split(".")):
-        fields = {name: fields}
     head = head_of(maker.api_version, maker.kind, maker.metadata.name, maker.metadata.namespace)
-    return object_fix({**head, **fields}).saying(
+    return object_fix(field_patch(head, maker.replicas_field, maker.safe_replicas)).saying(
         "One pod of an operator",
         "let the operator run a second instance",
         if_endless="One pod of an operator, whose budget does not let it go",

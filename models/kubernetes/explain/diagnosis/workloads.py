@@ -107,10 +107,10 @@ def setting(field: str, text: str, *, adds_nodes: bool = False) -> SuggestedChan
     return SuggestedChange(text.replace("{field}", field), field, adds_nodes=adds_nodes)
 
 
-def edit(head: Yaml, field: str, value: Any, text: str, *, adds_nodes: bool = False) -> SuggestedChange:
+def edit(head: Yaml, field: str, value: Any, text: str) -> SuggestedChange:
     """Like `setting`, with the patch that gives the field a value. head: the first fields of a patch for the object."""
     text = text.replace("{field}", field)
-    return SuggestedChange(text, field, adds_nodes=adds_nodes, fixes=(field_fix(head, field, value, text),))
+    return SuggestedChange(text, field, fixes=(field_fix(head, field, value, text),))
 
 
 def workload_of(scope: ClusterScope, p: PodId, owner: OwnerId | None) -> PodOwner | None:
