@@ -145,6 +145,8 @@ class Property(Generic[S_contra]):
     """
     strong: bool = False
     """For the kind "promise": whether the fairness is strong."""
+    obstacle: str = ""
+    """Why a search that finds no counterexample proves nothing. The verdict is then UNDETERMINED."""
     _hints: dict[str, Any] | None = field(init=False, default=None, repr=False)
 
     @property

@@ -144,11 +144,12 @@ class Run:
         if self.system.obstacle:
             return self._look_briefly(property_instances)
         if self._is_stepwise and property_instances:
-            return self._search_stepwise(property_instances)
-        results = self._search(property_instances)[1]
-        if self.time.share < 1:
-            self._try_single_faults(results)
-        return results
+            results = self._search_stepwise(property_instances)
+        else:
+            results = self._search(property_instances)[1]
+            if self.time.share < 1:
+                self._try_single_faults(results)
+        return {instance: _unless_hindered(instance, result) for instance, result in results.items()}
 
     def _look_briefly(self, property_instances: Sequence[PropertyInstance]) -> Results:
         """Report the obstacle of the system at once, beside the bugs that the first states show."""
@@ -308,3 +309,9 @@ class Run:
                 empty = any(self.system.domains.get(hint) == () for hint in action.parameters.values())
                 names |= {str(action): None} if empty else {}  # it has no instances
         return tuple(name for name in names if name not in self.summary.fired) if self.summary.explorations else ()
+
+
+def _unless_hindered(instance: PropertyInstance, result: PropertyResult) -> PropertyResult:
+    """A property with an obstacle can be refuted, but not proved."""
+    is_hindered = instance.prop.obstacle and result.verdict in (Verdict.PROVED, Verdict.UNDETERMINED)
+    return result_for(instance, Verdict.UNDETERMINED, instance.prop.obstacle) if is_hindered else result

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.oracle.expected_writes import writes_of
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.running.variations import HORIZON
 from clusterproof.models.operators.starting import Loader
@@ -54,6 +55,7 @@ def assumptions_of(m: Model, run: FaultFreeRun) -> Iterator[str]:
     if unknown := [each.path for each in asked if m.target(each).kind is None]:
         yield SpecificAssumption(f"the cluster has no CRD for {unknown[0]}; if it has, give it in crds=")
     yield from map(SpecificAssumption, _dropped_fields(m, run))
+    yield from _about_undescribed_services(m, run)
     yield from m.operator.assumptions
     yield f"the operator works on {'one task' if m.workers == 1 else f'at most {m.workers} tasks'} at a time"
     if not m.is_kopf:
@@ -81,6 +83,15 @@ def assumptions_of(m: Model, run: FaultFreeRun) -> Iterator[str]:
     if m.ignored:
         yield f"ignored: {', '.join(m.ignored)}"
     yield from (each[0].lower() + each[1:].rstrip(".") for each in m.server.assumptions)
+
+
+def _about_undescribed_services(m: Model, run: FaultFreeRun) -> Iterator[str]:
+    if writes := dict.fromkeys(each.title for each in writes_of(run)):
+        yield SpecificAssumption(f"these calls succeed and do no harm if a fault repeats them: {', '.join(writes)}")
+    asked = m.runner.inventions.guesses.asked
+    results = (f"{each.test} at {each.place} is {asked[each]}" for each in sorted(asked))
+    if asked:
+        yield f"these results of tests on invented answers are guesses: {'; '.join(results)}"
 
 
 def _dropped_fields(m: Model, run: FaultFreeRun) -> Iterator[str]:

@@ -10,12 +10,13 @@ from attrs import evolve
 
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.definitions import Definitions
+from clusterproof.models.operators.guessing import with_accepted_answers
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.comparable_state import is_ignored
 from clusterproof.models.operators.oracle.counting import counters_of
 from clusterproof.models.operators.oracle.ends import Ends
+from clusterproof.models.operators.oracle.expected_writes import expected_writes
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
-from clusterproof.models.operators.running.anything import TEXTS
 from clusterproof.models.operators.steps.environment import RefusedStepError, command_title
 from clusterproof.models.operators.steps.workloads import CLAIMS, PODS, holds_back_pods
 from clusterproof.models.operators.world import Field
@@ -28,13 +29,13 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
         message = "the operator watches none of the user's objects.\n"
         raise SpecError(message + "  compare their kinds with crds= and the handlers")
     m.own_classes = _own_classes(m)
-    run = _with_accepted_answers(m, _first_run(m))
+    run = with_accepted_answers(m, _first_run)
     while _defines_kinds(definitions, run):
         m.runner.forget()
         if kopf:
             kopf.find_resources()
         m = evolve(m)  # without its caches
-        run = _with_accepted_answers(m, _first_run(m))
+        run = with_accepted_answers(m, _first_run)
     if not m.makes_pods and _needs_pods(m, run):
         m.makes_pods = True
         run = _first_run(m)
@@ -47,6 +48,9 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
     )
     m.workers = workers or (1 if is_serial else 2)
     _refuse_idle_scenario(m, run)
+    if m.runner.inventions.undescribed:
+        m.expected_writes = expected_writes(m)
+        m.start = m.start._replace(owed=frozenset(m.expected_writes.get(0, ())))
     return m
 
 
@@ -62,26 +66,6 @@ def _own_classes(m: Model) -> frozenset[str]:
 def _first_run(m: Model) -> FaultFreeRun:
     run = Ends(m).reference_run
     run.rest_after(len(m.script))
-    return run
-
-
-def _with_accepted_answers(m: Model, run: FaultFreeRun) -> FaultFreeRun:
-    """Give each undescribed service the answer with which the run gets farthest, with the fewest errors."""
-
-    def trouble(tried: FaultFreeRun) -> tuple[int, int]:
-        errors = {each for move in tried.moves if move.ended for each in (move.ended.error, *move.ended.mishaps)}
-        return len(m.script) + 1 - len(tried.rests), len(errors - {""})
-
-    for service in (each for each in m.runner.undescribed.values() if each.answers_with_text):
-        best = service.text
-        for text in [each for each in TEXTS if each != best and any(trouble(run))]:
-            service.text = text
-            m.forget_runs()
-            if trouble(tried := _first_run(m)) < trouble(run):
-                run, best = tried, text
-        if service.text != best:
-            service.text = best
-            m.forget_runs()
     return run
 
 

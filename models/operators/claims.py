@@ -14,6 +14,7 @@ from clusterproof.models.operators.actions import OperatorState, as_errors, has_
 from clusterproof.models.operators.oracle.comparable_state import fields_of
 from clusterproof.models.operators.oracle.fault_free import MAX_TASKS
 from clusterproof.models.operators.oracle.oracle import Oracle
+from clusterproof.models.operators.oracle.waiting import hidden_work
 from clusterproof.models.operators.steps.environment import is_at_rest
 from clusterproof.models.operators.world import World
 from clusterproof.system import BrokenClaim, Diagnosis
@@ -27,12 +28,15 @@ _LOST_RESULT = (
     "or, if nobody needs it, add the field to ignore="
 )
 
+_LOST_WRITE = "repeat the call until it succeeds. If it only reads, or may be lost, add its name to ignore="
+
 _SIGNS = {
     "comes-to-rest": ("rest",),
     "same-end": ("rest",),
     "deletion-completes": ("rest", "deleting"),
     "history-does-not-matter": ("rest",),
     "no-data-is-lost": ("loss",),
+    "outside-writes-arrive": ("rest",),
 }
 """The flags that make each property read the world. Without them, comes-to-rest is false and the others hold."""
 
@@ -50,6 +54,14 @@ class Properties:
 
     def built_in(self) -> list[Property[OperatorState]]:
         """The built-in properties."""
+        oracle, hidden = self.oracle, hidden_work(self.oracle.model, self.oracle.reference_run)
+        data = "no claim or Secret of a living owner is deleted or made anew"
+        writes = "each write to an undescribed service arrives at least once, if the user waits for the operator"
+        arrives = [self._property(always, "outside-writes-arrive", writes, oracle.missing_writes)]
+        by_state = [*self._state_properties(), self._property(always, "no-data-is-lost", data, oracle.lost_data)]
+        return [*(evolve(each, obstacle=hidden) for each in by_state), *arrives * bool(oracle.model.expected_writes)]
+
+    def _state_properties(self) -> list[Property[OperatorState]]:
         oracle = self.oracle
         return [
             *self._rest_properties(),
@@ -67,12 +79,6 @@ class Properties:
                 "history-does-not-matter",
                 "after edits, everything is as for a new object with the last spec",
                 oracle.history_differences,
-            ),
-            self._property(
-                always,
-                "no-data-is-lost",
-                "no claim or Secret of a living owner is deleted or made anew",
-                oracle.lost_data,
             ),
         ]
 
@@ -101,7 +107,7 @@ class Properties:
     def from_invariant(self, invariant: Invariant) -> Property[OperatorState]:
         """The property for a user's invariant, which takes the objects by title and may also take `outside`."""
         m, name = self.oracle.model, getattr(invariant, "__name__", "invariant").strip("<>").replace("_", "-")
-        name = name if name not in self._checks else f"{name}-{len(self._checks) - 4}"
+        name = name if name not in self._checks else f"{name}-{len({*self._checks} - {*_SIGNS}) + 1}"
         wants_outside = "outside" in inspect.signature(invariant).parameters
         known: dict[object, list[str]] = {}
 
@@ -139,9 +145,9 @@ class Properties:
             lines[MAX_LINES - 1 :] = [f"and {len(lines) - MAX_LINES + 1} more differences"]
         results = [f".status.{name} is missing" for name in self.oracle.model.handler_ids]
         is_result_lost = any(result in line for line in lines for result in results)
-        return Diagnosis(
-            happened=tuple(lines), change=(_LOST_RESULT,) * (is_result_lost and not s.packed.world.delayed)
-        )
+        change = (_LOST_RESULT,) * (is_result_lost and not s.packed.world.delayed)
+        is_write_lost = broken.property_name == "outside-writes-arrive"
+        return Diagnosis(happened=tuple(lines), change=(_LOST_WRITE,) if is_write_lost else change)
 
 
 def may_read_pods(invariant: Invariant) -> bool:

@@ -95,6 +95,8 @@ def _request_text(m: Model, move: Move, call: Call) -> str:
     if isinstance(call.request, ServiceCall) and call.request.service.startswith(PROGRAM):
         words = ast.literal_eval(call.request.arguments)[1].get("args", [move.label])
         return textwrap.shorten(" ".join(words), 60, placeholder=" ...")
+    if isinstance(call.request, ServiceCall) and not call.request.is_described:
+        return f"{move.label}(...)"
     if isinstance(call.request, ServiceCall):
         arguments = call.request.arguments.removeprefix("((").removesuffix("),{},)").rstrip(",")
         return f"{move.label}({arguments if len(arguments) <= 40 and '{' not in arguments else '...'})"
@@ -106,7 +108,7 @@ def _request_text(m: Model, move: Move, call: Call) -> str:
 def _outcome(m: Model, w: World, move: Move, call: Call) -> str:
     reply = move.reply or Response(504, "")
     if isinstance(call.request, ServiceCall):
-        return f"raises {reply.text}" if reply.code == RAISED else reply.text[:40]
+        return f"raises {reply.text}" if reply.code == RAISED else reply.text[:40] or "ok"
     if not move.exchanges:
         return f"{reply.code} {HTTPStatus(reply.code).phrase}" if reply.code in [*HTTPStatus] else str(reply.code)
     request, _, cached = move.exchanges[0]

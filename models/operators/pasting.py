@@ -8,7 +8,7 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
-_MAX_TRIALS = 8
+_MAX_TRIALS = 24
 _ARGUMENT = re.compile(r"\b(crds|existing|files|outside|ignore|without)=(?=[\[{])")
 _VARIABLE = re.compile(r'os\.environ\["([^"]+)"\] = "([^"]*)"')
 _WRITE = "\n  write "
@@ -18,18 +18,23 @@ Additions = dict[str, Any]
 
 
 def with_later_advice(message: str, stop_with: Callable[[Additions], str]) -> str:
-    """A message with the advice of the stops that follow it. stop_with: the message after some additions, or ""."""
+    """A message with one line for each argument that needs more. stop_with: the message after some additions, or ""."""
     additions: Additions = {}
-    advice, outer, stop = list[str](), dict(os.environ), message
+    followed, outer, stop = list[str](), dict(os.environ), message
     try:
-        while len(advice) < _MAX_TRIALS and (line := stop.partition(_WRITE)[2]) and line not in advice:
-            is_followed = _follow(line, additions)
-            advice.append(line)
-            stop = stop_with(additions) if is_followed else ""
+        while len(followed) < _MAX_TRIALS and (advice := stop.partition(_WRITE)[2]) not in followed:
+            if not _follow(advice, additions):
+                break
+            followed.append(advice)
+            stop = stop_with(additions)
     finally:
-        for name in {*os.environ} - {*outer}:
-            del os.environ[name]
-    return message + "".join(f"\n  and then {each}" for each in advice[1:])
+        variables = {name: os.environ.pop(name) for name in [*os.environ] if name not in outer}
+    if not followed or (len(followed) == 1 and not stop):
+        return message
+    lines = [f"os.environ.update({json.dumps(variables)}) before operator_system"] * bool(variables)
+    lines += [f"{name}={json.dumps(value)}" for name, value in additions.items()]
+    left = "\n  the next obstacle is then: " + stop.replace("\n", "\n  ")
+    return message.partition(_WRITE)[0] + _WRITE + "\n  and ".join(lines) + left * bool(stop)
 
 
 def _follow(advice: str, additions: Additions) -> bool:

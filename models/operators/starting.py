@@ -17,7 +17,7 @@ from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.models.operators.api_server import Kind, Request, Response
 from clusterproof.models.operators.building import Setup, kind_named
 from clusterproof.models.operators.running.container import Container
-from clusterproof.models.operators.running.kopf_start import KopfStart
+from clusterproof.models.operators.running.kopf_start import KopfStart, starts_kopf
 from clusterproof.models.operators.running.kopf_versions import kopf_version
 from clusterproof.models.operators.running.loading import Program
 from clusterproof.models.operators.running.memory import Memory
@@ -60,8 +60,8 @@ class Loader:
 
     def __attrs_post_init__(self) -> None:
         self._replacer = Replacer(self.program)
-        self.runner = Runner(self.setup.server, self.program, Memory(self.program.is_own), services=self.setup.services)
-        self.runner.container = self.container
+        server, memory = self.setup.server, Memory(self.program.is_own)
+        self.runner = Runner(server, self.program, memory, services=self.setup.services, container=self.container)
         self.runner.answer_at_import, self.runner.programs = self._answer, self._replacer.programs
         self._replacer.read(self.outside, self.setup.services, self.runner.send)
 
@@ -159,6 +159,9 @@ class Loader:
     def _note_task(self, work: Any) -> None:
         function = work.func
         name, module = getattr(function, "__name__", "thread"), getattr(function, "__module__", None) or ""
+        if not self._kopf_start.is_called and starts_kopf(function):
+            work()  # kopf in a thread of its own
+            return
         if not self.program.is_own(module):
             self.left_out.append(f"{module}.{name}")
             return

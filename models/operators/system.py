@@ -34,6 +34,7 @@ from clusterproof.models.operators.oracle.oracle import Oracle
 from clusterproof.models.operators.oracle.waiting import ends_in_errors
 from clusterproof.models.operators.pasting import Additions, joined, with_later_advice
 from clusterproof.models.operators.running.container import Container
+from clusterproof.models.operators.running.guesses import Guesses
 from clusterproof.models.operators.running.loading import existing_path
 from clusterproof.models.operators.running.replacing import functions_in, services_in
 from clusterproof.models.operators.scenario import Apply, GivenManifests, UserStep, objects_in
@@ -76,24 +77,26 @@ def operator_system(
     here = Path(sys._getframe(1).f_globals.get("__file__") or "-").resolve().parent  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
     given: dict[str, Any] = {"crds": crds, "existing": existing, "files": files, "outside": outside}
     given |= {"ignore": ignore, "without": without}
-    build = partial(_built, operator, here, user, (kind, owns, watches), cached, workers, faults, tuple(invariants))
+    build = partial(_built, operator, here, user, (kind, owns, watches), cached, workers, tuple(invariants))
 
     def stop_with(additions: Additions) -> str:
         try:
-            return build(**given | {name: joined(given[name], each) for name, each in additions.items()}).obstacle
+            return _obstacle(build(**given | {name: joined(given[name], each) for name, each in additions.items()})[0])
         except (SpecError, UserCodeError) as error:
             return str(error)
 
-    if not isinstance(operator, str | Path):  # it cannot be imported anew
-        return build(**given)
+    def advised(message: str) -> str:
+        is_imported_anew = isinstance(operator, str | Path)
+        return with_later_advice(message, stop_with) if is_imported_anew and message else message
+
     try:
-        system = build(**given)
+        oracle, assumptions = build(**given)
     except (SpecError, UserCodeError) as error:
-        error.args = (with_later_advice(str(error), stop_with),)
+        error.args = (advised(str(error)),)
         raise
-    if advised := system.obstacle and with_later_advice(system.obstacle, stop_with).removeprefix(system.obstacle):
-        object.__setattr__(system, "obstacle", type(system.obstacle)(system.obstacle + advised))
-    return system
+    obstacle = _obstacle(oracle)
+    budgets = USUAL_FAULTS if faults is None else faults
+    return _system(oracle, budgets, invariants, assumptions, type(obstacle)(advised(obstacle)))
 
 
 def _built(
@@ -103,7 +106,6 @@ def _built(
     triggers: tuple[str, Sequence[str], Sequence[str]],
     cached: bool | int,
     workers: int | None,
-    faults: Mapping[str, int] | None,
     invariants: Sequence[Invariant],
     *,
     crds: GivenManifests,
@@ -112,17 +114,20 @@ def _built(
     outside: Mapping[str, Callable[..., object] | str] | None,
     ignore: Sequence[str],
     without: Sequence[str],
-) -> System[OperatorState]:
+) -> tuple[Oracle, list[str]]:
+    """The oracle of the model after its reference run, and the assumptions about the start."""
     kind, owns, watches = triggers
     steps, present = checked_steps(user), [*objects_in(existing, here)]
     applied = [body for each in steps if isinstance(each, Apply) for body in objects_in(each.manifests, here)]
-    definitions, (stand_ins, undescribed) = Definitions(), functions_in(outside or {})
+    definitions, guesses = Definitions(), Guesses()
+    stand_ins = functions_in(outside or {}, guesses)
     definitions.read([*objects_in(crds, here)], [*present, *applied])
     server, setup = definitions.server, Setup(definitions, services_in(stand_ins))
     setup.create(present, tuple(script_of(server, steps, here)))
     mounts = {inside: existing_path(local, here).resolve() for inside, local in (files or {}).items()}
     loader = Loader(setup, Container(here, mounts), stand_ins, _as_tuple(without))
-    loader.runner.undescribed, loader.program.replaced_names = undescribed, {*stand_ins}
+    loader.runner.inventions.undescribed = [name for name, each in (outside or {}).items() if isinstance(each, str)]
+    loader.runner.inventions.guesses, loader.program.replaced_names = guesses, {*stand_ins}
     loader.load(operator)
     kopf = None if loader.registry is None else loader.use_kopf()
     script = tuple(script_of(server, steps, here))  # the operator may have defined kinds
@@ -145,10 +150,11 @@ def _built(
         random_at_import=tuple(each for each in loader.random_variables if each not in _as_tuple(ignore)),
         handler_ids=kopf.handler_ids if kopf else {},
     )
-    m = calibrated(m, definitions, kopf, workers)
+    oracle = Oracle(calibrated(m, definitions, kopf, workers))
+    oracle.reference_run.rest_after(len(script))
     assumptions = [*assumptions_of_the_start(loader)]
     assumptions += ["kopf has no cache, so handlers read from the API server"] * bool(kopf and cached)
-    return _system(m, USUAL_FAULTS if faults is None else faults, invariants, assumptions)
+    return oracle, assumptions
 
 
 def _as_tuple(names: Sequence[str]) -> tuple[str, ...]:
@@ -156,10 +162,9 @@ def _as_tuple(names: Sequence[str]) -> tuple[str, ...]:
 
 
 def _system(
-    m: Model, faults: Mapping[str, int], invariants: Sequence[Invariant], assumed: list[str]
+    oracle: Oracle, faults: Mapping[str, int], invariants: Sequence[Invariant], assumed: list[str], obstacle: str
 ) -> System[OperatorState]:
-    oracle, stepper = Oracle(m), Stepper(m)
-    oracle.reference_run.rest_after(len(m.script))
+    m, stepper = oracle.model, Stepper(oracle.model)
     first = _first_world(m)
     endless_world = _restrict_to_run(stepper, first, oracle.reference_run) if oracle.reference_run.is_endless else None
     endless_world = None if oracle.awaited else endless_world
@@ -179,7 +184,7 @@ def _system(
         reduction_switch="is_reduced",
         calm_switch=("is_calm", "the user waits for the operator after each step and no handlers overlap"),
         to_shrink="assume that handlers never overlap: write workers=1" * _may_overlap(m, oracle.reference_run),
-        obstacle=_obstacle(oracle),
+        obstacle=obstacle,
         components=components,
         properties=[*properties.built_in(), *map(properties.from_invariant, invariants)],
         budgets={action: wanted.get(name, 0) for name, action in known.items()},

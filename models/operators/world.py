@@ -85,6 +85,10 @@ class ServiceCall(NamedTuple):
     service: str
     method: str
     arguments: str
+    is_described: bool = True
+    """False for a call of "anything", which has no state and no reply. `service` is then the name in the code."""
+    may_fail: bool = True
+    """False for a program that is "anything", if the code reads its result: it may be a question."""
 
 
 class Sleep(NamedTuple):
@@ -232,6 +236,8 @@ class World(NamedTuple):
     """For claims and Secrets without an owner reference: the uid of the object whose reconcile created them."""
     results: frozenset[tuple[Key, str]] = frozenset()
     """The objects and the fields of their statuses that hold what handlers other than on.create have returned."""
+    owed: frozenset[str] = frozenset()
+    """The writes to undescribed services that must still arrive. None are owed after a step that did not wait."""
     loss: Loss | None = None
     salt: int = 0
     """Changes all generated ids. It is 0, except in the runs that find out which fields are random."""

@@ -62,6 +62,7 @@ LAYERS = {
         definitions model scenario
         building steps
         oracle starting
+        guessing
         assumptions calibration narration
         actions
         claims

@@ -35,6 +35,8 @@ class Plan(NamedTuple):
     """The indexes of the steps that are left out."""
     backwards: bool = False
     """The operator takes the last waiting object first."""
+    is_slow: bool = False
+    """Workloads become ready before the operator's next call, and not after its task."""
     restarts: bool = False
     """The operator is restarted each time it comes to rest."""
     absent: frozenset[Key] = frozenset()
@@ -133,6 +135,8 @@ class FaultFreeRun:
         m, w = self.model, self.world
         for event in w.events:
             yield from environment.update_cache(m, w, event.key[0])
+        if self.plan.is_slow:
+            yield from environment.workloads_become_ready(m, w)
         if w.runs:
             yield from reconciling.call(m, w, 0)
         yield from environment.garbage_is_collected(m, w)

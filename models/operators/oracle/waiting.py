@@ -26,16 +26,21 @@ def lacks_of_the_container(m: Model, moves: Sequence[Move]) -> Iterator[tuple[Ke
                 yield move.task.key, f"{error}\n  write {advice}"
 
 
+def makes_something(run: FaultFreeRun) -> bool:
+    """Whether the operator changes an object other than that of its task, or a service that has a state."""
+    return any(
+        before.outside != move.world.outside
+        or any(key != move.task.key for key, _, _ in changes(before.objects, move.world.objects))
+        for before, move in run.steps()
+        if move.task
+    )
+
+
 def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
     """The reason if the operator makes nothing after an error or an invented answer, so a proof would say nothing."""
-    for before, move in run.steps():
-        written = {key for key, _, _ in changes(before.objects, move.world.objects)}
-        if move.task and (written - {move.task.key} or before.outside != move.world.outside):
-            return
-    for name in m.runner.undescribed:
-        advice = "a class that keeps its state, or a function if its effect does not matter"
-        yield f'the operator makes nothing that can be checked while {name} is "anything"\n  write {advice}'
-    yield from _empty_inputs(m, run.moves)
+    if makes_something(run):
+        return
+    yield from () if m.expected_writes else _empty_inputs(m, run.moves)
     retries = any(each.error for rest in run.rests.values() for each in rest.delayed)
     for at, move in enumerate(() if retries or run.is_endless else run.moves):
         if move.task and move.ended and move.ended.mishaps and move.task.key in (e.key for e in m.script if e.kind):
@@ -44,6 +49,13 @@ def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
             elif "gives up" in move.ended.error:
                 advice = m.runner.container.advice_for(move.ended.error, is_fatal=True) or "a scenario that it accepts"
                 yield f"only an error branch would be checked: {move.ended.error}\n  write {advice}"
+
+
+def hidden_work(m: Model, run: FaultFreeRun) -> str:
+    """The reason why the state shows nothing of the operator's work; empty if it does."""
+    names = () if run.failure or run.is_endless or makes_something(run) else m.runner.inventions.undescribed
+    reason = f'all the work of the operator is behind "anything", whose state is unknown: {", ".join(names)}'
+    return f"{reason}\n  write a class that keeps its state, or a function if its effect does not matter" * bool(names)
 
 
 def _empty_inputs(m: Model, moves: Sequence[Move]) -> Iterator[str]:
@@ -62,8 +74,8 @@ def what_is_lacking(m: Model, moves: Sequence[Move], stuck: DelayedTask) -> str:
         return reason
     if advice := m.runner.container.advice_for(stuck.error, is_fatal=True):
         return f"{stuck.error}\n  write {advice}"
-    name = next(iter(m.runner.undescribed), "")
-    return m.runner.after_an_empty_answer(name, stuck.error) if name and stuck.error else ""
+    name = next(iter(m.runner.inventions.undescribed), "")
+    return str(m.runner.inventions.failure(stuck.error, name)) if name and stuck.error else ""
 
 
 def _awaited_object(m: Model, moves: Sequence[Move], task: Task) -> str:

@@ -2,54 +2,105 @@
 
 from __future__ import annotations
 
+import base64
 import json
+import sys
 from collections.abc import Callable, Generator, Iterator
 from typing import Any, Self
 
 from clusterproof.data_classes import define
+from clusterproof.models.operators.running.call_sites import unpacked_count
+from clusterproof.models.operators.running.guesses import Guesses, Question, Test
 from clusterproof.models.operators.running.programs import PROGRAM
-from clusterproof.models.operators.running.sandbox import Sandbox, stand_in
+from clusterproof.models.operators.running.sandbox import (
+    Sandbox,
+    entered_sandbox,
+    is_called_by_the_operator,
+    is_in_a_sandbox,
+    stand_in,
+)
 
-_SPARSE, _FULL = "{  }", "{   }"
-"""JSON objects that are empty for every parser. That of Python adds keys: those that the code demands, or asks for."""
+DOCUMENT = "{  }"
+"""A JSON object that is empty for every parser but that of Python, which adds the keys that the code takes."""
 
-TEXTS = (_SPARSE, _FULL, "")
-"""The answers of a service or a program that are tried."""
+_TEXT = "anything"
+
+
+def _guess(test: Test, *, usual: bool) -> bool:
+    """The result of a test on ANYTHING. For libraries it is a plain text, so only the operator's tests are guessed."""
+    return entered_sandbox().on_test(test, usual) if is_called_by_the_operator(2) else usual
 
 
 class _Anything(str):
-    """A text that is also a client, a result, a context manager and an empty collection. It remembers nothing."""
+    """A text that is also a client, a result, a number, a context manager and a collection. It remembers nothing."""
 
     __slots__ = ()
 
     def __getattribute__(self, name: str) -> Any:
         if name.startswith("__") or name == "get":
             return super().__getattribute__(name)
-        return _text_method(name) if hasattr(str, name) else self
+        is_text_method = hasattr(str, name) and (name == "encode" or not is_called_by_the_operator(1))
+        return getattr(_TEXT, name) if is_text_method else self
 
     def get(self, _key: object = None, *default: object, **_named: object) -> object:
-        return default[0] if default else self
+        return self if _guess("`in` or `get`", usual=not default) else next(iter(default), None)
 
-    def __call__(self, *_arguments: object, **_named: object) -> Self:
+    def __call__(self, *arguments: object, **named: object) -> Self:
+        if is_called_by_the_operator(1):
+            entered_sandbox().on_undescribed_call("", arguments, named)
         return self
 
-    def __getitem__(self, _key: object) -> Self:
+    def _itself(self, *_others: object) -> Self:
         return self
+
+    __getitem__ = __enter__ = __aiter__ = __neg__ = __abs__ = __round__ = __or__ = __ror__ = _itself
+    __sub__ = __rsub__ = __mul__ = __rmul__ = __truediv__ = __rtruediv__ = __floordiv__ = __rfloordiv__ = _itself
+
+    def __add__(self, other: object) -> str:
+        return f"{_TEXT}{other}" if isinstance(other, str) else self
+
+    def __radd__(self, other: object) -> str:
+        return f"{other}{_TEXT}" if isinstance(other, str) else self
 
     def __setattr__(self, *_entry: object) -> None:
         pass
 
-    __setitem__ = __exit__ = __setattr__
-    __enter__ = __aiter__ = __call__
+    __setitem__ = __delitem__ = __exit__ = __setattr__
+
+    def __bool__(self) -> bool:
+        return _guess("`if`", usual=True)
+
+    def __eq__(self, other: object) -> bool:
+        return _guess("`==`", usual=str.__eq__(self, other) is True)
+
+    def __ne__(self, other: object) -> bool:
+        return not _guess("`==`", usual=str.__eq__(self, other) is True)
+
+    __hash__ = str.__hash__
+
+    def __lt__(self, other: object) -> bool:
+        return _guess("`<` or `>`", usual=isinstance(other, str) and str.__lt__(self, other))
+
+    def __gt__(self, other: object) -> bool:
+        return _guess("`<` or `>`", usual=not isinstance(other, str) or str.__gt__(self, other))
+
+    __le__, __ge__ = __lt__, __gt__
 
     def __contains__(self, _member: object) -> bool:
-        return False
+        return _guess("`in` or `get`", usual=False)
 
     def __iter__(self) -> Iterator[str]:
-        return iter(())
+        count = unpacked_count(sys._getframe(1))  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+        return iter([self] * (_guess("`for`", usual=False) if count is None else count))
 
     def __int__(self) -> int:
         return 1
+
+    def __float__(self) -> float:
+        return 1.0
+
+    def __format__(self, _spec: str) -> str:
+        return _TEXT
 
     def __await__(self) -> Generator[None, None, Self]:
         yield from ()
@@ -68,35 +119,30 @@ class _Anything(str):
         return "ANYTHING"
 
 
-ANYTHING: Any = _Anything("anything")
+ANYTHING: Any = _Anything(_TEXT)
 
 
-def _text_method(name: str) -> Callable[..., object]:
-    """A method that a client may have too, such as `find`."""
+class _Document(dict[object, object]):
+    """What DOCUMENT means in Python. The client library of a service tests it too, before the operator does."""
 
-    def method(*arguments: object, **named: object) -> object:
-        try:
-            return getattr("anything", name)(*arguments, **named)
-        except (TypeError, ValueError):
-            return ANYTHING
-
-    return method
-
-
-class _SparseDocument(dict[object, object]):
     def __missing__(self, key: object) -> object:
         return self.setdefault(key, ANYTHING)
 
-
-class _FullDocument(_SparseDocument):
-    def get(self, key: object, *default: object) -> Any:
-        return super().get(key, *default) if default else self[key]
+    def get(self, key: object, default: object = None) -> Any:
+        return self[key] if self.__contains__(key) else default
 
     def __contains__(self, key: object) -> bool:
-        return bool(self[key])
+        return super().__contains__(key) or _guess_for_a_document("`in` or `get`")
 
     def __bool__(self) -> bool:
-        return True
+        return len(self) > 0 or _guess_for_a_document("`if`")
+
+    def __iter__(self) -> Iterator[object]:
+        return iter([ANYTHING]) if len(self) == 0 and _guess_for_a_document("`for`") else super().__iter__()
+
+
+def _guess_for_a_document(test: Test) -> bool:
+    return is_in_a_sandbox() and entered_sandbox().on_test(test, False)
 
 
 class RawBody(str):
@@ -110,26 +156,41 @@ class Undescribed:
     """What the word "anything" in `outside` stands for."""
 
     name: str
-    text: str = TEXTS[0]
-    """The answer, if it is a service or a program. The first run finds the one that the operator accepts."""
-
-    @property
-    def answers_with_text(self) -> bool:
-        """Whether it is a service or a program."""
-        return "://" in self.name or self.name.startswith(PROGRAM)
+    guesses: Guesses
 
     @property
     def function(self) -> Callable[..., object]:
         """The stand-in."""
         if self.name.startswith(PROGRAM):
-            return lambda *_: (0, self.text)
-        return (lambda *_: (200, RawBody(self.text))) if "://" in self.name else lambda *_, **__: ANYTHING
+            return self._run
+        return (lambda *_: (200, RawBody(self._text()))) if "://" in self.name else self._call
+
+    def _text(self) -> str:
+        return DOCUMENT if self.guesses.answer(Question(self.name, "answering with JSON"), usual=True) else ""
+
+    def _run(self, args: list[str]) -> tuple[int, str]:
+        try:
+            entered_sandbox().on_undescribed_call(self.name, (), {"args": args})
+        except TimeoutError:
+            return 1, ""
+        command = " ".join([self.name.removeprefix(PROGRAM), *[each for each in args[1:2] if each.isalpha()]])
+        return (0, self._text()) if self.guesses.answer(Question(command, "succeeding"), usual=True) else (1, "")
+
+    def _call(self, *arguments: object, **named: object) -> object:
+        entered_sandbox().on_undescribed_call("", arguments, named)
+        return ANYTHING
 
 
-def _decode(_sandbox: Sandbox, decoder: json.JSONDecoder, text: str, *others: Any) -> object:
-    document = {_SPARSE: _SparseDocument, _FULL: _FullDocument}.get(text.strip()) if len(text) < 8 else None
-    return document() if document else _REAL_DECODE(decoder, text, *others)
+def _decode_json(_sandbox: Sandbox, decoder: json.JSONDecoder, text: str, *others: Any) -> object:
+    if text is ANYTHING:
+        return text
+    return _Document() if len(text) < 8 and text.strip() == DOCUMENT else _REAL_JSON(decoder, text, *others)
 
 
-_REAL_DECODE = json.JSONDecoder.decode
-stand_in(json.JSONDecoder, "decode", _decode)
+def _decode_base64(_sandbox: Sandbox, s: Any, *others: Any, **named: Any) -> object:
+    return _TEXT.encode() if s is ANYTHING else _REAL_BASE64(s, *others, **named)
+
+
+_REAL_JSON, _REAL_BASE64 = json.JSONDecoder.decode, base64.b64decode
+stand_in(json.JSONDecoder, "decode", _decode_json)
+stand_in(base64, "b64decode", _decode_base64)

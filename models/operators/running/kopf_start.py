@@ -51,14 +51,23 @@ class KopfStart:
 
     def run_main(self, module: ModuleType) -> None:
         """Run the block `if __name__ == "__main__"` of a module that starts kopf, unless its import has done so."""
-        try:
-            source = inspect.getsource(module)
-        except (OSError, TypeError):
-            return
-        if self.is_called or not ("kopf.run(" in source or "kopf.operator(" in source):
+        source = _source_of(module)
+        if self.is_called or not starts_kopf(module):
             return
         tests = (each for each in ast.parse(source).body if isinstance(each, ast.If))
         block = [line for each in tests if ast.unparse(each.test) == "__name__ == '__main__'" for line in each.body]
         self._is_in_main = True
         with suppress(_Started):
             exec(compile(ast.Module(block, []), inspect.getfile(module), "exec"), vars(module))  # noqa: S102
+
+
+def starts_kopf(code: Any) -> bool:
+    """Whether a module or a function calls kopf's main function."""
+    return any(each in _source_of(code) for each in ("kopf.run(", "kopf.operator("))
+
+
+def _source_of(code: Any) -> str:
+    try:
+        return inspect.getsource(code)
+    except (OSError, TypeError):
+        return ""

@@ -66,6 +66,10 @@ class Program:
             frame = frame.f_back
         return frames
 
+    def running_frames(self) -> list[FrameType]:
+        """The operator's frames on the present stack, the innermost first."""
+        return self.own_frames(sys._getframe())  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+
     def caller(self, *, by_a_client: bool = False) -> tuple[str, str]:
         """The operator's line that has led to the running code, and the advice that replaces the function there.
 
@@ -85,7 +89,7 @@ class Program:
 
     def wrapper_advice(self, excluded: Collection[CodeType]) -> str:
         """The advice that replaces the operator's innermost running function, but no handler or excluded one."""
-        frames = self.own_frames(sys._getframe())[:-1]  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+        frames = self.running_frames()[:-1]
         return self._advice_for_one_of(map(_function_name, takewhile(lambda each: each.f_code not in excluded, frames)))
 
     def _advice_for_one_of(self, names: Iterable[str]) -> str:

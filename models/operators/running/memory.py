@@ -311,8 +311,11 @@ class Memory:
             return [*value]
         if isinstance(value, type):
             return [*inspect.getmro(value)] if self.is_own(value.__module__) else []
-        is_data = self.is_own(type(value).__module__) or isinstance(value, _HOLDERS) or _is_index(value)
-        return [type(value), getattr(value, "__dict__", None)] if is_data and not _is_environment(value) else []
+        fields = getattr(value, "__dict__", None)
+        if self.is_own(type(value).__module__) or isinstance(value, _HOLDERS) or _is_index(value):
+            return [] if _is_environment(value) else [type(value), fields]
+        # A library's client may hold an object of the operator, such as one that keeps a token.
+        return [each for each in fields.values() if self.is_own(type(each).__module__)] if type(fields) is dict else []
 
     # ---------------------------------------------------------------- pickles
     def _reference(self, value: Any) -> object:
@@ -329,7 +332,8 @@ class Memory:
             return "lock", (cls, arguments_of(value))
         if not self.is_own(cls.__module__) and _is_interchangeable(cls):
             name = sys.intern(f"{cls.__module__}.{cls.__qualname__}")
-            self._stateless.setdefault(name, value)
+            if self._stateless.setdefault(name, value) is value:
+                self.track(self._references_of(value))
             return "one of", name
         return None
 

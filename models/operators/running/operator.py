@@ -45,11 +45,13 @@ class Operator(Protocol):
 
 def error_text(error: BaseException, program: Program) -> str:
     """An exception in one line, with the author's line that raised it."""
+    place = place_of_error(error, program)
+    while isinstance(error, BaseExceptionGroup):
+        error = error.exceptions[0]  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]
     status = getattr(error, "status", None)
     lines = str(error).strip().splitlines()
     name, said = type(error).__name__, lines[0][:160] if lines else ""
     text = f"{name} ({status})" if isinstance(status, int) else f"{name}: {said}" if said else name
-    place = place_of_error(error, program)
     return f"{text} at {place}" if place else text
 
 

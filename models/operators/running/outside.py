@@ -6,6 +6,8 @@ import ast
 import copy
 import inspect
 import json
+import re
+import tempfile
 import zlib
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Self
@@ -40,6 +42,24 @@ def literal(value: object) -> str:
     if value is None or type(value) in (str, bytes, int, float, bool):
         return repr(value)
     raise TypeError(f"a {type(value).__name__} is no plain data")
+
+
+def without_temporary_files(text: str) -> str:
+    """A text without the names of temporary files, which differ in each replay."""
+    return re.sub(re.escape(tempfile.gettempdir()) + r"/[^\s'\"]+", "<temporary file>", text)
+
+
+def undescribed_call(name: str, arguments: Sequence[object], named: Mapping[str, object]) -> ServiceCall:
+    """A call of "anything", with those parts of its arguments that are plain data."""
+
+    def plain(value: object) -> object:
+        if isinstance(value, Mapping):
+            return {str(key): plain(each) for key, each in dict(value.items()).items()}
+        if isinstance(value, list | tuple):
+            return [*map(plain, value)]
+        return without_temporary_files(value) if type(value) is str else value if type(value) in (int, bool) else None
+
+    return ServiceCall(name, "__call__", literal((plain(arguments), plain(named))), is_described=False)
 
 
 @define(eq=False)

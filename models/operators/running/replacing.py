@@ -5,9 +5,7 @@ from __future__ import annotations
 import importlib.util
 import inspect
 import pkgutil
-import re
 import sys
-import tempfile
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial, wraps
 from types import ModuleType
@@ -18,27 +16,26 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Response
-from clusterproof.models.operators.running.anything import ANYTHING, TEXTS, Undescribed
+from clusterproof.models.operators.running.anything import ANYTHING, Undescribed
+from clusterproof.models.operators.running.guesses import Guesses
 from clusterproof.models.operators.running.loading import FILE_PREFIX, Program, is_installed
-from clusterproof.models.operators.running.outside import Service, StandIn
+from clusterproof.models.operators.running.outside import Service, StandIn, without_temporary_files
 from clusterproof.models.operators.running.programs import PROGRAM
 from clusterproof.models.operators.running.sandbox import entered_sandbox, is_called_by_the_operator
 from clusterproof.models.operators.world import ServiceCall
 
 Function = Callable[..., object]
 
-_EMPTY_ANSWERS: tuple[object, ...] = (None, {}, ANYTHING, *((0, each) for each in ("{}", *TEXTS)))
-"""The answers of the stand-ins that the checker proposes."""
+_EMPTY_ANSWERS: tuple[object, ...] = (None, {}, (0, "{}"), (0, ""))
+"""The answers of stand-ins that say nothing, although the operator may need an answer."""
 
 
-def functions_in(outside: Mapping[str, Function | str]) -> tuple[dict[str, Function], dict[str, Undescribed]]:
-    """The argument `outside` with a function for each "anything", and those entries. Raises SpecError."""
+def functions_in(outside: Mapping[str, Function | str], guesses: Guesses) -> dict[str, Function]:
+    """The argument `outside` with a function for each "anything". Raises SpecError."""
     for name, value in outside.items():
         if not callable(value) and value != ANYTHING:
             raise SpecError(f'outside: {name} is {value!r}.\n  write a class, a function, or "anything"')
-    undescribed = {name: Undescribed(name) for name, value in outside.items() if isinstance(value, str)}
-    functions = {name: undescribed[name].function if isinstance(each, str) else each for name, each in outside.items()}
-    return functions, undescribed
+    return {name: Undescribed(name, guesses).function if isinstance(e, str) else e for name, e in outside.items()}
 
 
 def services_in(outside: Mapping[str, Function]) -> tuple[Service, ...]:
@@ -191,8 +188,8 @@ def _checked_call(name: str, function: Function, /, *arguments: object, **named:
         inspect.signature(function).bind(*arguments, **named)
     except TypeError as error:
         entered_sandbox().refuse(f"calls {name} with arguments that its stand-in does not take ({error})")
-    answer = function(*arguments, **named)
-    if any(type(answer) is type(each) and answer == each for each in _EMPTY_ANSWERS):
+    answer, is_undescribed = function(*arguments, **named), isinstance(getattr(function, "__self__", None), Undescribed)
+    if any(type(answer) is type(each) and answer == each for each in _EMPTY_ANSWERS) and not is_undescribed:
         entered_sandbox().on_empty_answer(name)
     return answer
 
@@ -207,10 +204,9 @@ def _program_service(service: Service, send: Callable[[ServiceCall], Response]) 
     if method is None:
         raise SpecError(f"outside: the class for {service.name} has no method run.\n  write def run(self, args)")
     wanted, call = inspect.signature(method).parameters, StandIn(service, send).run
-    temporary = re.compile(re.escape(tempfile.gettempdir()) + r"/\S+")  # such a name differs in each replay
 
     def run(args: list[str], input: str) -> object:  # noqa: A002
-        offered = {"args": [temporary.sub("<temporary file>", each) for each in args], "input": input}
+        offered = {"args": [*map(without_temporary_files, args)], "input": input}
         try:
             return call(**{name: each for name, each in offered.items() if name in wanted})  # type: ignore[operator]
         except TimeoutError as error:

@@ -8,7 +8,7 @@ import sys
 from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import contextmanager
 from traceback import walk_stack
-from types import CodeType, FrameType
+from types import FrameType
 from typing import Any, NamedTuple, NoReturn
 
 from attrs import field
@@ -17,16 +17,18 @@ from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, SpecError
 from clusterproof.models.operators.api_server import ApiServer, Fresh, NotModelledError, Request, Response
 from clusterproof.models.operators.running import libraries  # noqa: F401  # pyright: ignore[reportUnusedImport]
-from clusterproof.models.operators.running.anything import TEXTS, Undescribed
+from clusterproof.models.operators.running.anything import DOCUMENT
 from clusterproof.models.operators.running.caches import Caches
+from clusterproof.models.operators.running.call_sites import called_name, drops_the_result
 from clusterproof.models.operators.running.container import Container
 from clusterproof.models.operators.running.daemons import Daemon, Round, can_suspend, live_variables, suspension_at
+from clusterproof.models.operators.running.inventions import Inventions
 from clusterproof.models.operators.running.loading import Program
 from clusterproof.models.operators.running.locks import HeldLocks
 from clusterproof.models.operators.running.memory import Memory
 from clusterproof.models.operators.running.operator import Operator, error_text
-from clusterproof.models.operators.running.outside import Service
-from clusterproof.models.operators.running.sandbox import FREE_SLEEPS, Sandbox, Unwind, stand_in_advice
+from clusterproof.models.operators.running.outside import TIMED_OUT, Service, undescribed_call
+from clusterproof.models.operators.running.sandbox import FREE_SLEEPS, Sandbox, Unwind
 from clusterproof.models.operators.transports import NetworkError, intercepted
 from clusterproof.models.operators.world import (
     Call,
@@ -39,9 +41,6 @@ from clusterproof.models.operators.world import (
 )
 
 MAX_CALLS = 200
-
-_ROUTINE = (KeyError, OSError, ImportError, StopIteration, StopAsyncIteration)
-"""Code catches these in its normal course, and "anything" causes none of them."""
 
 Replies = tuple[Response, ...]
 Guess = Callable[[Call], Response | None]
@@ -74,10 +73,13 @@ class _Attempt:
     calls: list[Call] = field(factory=list)
     is_over: bool = False
     late_calls: int = 0
-    empty_answer: str = ""
-    """The name of a stand-in that has given an empty answer since the last request."""
     failure: Exception | None = None
     """The reason why the model cannot go on. It is kept here because the operator may catch the exception."""
+
+    def stop(self, failure: Exception) -> None:
+        """End the attempt with its first failure. The code runs on until its next call."""
+        if not self.is_over:
+            self.failure, self.is_over = failure, True
 
 
 @define(eq=False)
@@ -93,20 +95,16 @@ class Runner:
     programs: Mapping[str, Callable[..., object]] = field(factory=dict)
     """The stand-ins for programs, by name."""
     services: Sequence[Service] = ()
-    undescribed: Mapping[str, Undescribed] = field(factory=dict)
-    """The entries of `outside` that say "anything"."""
     container: Container = field(factory=Container)
     _progress: dict[tuple[RunInput, Replies], Progress] = field(factory=dict)
     _failed: dict[tuple[RunInput, Replies], Exception] = field(factory=dict)
     _constant: dict[Request, Response | None] = field(factory=dict)
     _attempt: _Attempt | None = None
-    _cluster_callers: set[CodeType] = field(factory=set)
-    """The operator's functions that have sent requests to the API server. A stand-in would hide these."""
-    _wrappers: dict[str, str] = field(factory=dict)
-    """For each stand-in, the advice that replaces the function which last got its empty answer."""
+    inventions: Inventions = field(init=False)
     caches: Caches = field(init=False)
 
     def __attrs_post_init__(self) -> None:
+        self.inventions = Inventions(self.program, self.container)
         self.caches = Caches(self.memory, lambda: len(self._attempt.calls) if self._attempt else 0)
 
     def progress(self, start: RunInput, replies: Replies, guess: Guess | None = None) -> Progress:
@@ -157,9 +155,11 @@ class Runner:
         sandbox = self.sandbox(first.seed, first.now)
         sandbox.on_sleep, sandbox.on_refusal, sandbox.on_pause = self._sleep, self._refused, self._pause
         sandbox.on_lock, sandbox.on_empty_answer = locks.note, self._watch_errors
+        sandbox.on_test, sandbox.on_undescribed_call = self.inventions.decide, self._call_undescribed
         if start.task.reason == "startup":
             sandbox.on_background = lambda _work: None  # it is known since the first start
         attempt = self._attempt = _Attempt(sandbox, start, [*replies], known, guess, locks)
+        self.inventions.begin_run(attempt.stop)
         attempt.rounds = [(each.start, [*each.replies]) for each in rounds]
         modules, tracer = len(self.program.private), sys.gettrace()
         with self.program.importable():
@@ -213,8 +213,8 @@ class Runner:
             raise CannotFollowError(self.explain("still holds a lock when it returns or sleeps, which is not modelled"))
         logged = (f"it logs {each}" for each in self.logged(sandbox) if each not in result.error)
         mishaps = (*result.mishaps, *logged)
-        if attempt.empty_answer and (result.error or mishaps):
-            raise CannotFollowError(self.after_an_empty_answer(attempt.empty_answer, result.error or mishaps[-1]))
+        if self.inventions.latest and (result.error or mishaps):
+            raise self.inventions.failure(result.error or mishaps[-1])
         attempt.ended = result._replace(
             memory=self.memory.saved(),
             mishaps=mishaps,
@@ -223,31 +223,9 @@ class Runner:
             locks=locks,
         )
 
-    def after_an_empty_answer(self, name: str, error: str) -> str:
-        """The line that the checker has proposed for a stand-in may be the cause of an error, so that is no finding."""
-        wider = self._wrappers.get(name) or "a stand-in that answers as the real one does"
-        advice = wider if name in self.undescribed else stand_in_advice(name)
-        advice = self.container.advice_for(error, is_fatal=False) or advice
-        return f"{error}, after the empty answer of the stand-in for {name}\n  write {advice}"
-
     def _watch_errors(self, name: str) -> None:
-        """After the empty answer of a stand-in, see each exception. Catching it would hide the code that follows."""
-        attempt = self._attempt
-        assert attempt is not None
-
-        def trace(frame: FrameType, event: str, argument: Any) -> Any:
-            error = argument[1] if event == "exception" else None
-            if isinstance(error, Exception) and not (isinstance(error, _ROUTINE) or attempt.is_over):
-                what = error_text(error.with_traceback(argument[2]), self.program)
-                attempt.failure, attempt.is_over = CannotFollowError(self.after_an_empty_answer(name, what)), True
-            return trace if self.program.is_own(frame.f_globals.get("__name__", "")) else None
-
-        if (name or attempt.empty_answer) and not attempt.is_over:
-            attempt.empty_answer = name
-            self._wrappers[name] = name and self.program.wrapper_advice(self._cluster_callers)
-            sys.settrace(trace if name else None)
-            for frame in self.program.own_frames(sys._getframe()):  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
-                frame.f_trace = trace
+        if self._attempt and not self._attempt.is_over:
+            self.inventions.watch(name)
 
     def _run_after_import(self, start: RunInput, replies: Replies, known: int) -> tuple[_Attempt, RunResult | None]:
         """The run may have changed the variables of the new modules already, so they are imported again."""
@@ -312,19 +290,20 @@ class Runner:
                 self._unwind(attempt)
             attempt.replies.append(reply)
         is_invalid = attempt.replies[number].code in (400, 422)  # it may contain the empty answer
-        if not (isinstance(request, Request) and (request.agent == "kopf" or is_invalid)):
+        is_unseen = isinstance(request, Request) and (request.agent == "kopf" or is_invalid)
+        if not (is_unseen or isinstance(request, Sleep)):
             self._watch_errors(self._empty_service(request, attempt.replies[number]))
         return attempt.replies[number]
 
     def _empty_service(self, request: Request | ServiceCall | Sleep, reply: Response) -> str:
-        is_empty = isinstance(request, Request) and reply.code == 200 and reply.text in ("{}", *TEXTS)
+        is_empty = isinstance(request, Request) and reply.code == 200 and reply.text in ("{}", DOCUMENT, "")
         stateless = (each for each in self.services if not each.has_state)
         return next((each.name for each in stateless if is_empty and each.serves(getattr(request, "path", ""))), "")
 
     def _call(self, attempt: _Attempt, request: Request | ServiceCall | Sleep) -> Call:
         sandbox, (place, advice) = attempt.sandbox, self._caller()
-        if self.undescribed and isinstance(request, Request) and "://" not in request.path:
-            self._cluster_callers.update(each.f_code for each in self.program.own_frames(sys._getframe()))  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+        if isinstance(request, Request) and "://" not in request.path:
+            self.inventions.note_cluster_call()
         if len(attempt.calls) >= MAX_CALLS:
             sandbox.refuse(f"makes more than {MAX_CALLS} calls without returning")
         return Call(
@@ -335,6 +314,16 @@ class Runner:
             writes_globals=self.memory.differs_from(attempt.start.memory),
             advice=advice,
         )
+
+    def _call_undescribed(self, program: str, arguments: Sequence[object], named: Mapping[str, object]) -> None:
+        """A call of "anything" is a step if it may write: it starts a program, or the code drops its result."""
+        frames = self.program.running_frames()
+        name, is_dropped = program or (called_name(frames[0]) if frames else ""), drops_the_result(frames)
+        if frames and (program or is_dropped):
+            call = undescribed_call(name, arguments, named)._replace(may_fail=is_dropped)
+            if self.send(call).code == TIMED_OUT:
+                raise TimeoutError(f"{name} did not answer")
+        self._watch_errors(name)
 
     def _constant_reply(self, request: Request) -> Response | None:
         """The reply to discovery or a new Event. These are not steps: discovery is constant, and Events are dropped."""
@@ -391,10 +380,7 @@ class Runner:
     def _refused(self, advice: str) -> None:
         attempt = self._attempt
         if attempt is not None and not attempt.is_over:
-            attempt.failure = CannotFollowError(
-                self.explain(f"{attempt.sandbox.refused}, which is not modelled", advice)
-            )
-            attempt.is_over = True
+            attempt.stop(CannotFollowError(self.explain(f"{attempt.sandbox.refused}, which is not modelled", advice)))
 
     def _unwind(self, attempt: _Attempt) -> NoReturn:
         """Only the first new call counts, whatever a `finally` or a bare `except` does afterwards."""
@@ -402,8 +388,8 @@ class Runner:
         attempt.is_over = True
         if attempt.late_calls > 20:  # a loop around a bare `except`: the next exception must start in its handler
             sys.settrace(lambda _frame, _event, _argument: None)
-            for frame in self.program.own_frames(sys._getframe()):  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
-                frame.f_trace = _raise_at_next_line
+            for frame in self.program.running_frames():
+                frame.f_trace, frame.f_trace_lines = _raise_at_next_line, True
         raise Unwind
 
 

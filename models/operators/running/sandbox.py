@@ -32,6 +32,7 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.models.operators.running.container import Container
+from clusterproof.models.operators.running.guesses import Test
 
 T = TypeVar("T")
 
@@ -79,6 +80,10 @@ class Sandbox:
     is_own: Callable[[str], bool] = lambda _module: False
     container: Container = field(factory=Container)
     on_empty_answer: Callable[[str], None] = lambda _name: None
+    on_test: Callable[[Test, bool], bool] = lambda _test, usual: usual
+    """Gives the result of a test on an invented answer."""
+    on_undescribed_call: Callable[[str, Sequence[object], Mapping[str, object]], None] = lambda _program, _a, _n: None
+    """Gets the program, if it is one, and the arguments of a call of "anything". May raise TimeoutError."""
     programs: Mapping[str, Callable[..., object]] = field(factory=dict)
     """The stand-ins for programs, by name."""
     logged: list[tuple[str, BaseException]] = field(factory=list)
@@ -344,7 +349,7 @@ def stand_in(owner: object, name: str, inside: Callable[..., object]) -> None:
 
     @wraps(real)
     def either(*arguments: object, **named: object) -> object:
-        if _ENTERED and _ENTERED[-1].is_own_thread():
+        if is_in_a_sandbox():
             return inside(_ENTERED[-1], *arguments, **named)
         return real(*arguments, **named)
 
@@ -358,10 +363,15 @@ def put_in_sandboxes(owner: object, name: str, value: object) -> None:
     _STAND_INS.append((owner, name, value))
 
 
+def is_in_a_sandbox() -> bool:
+    """Whether the calling code runs in a sandbox."""
+    return bool(_ENTERED) and _ENTERED[-1].is_own_thread()
+
+
 def is_called_by_the_operator(depth: int) -> bool:
     """Whether the function this many frames above the caller belongs to the operator in the entered sandbox."""
     module = sys._getframe(depth + 1).f_globals.get("__name__", "")  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
-    return bool(_ENTERED) and _ENTERED[-1].is_own_thread() and _ENTERED[-1].is_own(module)
+    return is_in_a_sandbox() and _ENTERED[-1].is_own(module)
 
 
 def _monotonic_ns(sandbox: Sandbox) -> int:

@@ -13,6 +13,7 @@ from clusterproof.models.operators.running.programs import PROGRAM
 from clusterproof.models.operators.running.rerun import Progress
 from clusterproof.models.operators.steps.data_loss import with_losses
 from clusterproof.models.operators.steps.delayed import running_daemons, updated
+from clusterproof.models.operators.steps.deliveries import delivered
 from clusterproof.models.operators.steps.environment import MAX_CLOCK_JUMPS, is_at_rest, is_environment_idle, is_idle
 from clusterproof.models.operators.steps.faults import start_process
 from clusterproof.models.operators.steps.move import Exchange, Lost, Move
@@ -143,7 +144,7 @@ def call(m: Model, w: World, at: int, lost: Lost = "") -> list[Move]:
     if isinstance(request, Sleep):
         if lost or not is_environment_idle(m, w):
             return []
-    elif lost and (is_cached(m, asked) or (lost == "reply" and _never_loses_reply(request))):
+    elif lost and not _may_be_lost(m, asked, lost):
         return []
     try:
         after, answer = (w, None) if lost == "request" else _answer(m, w, at, asked)
@@ -154,6 +155,7 @@ def call(m: Model, w: World, at: int, lost: Lost = "") -> list[Move]:
     exchanges = (Exchange(request, answer, is_cached(m, asked)),) if isinstance(request, Request) and is_api else ()
     if is_api and after.objects is not w.objects:
         after = _with_results(with_losses(m, w, after, run, asked), run.start.task.key, asked.results)
+    after = after if lost == "request" else delivered(m, after, request)
     reply = TIMEOUT if lost or answer is None else answer
     after, ended = _until_next_call(m, _with_reply(after, at, reply, is_lost=bool(lost)), at)
     actor = "operator" if run.old_cache is None else "old leader"
@@ -184,14 +186,19 @@ def _with_results(w: World, key: Key, names: tuple[str, ...]) -> World:
     return w._replace(results=frozenset(filter(is_stored, results))) if results else w
 
 
-def _never_loses_reply(request: Request | ServiceCall) -> bool:
+def _may_be_lost(m: Model, asked: Call, lost: Lost) -> bool:
+    request = asked.request
+    if isinstance(request, Request):
+        return not (is_cached(m, asked) or (lost == "reply" and _never_loses_reply(request)))
+    return isinstance(request, ServiceCall) and request.may_fail
+
+
+def _never_loses_reply(request: Request) -> bool:
     """Whether lose-reply skips a request. Losing the reply to a read is the same as losing the request.
 
     If kopf 1.45 gets no reply when it adds its finalizer, it repeats the patch, gets 422, and skips the handlers for
     the next event. That would refute every operator with a finalizer, so the verdict names it as an assumption.
     """
-    if not isinstance(request, Request):
-        return False
     adds_finalizer = '"add"' in request.body and '"/metadata/finalizers' in request.body
     return request.method == "GET" or (request.agent == "kopf" and adds_finalizer)
 
@@ -220,7 +227,7 @@ def is_cached(m: Model, asked: Call) -> bool:
 
 def _answer(m: Model, w: World, at: int, asked: Call) -> tuple[World, Response]:
     run, request = w.runs[at], asked.request
-    if isinstance(request, Sleep):
+    if isinstance(request, Sleep) or (isinstance(request, ServiceCall) and not request.is_described):
         return w, Response(200, "")
     if isinstance(request, ServiceCall) or "://" in request.path:
         after, reply = _answer_outside(m, w, request)

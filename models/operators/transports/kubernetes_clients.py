@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
 from collections.abc import Callable, Coroutine
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
-from clusterproof.models.operators.transports.connection import SERVER, connections, replace
+from clusterproof.models.operators.transports.connection import SERVER, replace
 from clusterproof.models.operators.transports.http_libraries import without_certificates
 
 KUBECONFIG = str(Path(__file__).with_name("kubeconfig.yaml"))
@@ -104,14 +105,12 @@ def patch_kr8s_thread(module: Any) -> None:
 
 
 def _finish(function: Callable[..., Coroutine[Any, Any, Any]], *arguments: Any) -> Any:
-    """The result of a coroutine that never waits."""
-    coroutine = function(*arguments)
+    """The result of a coroutine, on a loop of its own in this thread."""
+    outer, loop = asyncio.events._get_running_loop(), asyncio.new_event_loop()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+    asyncio.events._set_running_loop(None)  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
     try:
-        coroutine.send(None)
-    except StopIteration as stop:
-        return stop.value
-    except RuntimeError as error:
-        if "event loop" not in str(error):
-            raise
-    coroutine.close()
-    return connections[-1].refuse("waits inside kr8s, which is not modelled; return, and be called again")
+        return loop.run_until_complete(function(*arguments))
+    finally:
+        asyncio.events._set_running_loop(outer)  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+        if not asyncio.all_tasks(loop):
+            loop.close()

@@ -172,7 +172,7 @@ def test_error_after_an_empty_answer_is_no_finding(system):
     assert answers(system(source, **pasted(result.reason))) == {}
 
 
-@pytest.mark.parametrize("use", ["answer.free > 5", "float(answer['price'])", "answer.split(':')[1]"])
+@pytest.mark.parametrize("use", ["__import__('time').strptime(answer, '%Y')", "range(answer.free)"])
 def test_caught_error_of_anything_proves_nothing(system, use):
     """Otherwise the operator would be proved on its error branch alone."""
     source = f"""
@@ -203,7 +203,7 @@ def test_work_that_is_all_behind_anything_is_not_proved(system):
     result = answers(system(source, outside={"program:createdb": "anything"}))["same-end"]
 
     assert result.verdict.name == "UNDETERMINED"
-    assert 'program:createdb is "anything"' in result.reason
+    assert 'behind "anything", whose state is unknown: program:createdb' in result.reason
 
 
 def test_verdict_names_the_branch_that_anything_hides(system):

@@ -1,0 +1,71 @@
+"""Reads from an operator's source what a running line does with the result of its call."""
+
+from __future__ import annotations
+
+import ast
+import dis
+import linecache
+from collections.abc import Sequence
+from functools import cache
+from types import CodeType, FrameType
+from typing import Literal, NamedTuple
+
+_Position = tuple[int | None, int | None]
+
+
+class _Site(NamedTuple):
+    function: str
+    """The source of what is called, such as `cursor.execute`."""
+    result: Literal["dropped", "returned", "used"]
+
+
+def called_name(frame: FrameType) -> str:
+    """The source of the function that a frame is calling."""
+    return _site(frame.f_code, frame.f_lasti).function
+
+
+def drops_the_result(frames: Sequence[FrameType]) -> bool:
+    """Whether a call is made only for its effect. frames: the operator's, the innermost first."""
+    uses = (_site(each.f_code, each.f_lasti).result for each in frames)
+    return next((each for each in uses if each != "returned"), "dropped") == "dropped"
+
+
+def unpacked_count(frame: FrameType) -> int | None:
+    """The number of values that a frame takes from a sequence, as in `code, text = answer`; None if it does not."""
+    return _unpackings(frame.f_code).get(frame.f_lasti)
+
+
+@cache
+def _unpackings(code: CodeType) -> dict[int, int | None]:
+    return {each.offset: each.arg for each in dis.get_instructions(code) if each.opname == "UNPACK_SEQUENCE"}
+
+
+@cache
+def _site(code: CodeType, offset: int) -> _Site:
+    _, line, _, column = [*code.co_positions()][offset // 2]
+    return _sites("".join(linecache.getlines(code.co_filename))).get((line, column), _Site("a function", "used"))
+
+
+@cache
+def _sites(source: str) -> dict[_Position, _Site]:
+    """The calls in a file, by the position of their end, which `await` shares with its call."""
+    sites: dict[_Position, _Site] = {}
+    for parent in ast.walk(ast.parse(source)):
+        for child in ast.iter_child_nodes(parent):
+            call = child.value if isinstance(child, ast.Await) else child
+            if isinstance(call, ast.Call) and not isinstance(parent, ast.Await):
+                is_dropped, is_returned = isinstance(parent, ast.Expr), isinstance(parent, ast.Return)
+                result: Literal["dropped", "returned", "used"] = (
+                    "dropped" if is_dropped else "returned" if is_returned else "used"
+                )
+                sites[call.end_lineno, call.end_col_offset] = _Site(_short_name(call.func), result)
+    return sites
+
+
+def _short_name(function: ast.expr) -> str:
+    """A function without the arguments of the calls that lead to it, which may be long or secret."""
+    if isinstance(function, ast.Attribute):
+        return f"{_short_name(function.value)}.{function.attr}"
+    if isinstance(function, ast.Call):
+        return f"{_short_name(function.func)}()"
+    return function.id if isinstance(function, ast.Name) else "..."

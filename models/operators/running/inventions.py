@@ -1,0 +1,89 @@
+"""Follows the answers that the checker invents, so that an error which they may have caused is never a finding."""
+
+from __future__ import annotations
+
+import sys
+from collections import Counter
+from collections.abc import Callable, Collection
+from types import CodeType, FrameType
+from typing import Any
+
+from attrs import field
+
+from clusterproof.data_classes import define
+from clusterproof.models.operators.running.container import Container
+from clusterproof.models.operators.running.guesses import Guesses, InventedAnswerError, Question, Test
+from clusterproof.models.operators.running.loading import Program, place_of
+from clusterproof.models.operators.running.operator import error_text
+from clusterproof.models.operators.running.sandbox import Unwind, stand_in_advice
+
+_MAX_TESTS = 50
+"""Code that makes one test more often in one run is waiting for another answer."""
+
+_ROUTINE = (KeyError, OSError, ImportError, StopIteration, StopAsyncIteration)
+"""Code catches these in its normal course, and "anything" causes none of them."""
+
+
+@define(eq=False)
+class Inventions:
+    """The invented answers of one operator."""
+
+    program: Program
+    container: Container
+    undescribed: Collection[str] = ()
+    """The entries of `outside` that say "anything"."""
+    guesses: Guesses = field(factory=Guesses)
+    latest: str = ""
+    """The name of a stand-in that has given the running code an empty answer since its last request."""
+    _stop: Callable[[Exception], None] = lambda _failure: None
+    _tests: Counter[Question] = field(factory=Counter)
+    _cluster_callers: set[CodeType] = field(factory=set)
+    """The operator's functions that have sent requests to the API server. A stand-in would hide these."""
+    _wrappers: dict[str, str] = field(factory=dict)
+    """For each stand-in, the advice that replaces the function which last got its empty answer."""
+
+    def begin_run(self, stop: Callable[[Exception], None]) -> None:
+        """Forget the last run. stop: gets the reason why the new one cannot be followed."""
+        self.latest, self._stop, self._tests = "", stop, Counter()
+
+    def note_cluster_call(self) -> None:
+        """The running code sends a request to the API server."""
+        if self.undescribed:
+            self._cluster_callers.update(each.f_code for each in self.program.running_frames())
+
+    def decide(self, test: Test, usual: bool) -> bool:
+        """The result of a test that the running code makes on an invented answer."""
+        frames = self.program.running_frames()
+        if not frames:
+            return usual
+        question = Question(place_of(frames[0]), test)
+        self._tests[question] += 1
+        if self._tests[question] > _MAX_TESTS:
+            self._stop(self.failure(f"{question.place} waits for another answer"))
+            raise Unwind
+        return self.guesses.answer(question, usual=usual)
+
+    def watch(self, name: str) -> None:
+        """After the empty answer of a stand-in, see each exception. Catching it would hide the code that follows."""
+        if name or self.latest:
+            self.latest = name
+            self._wrappers[name] = name and self.program.wrapper_advice(self._cluster_callers)
+            sys.settrace(self._trace if name else None)
+            for frame in self.program.running_frames():
+                frame.f_trace, frame.f_trace_lines = self._trace, False
+
+    def _trace(self, frame: FrameType, event: str, argument: Any) -> Any:
+        error = argument[1] if event == "exception" else None
+        if isinstance(error, Exception) and not isinstance(error, _ROUTINE):
+            self._stop(self.failure(error_text(error.with_traceback(argument[2]), self.program)))
+        return self._trace if self.program.is_own(frame.f_globals.get("__name__", "")) else None
+
+    def failure(self, error: str, name: str = "") -> InventedAnswerError:
+        """The reason why an error after an empty answer decides nothing, with what to write."""
+        name = name or self.latest or next(iter(self.undescribed))
+        is_given = name in self.program.replaced_names and name not in self.undescribed
+        advice = self.container.advice_for(error, is_fatal=False) or (
+            stand_in_advice(name) if is_given else self._wrappers.get(name)
+        )
+        what = f"{error}, after the empty answer of the stand-in for {name}"
+        return InventedAnswerError(f"{what}\n  write {advice or 'a stand-in that answers as the real one does'}")

@@ -1,0 +1,172 @@
+"""What a check finds out about a service that the scenario calls "anything"."""
+
+import textwrap
+
+import pytest
+from support.operators.checking import answers, happened, new
+
+from clusterproof.checker.check import check_system
+from clusterproof.operators import delete, edit
+
+WRITES = "outside-writes-arrive"
+START = """
+    import contextlib, json, subprocess, time, requests
+
+    def connect():
+        raise NotImplementedError
+"""
+OUTSIDE = {"connect": "anything", "program:helm": "anything", "https://db.example.com": "anything"}
+
+
+@pytest.fixture
+def system(kopf_system):
+    def made(body, user=None, handler='on.create("things")', **arguments):
+        source = f"@kopf.{handler}\ndef handle(name, spec, **_):\n" + textwrap.indent(textwrap.dedent(body), "    ")
+        return kopf_system(textwrap.dedent(START) + source, user or [new()], **{"outside": OUTSIDE, **arguments})
+
+    return made
+
+
+def verdicts(system):
+    return {each.name: each.verdict.name for each in check_system(system).properties}
+
+
+CALLS = [
+    'connect().cursor().execute(f"CREATE USER {name}")',
+    'subprocess.run(["helm", "install", name], check=True)',
+    'requests.post("https://db.example.com/users", json={"name": name}).raise_for_status()',
+]
+
+
+@pytest.mark.parametrize("call", CALLS)
+def test_write_that_a_crash_skips_is_found(system, call):
+    """The child is taken as a sign that the service has got its call."""
+    skips = f"if name not in maps():\n    ensure(name)\n    {call}"
+
+    assert "at operator.py:" in happened(system(skips), WRITES)
+    assert answers(system(f"ensure(name)\n{call}")) == {}
+
+
+@pytest.mark.parametrize("call", CALLS)
+def test_swallowed_failure_of_a_write_is_found(system, call):
+    """The handler succeeds, so kopf never repeats it."""
+    swallows = f"ensure(name)\nwith contextlib.suppress(Exception):\n    {call}"
+
+    assert "never arrives" in happened(system(swallows, faults={"lose-request": 1}), WRITES)
+    assert answers(system(swallows, faults={"lose-reply": 1})) == {}
+
+
+def test_writes_from_one_line_are_told_apart(system):
+    """A later call with other arguments does not make up for a lost one."""
+    body = """
+        for user in ("a", "b"):
+            with contextlib.suppress(TimeoutError):
+                connect().add(user)
+    """
+
+    assert "connect().add" in happened(system(body, faults={"lose-request": 1}), WRITES)
+
+
+def test_random_arguments_may_differ_in_a_repetition(system):
+    """The second attempt has another password and another time."""
+    body = "import secrets\nconnect().add(name, secrets.token_hex(), int(time.time()))\nensure(name)"
+
+    assert verdicts(system(body, faults={"crash": 1, "lose-request": 1}))[WRITES] == "PROVED"
+
+
+def test_write_that_may_be_lost_can_be_ignored(system):
+    """The name is that of the trace."""
+    body = "with contextlib.suppress(Exception):\n    connect().notify(name)\nconnect().add(name)\nensure(name)"
+
+    assert answers(system(body, faults={"lose-request": 1}, ignore=["connect().notify"])) == {}
+
+
+def test_question_with_a_fallback_is_no_write(system):
+    """A call whose result the code reads never fails."""
+    body = """
+        ensure(name)
+        exists = subprocess.run(["helm", "status", name]).returncode == 0
+        subprocess.run(["helm", "upgrade" if exists else "install", name], check=True)
+    """
+
+    assert answers(system(body, faults={"lose-request": 1})) == {}
+
+
+def test_user_who_does_not_wait_is_owed_nothing(system):
+    """The operator need not send a size that it has never seen."""
+    user = [new(), edit("Thing/x", spec={"size": 2}), edit("Thing/x", spec={"size": 3}), delete("Thing/x")]
+
+    assert verdicts(system('connect().resize(spec["size"])', user, 'on.update("things")'))[WRITES] == "PROVED"
+
+
+def test_write_about_an_unready_workload_is_not_owed(system):
+    """Without a fault, the claim may be bound before the operator looks."""
+    body = """
+        spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+        claim = pykube.PersistentVolumeClaim(api, {"metadata": {"name": name}, "spec": spec})
+        claim.create()
+        claim.reload()
+        if claim.obj["status"]["phase"] == "Pending":
+            connect().warn(name)
+        connect().add(name)
+    """
+
+    assert verdicts(system(body, faults={}))[WRITES] == "PROVED"
+
+
+def test_only_the_writes_are_proved_if_all_work_is_outside(system):
+    """The other properties compare states, and that of the service is unknown."""
+    found = verdicts(system("connect().add(name)"))
+
+    assert found.pop(WRITES) == "PROVED"
+    assert {*found.values()} == {"UNDETERMINED"}
+
+
+def test_trace_shows_no_arguments_of_a_function(system):
+    """They may come from a Secret."""
+    result = answers(system("if name not in maps():\n    ensure(name)\n    connect().login('hunter2')"))[WRITES]
+
+    assert "hunter2" not in repr(result.traces[0].why)
+
+
+@pytest.mark.parametrize(
+    "condition",
+    [
+        "connect().status() == 'ready'",
+        "connect().free() < 5",
+        "not connect().is_locked()",
+        "any(each['name'] == name for each in connect().list())",
+        "requests.get('https://db.example.com/health').json().get('status') == 'ok'",
+        "[each['id'] for each in json.loads(subprocess.check_output(['helm', 'list']))]",
+        "subprocess.run(['helm', 'status', name]).returncode",
+        "json.loads(connect().read()).get('ok', False)",
+    ],
+)
+@pytest.mark.parametrize("otherwise", ["raise kopf.TemporaryError('not yet')", "return"])
+def test_guesses_lead_to_the_work(system, condition, otherwise):
+    """The bug behind the condition is found, and the verdict names the guess."""
+    body = f"""
+        if not ({condition}):
+            {otherwise}
+        pykube.ConfigMap(api, {{"metadata": {{"generateName": "a-"}}}}).create()
+    """
+    made = system(body)
+
+    assert "ConfigMap/a-" in happened(made, "same-end")
+    assert any("are guesses" in each for each in made.assumptions)
+
+
+@pytest.mark.parametrize(
+    "loop",
+    ["while connect().state() != 'up':\n    time.sleep(1)", "page = connect()\nwhile page:\n    page = page.next"],
+)
+def test_loop_on_an_invented_answer_ends(system, loop):
+    """Polling and paging would never end with the usual results."""
+    assert answers(system(f"{loop}\nensure(name)")) == {}
+
+
+def test_guess_does_not_hide_a_missing_stand_in(system):
+    """The other branch would avoid the program."""
+    body = "ensure(name)\nif connect().is_new():\n    subprocess.run(['psql'])"
+
+    assert "program:psql" in answers(system(body))["same-end"].reason
