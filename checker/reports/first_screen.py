@@ -98,6 +98,8 @@ def _others(outcome: ReportData) -> Iterator[str]:
         yield from outcome.terminal.row("", text, 0) if len(verdicts) > len(failed) else ()
     elif proved and len(proved) == len(verdicts):
         yield from headline(outcome.terminal, Verdict.PROVED, f"{properties(len(proved))}: {', '.join(proved)}", [])
+    elif len(proved) == 1 and not failed:
+        yield from headline(outcome.terminal, Verdict.PROVED, proved[0], [])
     elif proved:
         yield f"{properties(len(proved), 'other')} hold{'s' * (len(proved) == 1)}."
     elif not verdicts:

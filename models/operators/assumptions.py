@@ -16,7 +16,7 @@ from clusterproof.models.operators.steps.requests import send_request
 from clusterproof.models.operators.steps.workloads import BECOME_READY
 from clusterproof.models.operators.world import SEEDS
 
-_INTENDED = "this error, which happens without any fault, is intended: "
+_INTENDED = "this error happens without any fault, and is taken as intended: "
 
 
 def errors_without_faults(run: FaultFreeRun) -> Iterator[str]:

@@ -78,6 +78,10 @@ def checked_steps(user: object) -> list[UserStep]:
     return known
 
 
+def _identity(body: Body) -> tuple[str, ...]:
+    return body["apiVersion"], body["kind"], body["metadata"].get("namespace") or "default", body["metadata"]["name"]
+
+
 def _apply_patch(last: Body, body: Body) -> Body:
     """The merge patch of `kubectl apply`. It removes the fields that the last manifest had and this one lacks."""
     inner = {
@@ -116,7 +120,8 @@ class Setup:
         namespaces: list[Body] = [
             {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": each}} for each in names
         ]
-        for body in sorted([*namespaces, *existing], key=lambda each: each["kind"] != "Namespace"):
+        last = {_identity(each): each for each in (*namespaces, *existing)}  # as with `kubectl apply`
+        for body in sorted(last.values(), key=lambda each: each["kind"] != "Namespace"):
             if body["kind"] != DEFINITION:
                 kind = kind_named(self.server, body["kind"], body["apiVersion"])
                 namespace = body["metadata"].get("namespace") or "default"

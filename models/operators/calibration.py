@@ -36,6 +36,8 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
             kopf.find_resources()
         m = evolve(m)  # without its caches
         run = with_accepted_answers(m, _first_run)
+    sent = (each.request for move in run.moves if move.call for each in move.exchanges)
+    definitions.correct_scopes(each for each in sent if each.agent != "kopf")
     if not m.makes_pods and _needs_pods(m, run):
         m.makes_pods = True
         run = _first_run(m)

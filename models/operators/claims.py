@@ -12,6 +12,7 @@ from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.actions import OperatorState, as_errors, has_sign
 from clusterproof.models.operators.oracle.comparable_state import fields_of
+from clusterproof.models.operators.oracle.counting import what_repeats
 from clusterproof.models.operators.oracle.fault_free import MAX_TASKS
 from clusterproof.models.operators.oracle.oracle import Oracle
 from clusterproof.models.operators.oracle.waiting import hidden_work
@@ -93,7 +94,10 @@ class Properties:
         def loops(w: World) -> list[str]:
             forever = f"in a loop of {self.loop_length} reconcile{'s' * (self.loop_length > 1)}"
             how = forever if self.loop_length else f"and still writes or fails after {MAX_TASKS} reconciles"
-            return [f"it goes on so without any fault, {how}"] * (w == self.endless_world)
+            if w != self.endless_world:
+                return []
+            m, run = self.oracle.model, self.oracle.reference_run
+            return [f"it goes on so without any fault, {how}", *what_repeats(m, run)]
 
         says = "the operator stops writing and retrying"
         if self.loop_length:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
+from difflib import get_close_matches
 from typing import Any
 
 from attrs import field
@@ -27,16 +28,22 @@ class Definitions:
     server: ApiServer = field(factory=ApiServer)
     made_up: dict[tuple[str, str], str] = field(factory=dict)
     """The names of the made-up definitions, by group and kind."""
+    corrections: list[Body] = field(factory=list)
+    """The definitions that have turned out to fit better than made-up ones. Objects must be created again for them."""
 
-    def read(self, given: Sequence[Body], objects: Sequence[Body]) -> None:
+    def read(self, given: Sequence[Body], objects: Sequence[Body], corrections: Sequence[Body]) -> None:
         """Serve the given definitions, and make one up for each object of another group. Raises SpecError."""
         for each in (*given, *objects):
             if each["kind"] == DEFINITION:
                 self._define(each)
-        groups = {each.group for each in self.server.kinds}  # an unknown kind in one of these is a typo
+        known = [*self.server.kinds]
+        for each in corrections:
+            self._define(each)
+            self.made_up[each["spec"]["group"], each["spec"]["names"]["kind"]] = each["metadata"]["name"]
         for each in objects:
-            if _group_and_kind(each)[0] not in groups:
-                self._make_up(each, _plural(each["kind"]), is_namespaced=True)
+            group, kind = _group_and_kind(each)
+            if not get_close_matches(kind, [one.kind for one in known if one.group == group], cutoff=0.8):  # no typo
+                self._make_up(each, _plural(kind), is_namespaced=True)
 
     def accept(self, request: Request) -> Response | None:
         """If the operator writes a definition that was not given, serve that, and answer. Raises SpecError."""
@@ -44,10 +51,12 @@ class Definitions:
         if "/customresourcedefinitions" not in request.path or "names" not in body.get("spec", ()):
             return None
         key = body["spec"].get("group"), body["spec"]["names"].get("kind")
-        if self._is_known(key) and not self.made_up.pop(key, ""):
+        was_made_up = bool(self.made_up.pop(key, ""))
+        if self._is_known(key) and not was_made_up:
             return None
         crd = {"apiVersion": "/".join(request.path.split("/")[2:4]), "kind": DEFINITION, **body}
         self._define(crd)
+        self.corrections += [crd] * (was_made_up and crd["spec"].get("scope") == "Cluster")
         return Response(201, json.dumps(crd))
 
     def make_up_for(self, request: Request) -> bool:
@@ -66,6 +75,15 @@ class Definitions:
         body = {"apiVersion": found["version"], "kind": found["plural"].capitalize()}
         return self._make_up(body, found["plural"], is_namespaced=True)
 
+    def correct_scopes(self, requests: Iterable[Request]) -> None:
+        """Note each made-up kind whose objects the operator addresses only without a namespace."""
+        targets = [each for each in map(self.server.target, requests) if each.name or each.verb == "create"]
+        for kind in {each.kind.resource: each.kind for each in targets if each.kind}.values():
+            is_guess = kind.namespaced and (kind.group, kind.kind) in self.made_up
+            if is_guess and not any(each.namespace for each in targets if each.kind is kind):
+                crd = _permissive(kind.group, kind.version, kind.kind, kind.plural, is_namespaced=False)
+                self.corrections.append(crd)
+
     def _is_known(self, key: tuple[str, str]) -> bool:
         return any((each.group, each.kind) == key for each in self.server.kinds)
 
@@ -83,23 +101,20 @@ class Definitions:
             or any(each.group == group and not each.is_custom for each in self.server.kinds)
         ):
             return False
-        version = {
-            "name": body["apiVersion"].rpartition("/")[2],
-            "served": True,
-            "storage": True,
-            "schema": _ANY_FIELDS,
-        }
-        spec: Body = {
-            "group": group,
-            "scope": "Namespaced" if is_namespaced else "Cluster",
-            "names": {"kind": kind, "plural": plural},
-            "versions": [version | {"subresources": {"status": {}}}],
-        }
-        name = self.made_up[key] = f"{plural}.{group}"
-        self._define(
-            {"apiVersion": "apiextensions.k8s.io/v1", "kind": DEFINITION, "metadata": {"name": name}, "spec": spec}
-        )
+        version = body["apiVersion"].rpartition("/")[2]
+        crd = _permissive(group, version, kind, plural, is_namespaced=is_namespaced)
+        self.made_up[key] = crd["metadata"]["name"]
+        self._define(crd)
         return True
+
+
+def _permissive(group: str, version: str, kind: str, plural: str, *, is_namespaced: bool) -> Body:
+    """A definition for any fields, with a status subresource."""
+    served = {"name": version, "served": True, "storage": True, "schema": _ANY_FIELDS, "subresources": {"status": {}}}
+    scope = "Namespaced" if is_namespaced else "Cluster"
+    spec = {"group": group, "scope": scope, "names": {"kind": kind, "plural": plural}, "versions": [served]}
+    metadata = {"name": f"{plural}.{group}"}
+    return {"apiVersion": "apiextensions.k8s.io/v1", "kind": DEFINITION, "metadata": metadata, "spec": spec}
 
 
 def _upgraded(crd: Body) -> Body:
@@ -115,9 +130,10 @@ def missing_object(path: str) -> str:
     found = _LIST.match(path)
     plural = found["plural"] if found else ""
     kinds = [each for each in (plural[:-3] + "y", plural[:-1], plural[:-2]) if each and _plural(each) == plural]
-    if not (found and kinds and found[2]):
+    if not (found and kinds):
         return "its CRD into crds="
-    metadata = {"name": path[found.end() :].partition("/")[0] or "a", "namespace": found[2].rpartition("/")[2]}
+    namespace = {"namespace": found[2].rpartition("/")[2]} if found[2] else {}
+    metadata = {"name": path[found.end() :].partition("/")[0] or "a", **namespace}
     manifest = json.dumps({"apiVersion": found["version"], "kind": kinds[0].capitalize(), "metadata": metadata})
     return f"existing=[{manifest}], with the fields that it reads, or its CRD into crds="
 

@@ -3,20 +3,29 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.expected_writes import writes_of
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.waiting import makes_something
-from clusterproof.models.operators.running.guesses import InventedAnswerError, Question
+from clusterproof.models.operators.running.guesses import (
+    Guesses,
+    InventedAnswerError,
+    InventedStartError,
+    Question,
+    RejectedAnswerError,
+)
 
-_MAX_TRIALS = 30
+T = TypeVar("T")
+
+_MAX_TRIALS, _MAX_STARTS = 30, 8
 
 
 class _Rank(NamedTuple):
     """How well a run went. The smaller one is the better one."""
 
+    is_rejected: bool
     is_idle: bool
     missing_rests: int
     errors: int
@@ -29,6 +38,20 @@ class _Trial(NamedTuple):
     untried: list[Question]
     """The tests whose other result has not been tried after this run. The most recent one is the first suspect."""
     is_accepted: bool
+
+
+def with_accepted_start(start: Callable[[Guesses], T]) -> T:
+    """Start the operator. While that fails, give the most recent test on an invented answer its other result."""
+    guesses, failures = Guesses(), list[Exception]()
+    while True:
+        try:
+            return start(guesses)
+        except InventedStartError as error:
+            failures.append(error)
+        untried = [each for each in guesses.asked if each not in guesses.flipped]
+        if not untried or len(failures) == _MAX_STARTS:
+            raise failures[0] from None
+        guesses = Guesses(guesses.flipped | {untried[-1]})
 
 
 def with_accepted_answers(m: Model, first_run: Callable[[Model], FaultFreeRun]) -> FaultFreeRun:
@@ -52,12 +75,12 @@ def with_accepted_answers(m: Model, first_run: Callable[[Model], FaultFreeRun]) 
 
 
 def _most_promising(trials: list[_Trial]) -> _Trial:
-    return min((each for each in trials if each.untried), key=lambda each: (each.rank, -each.progress))
+    return min((each for each in trials if each.untried), key=lambda each: (each.rank[1:], -each.progress))
 
 
 def _best(trials: list[_Trial]) -> _Trial:
-    """Among runs that fail, the one that gets farthest has the most useful message."""
-    return min(trials, key=lambda each: (each.rank, -each.progress * each.rank.errors, len(each.flipped)))
+    """Among runs that are not accepted, the one that gets farthest shows most."""
+    return min(trials, key=lambda each: (each.rank, -each.progress * (not each.is_accepted), len(each.flipped)))
 
 
 def _trial(m: Model, run: FaultFreeRun) -> _Trial:
@@ -68,6 +91,8 @@ def _trial(m: Model, run: FaultFreeRun) -> _Trial:
     is_idle = not (run.failure or run.is_endless or makes_something(run) or writes)
     is_misled = isinstance(run.failure, InventedAnswerError)
     progress = len(guesses.asked) + len({move.call.place for move in run.moves if move.call})
-    rank = _Rank(is_idle, len(m.script) + 1 - len(run.rests), len(errors) + is_misled)
-    untried = [each for each in guesses.asked if each not in guesses.flipped]
+    is_rejected = isinstance(run.failure, RejectedAnswerError)
+    rank = _Rank(is_rejected, is_idle, len(m.script) + 1 - len(run.rests), len(errors) + is_misled)
+    asked = (each for each in guesses.asked if rank.errors or each.test != "answering with JSON")
+    untried = [each for each in asked if each not in guesses.flipped]
     return _Trial(rank, progress, guesses.flipped, untried, not (is_idle or rank.errors or run.is_endless))

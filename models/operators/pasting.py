@@ -2,11 +2,17 @@
 
 from __future__ import annotations
 
+import ast
 import json
 import os
 import re
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from typing import Any
+
+from attrs import evolve
+
+from clusterproof.models.operators.scenario import Scenario
 
 _MAX_TRIALS = 24
 _ARGUMENT = re.compile(r"\b(crds|existing|files|outside|ignore|without)=(?=[\[{])")
@@ -17,8 +23,10 @@ Additions = dict[str, Any]
 """Entries for the arguments of `operator_system`, by argument."""
 
 
-def with_later_advice(message: str, stop_with: Callable[[Additions], str]) -> str:
-    """A message with one line for each argument that needs more. stop_with: the message after some additions, or ""."""
+def with_later_advice(message: str, scenario: Scenario, stop_of: Callable[[Scenario], str]) -> str:
+    """A message with one line for each argument that needs more. stop_of: the message for a scenario, or ""."""
+    if not scenario.is_imported_anew:
+        return message
     additions: Additions = {}
     followed, outer, stop = list[str](), dict(os.environ), message
     try:
@@ -26,13 +34,13 @@ def with_later_advice(message: str, stop_with: Callable[[Additions], str]) -> st
             if not _follow(advice, additions):
                 break
             followed.append(advice)
-            stop = stop_with(additions)
+            stop = stop_of(evolve(scenario, **{k: _joined(getattr(scenario, k), e) for k, e in additions.items()}))
     finally:
         variables = {name: os.environ.pop(name) for name in [*os.environ] if name not in outer}
     if not followed or (len(followed) == 1 and not stop):
         return message
     lines = [f"os.environ.update({json.dumps(variables)}) before operator_system"] * bool(variables)
-    lines += [f"{name}={json.dumps(value)}" for name, value in additions.items()]
+    lines += [f"{name}={_written(value)}" for name, value in additions.items()]
     left = "\n  the next obstacle is then: " + stop.replace("\n", "\n  ")
     return message.partition(_WRITE)[0] + _WRITE + "\n  and ".join(lines) + left * bool(stop)
 
@@ -45,16 +53,29 @@ def _follow(advice: str, additions: Additions) -> bool:
     found = _ARGUMENT.search(advice)
     if found is None or "a local file" in advice:
         return False
-    try:
-        value = json.JSONDecoder().raw_decode(advice, found.end())[0]
-    except ValueError:
+    value = _literal_at_the_start(advice[found.end() :])
+    if value is None:
         return False
-    additions[found[1]] = joined(additions.get(found[1]), value)
+    additions[found[1]] = _joined(additions.get(found[1]), value)
     return True
 
 
-def joined(given: Any, added: Any) -> Any:
+def _literal_at_the_start(text: str) -> Any:
+    for end in re.finditer(r"[]}](?=$|[, ])", text, re.MULTILINE):
+        with suppress(SyntaxError, ValueError):
+            return ast.literal_eval(text[: end.end()])
+    return None
+
+
+def _written(value: object) -> str:
+    """A value as Python, with the quotes that the manual has."""
+    return re.sub(r'(?<=": )true\b', "True", json.dumps(value))
+
+
+def _joined(given: Any, added: Any) -> Any:
     """An argument with more entries."""
     if isinstance(added, Mapping):
         return {**(given or {}), **added}
-    return [*(given if isinstance(given, list | tuple) else [given] * bool(given)), *added]
+    names = [(each["kind"], each["metadata"]) for each in added if isinstance(each, dict)]
+    before = given if isinstance(given, list | tuple) else [given] * bool(given)
+    return [*(e for e in before if not (isinstance(e, dict) and (e.get("kind"), e.get("metadata")) in names)), *added]

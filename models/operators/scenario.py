@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Literal
+
+from attrs import field
 
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
@@ -53,6 +55,37 @@ class Wait:
 
 
 UserStep = Apply | Edit | Delete | Wait
+
+
+def _names(given: Sequence[str]) -> tuple[str, ...]:
+    return (given,) if isinstance(given, str) else tuple(given)
+
+
+@frozen(kw_only=True)
+class Scenario:
+    """The arguments of `operator_system`, without the faults."""
+
+    operator: object
+    here: Path
+    """The folder in which paths start."""
+    user: Sequence[UserStep]
+    crds: GivenManifests
+    existing: GivenManifests
+    kind: str
+    owns: tuple[str, ...] = field(converter=_names)
+    watches: tuple[str, ...] = field(converter=_names)
+    cached: bool | int
+    workers: int | None
+    outside: Mapping[str, Callable[..., object] | str]
+    files: Mapping[str, str | Path]
+    invariants: Sequence[Callable[..., object]]
+    ignore: tuple[str, ...] = field(converter=_names)
+    without: tuple[str, ...] = field(converter=_names)
+
+    @property
+    def is_imported_anew(self) -> bool:
+        """Whether the operator can be started several times. A module or a function keeps its variables."""
+        return isinstance(self.operator, str | Path)
 
 
 def apply(manifests: GivenManifests) -> Apply:

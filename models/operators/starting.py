@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 import sys
 from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, nullcontext
@@ -17,9 +18,10 @@ from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.models.operators.api_server import Kind, Request, Response
 from clusterproof.models.operators.building import Setup, kind_named
 from clusterproof.models.operators.running.container import Container
+from clusterproof.models.operators.running.guesses import InventedStartError
 from clusterproof.models.operators.running.kopf_start import KopfStart, starts_kopf
 from clusterproof.models.operators.running.kopf_versions import kopf_version
-from clusterproof.models.operators.running.loading import Program
+from clusterproof.models.operators.running.loading import Program, is_installed
 from clusterproof.models.operators.running.memory import Memory
 from clusterproof.models.operators.running.operator import error_text, place_of_error
 from clusterproof.models.operators.running.plain_api import Api
@@ -77,23 +79,35 @@ class Loader:
                 self._replacer.replace_in_libraries()
                 self.program.load(source, self.container.here)
             if may_use_kopf and is_new:
-                self._run_main()
+                self._run_main(has_handlers=registry() is not None)
             self.registry = None if self.program.function else self._kopf_start.arguments.get("registry") or registry()
         if self.registry is None and self.program.function is None:
             self.program.function = getattr(self.program.main, "reconcile", None)
             if self.program.function is None:
                 message = f"{source} has no kopf handlers and no function reconcile.\n"
-                raise SpecError(message + '  name the function that reconciles one object: "FILE.py:FUNCTION"')
+                message += f"  its main program ran until {self.unfinished_main}\n" * bool(self.unfinished_main)
+                raise SpecError(f"{message}  {self._advice_without_handlers()}")
+
+    def _advice_without_handlers(self) -> str:
+        folder = Path(getattr(self.program.main, "__file__", None) or self.container.here).parent
+        files = (each for each in sorted(folder.rglob("*.py")) if not is_installed(str(each)))
+        found = [each.relative_to(folder).as_posix() for each in files if b"\n@kopf." in each.read_bytes()]
+        if found:
+            return f"give a file that imports those with handlers: {', '.join(found[:5])}"
+        return 'name the function that reconciles one object: "FILE.py:FUNCTION"'
 
     def _note_random_variable(self) -> None:
         self.random_variables.extend(filter(None, [self.program.variable_being_drawn()]))
 
-    def _run_main(self) -> None:
+    def _run_main(self, *, has_handlers: bool) -> None:
         """Run what the operator does before it starts kopf. That is optional, because `kopf run` skips it."""
-        assert self.program.main is not None
+        main = self.program.main
+        assert main is not None
+        if not (starts_kopf(main) or not (has_handlers or hasattr(main, "reconcile"))):
+            return
         try:
             with self.program.importable(), self._starting(_MAIN) as sandbox:
-                self._kopf_start.run_main(self.program.main)
+                self._kopf_start.run_main(main)
                 for work in sandbox.held_back_work() if self._kopf_start.is_called else ():
                     self._note_task(work)
         except (SpecError, UserCodeError) as error:
@@ -125,6 +139,8 @@ class Loader:
         given = {name: each for name, each in self._kopf_start.arguments.items() if name in ("settings", "memo")}
         operator = self.runner.operator = kopf_handlers.KopfHandlers(self.runner, registry, **given)
         self._track_variables(operator.roots, ())
+        handlers = (inspect.unwrap(each) for each in operator.roots if inspect.isfunction(each))
+        self.program.irreplaceable.update(each.__code__ for each in handlers if inspect.isfunction(each))
         setup.watched = operator.named_resources
         objects, before = setup.objects, len(setup.requests)
         with self.program.importable(), self._starting(_STARTUP, lambda: operator.startup_error) as sandbox:
@@ -192,11 +208,13 @@ class Loader:
     @contextmanager
     def _starting(self, who: str, retried: Callable[[], BaseException | None] = lambda: None) -> Generator[Sandbox]:
         """A sandbox whose refusals and exceptions become errors. retried: an exception that the code retries after."""
-        sandbox, refusals = self.runner.sandbox(0, BEGINNING), list[Exception]()
+        sandbox, refusals, inventions = self.runner.sandbox(0, BEGINNING), list[Exception](), self.runner.inventions
 
         def stop_polling(_seconds: float) -> None:
             if sandbox.sleeps > _MAX_SLEEPS:
                 refusals.extend(self._raised(who, each) for each in [retried()] if each is not None)
+                if inventions.guesses.asked:
+                    refusals.append(InventedStartError(str(inventions.failure(f"{who} waits in vain"))))
                 sandbox.refuse("waits in vain", "what it waits for into crds= or existing=")
 
         def refused(advice: str) -> None:
@@ -204,6 +222,8 @@ class Loader:
             refusals.append(SpecError(self.runner.explain(what, advice)))
 
         sandbox.on_sleep, sandbox.on_refusal, sandbox.on_background = stop_polling, refused, self._note_task
+        sandbox.on_undescribed_call = lambda program, *_: inventions.note_answer(program or "a client")
+        inventions.begin_run(lambda failure: refusals.append(InventedStartError(str(failure))))
         arguments = replaced([(sys, "argv", ["operator"])])
         try:
             with arguments, intercepted(self._answer, self._answer, self.runner.explain), sandbox.entered():
@@ -220,10 +240,15 @@ class Loader:
         modules = [frame.f_globals.get("__name__", "") for frame, _ in walk_tb(error.__traceback__)]
         if "kopf" in modules:  # it may be too old to be imported
             kopf_version()
-        lack = self.container.advice_for(f"{error!r} {error} {'None' * isinstance(error, SystemExit)}", is_fatal=True)
+        is_exit = isinstance(error, SystemExit)
+        error = error.__context__ or error if is_exit else error  # the exception that made it exit
+        lack = self.container.advice_for(f"{error!r} {error} {'None' * is_exit}", is_fatal=True)
         if self.setup.not_found and "404" in error_text(error, self.program):
             lack = f"the CRD of {self.setup.not_found} into crds=, or the object into existing="
         advice = f"\n  write {lack}" * bool(lack)
+        inventions = self.runner.inventions
+        if (inventions.latest or inventions.guesses.asked) and not lack and inventions.may_have_caused(repr(error)):
+            return InventedStartError(str(inventions.failure(f"{who} raises {error_text(error, self.program)}")))
         if who in (_STARTUP, _MAIN):
             return SpecError(f"{who} raises {error_text(error, self.program)}{advice}")
         return UserCodeError(place_of_error(error, self.program) or who, error, advice)

@@ -5,11 +5,9 @@ from __future__ import annotations
 import sys
 import weakref
 from collections.abc import Callable, Mapping, Sequence
-from functools import partial
 from itertools import pairwise
 from pathlib import Path
 from types import ModuleType
-from typing import Any
 
 from clusterproof import Component, System
 from clusterproof.errors import SpecError, UnsupportedStep, UserCodeError
@@ -21,24 +19,18 @@ from clusterproof.models.operators.actions import (
     other_components,
     state_of,
 )
-from clusterproof.models.operators.assumptions import assumptions_of, assumptions_of_the_start, errors_without_faults
-from clusterproof.models.operators.building import Setup, checked_steps, kind_named, script_of
-from clusterproof.models.operators.calibration import calibrated
-from clusterproof.models.operators.claims import Invariant, Properties, may_read_pods
-from clusterproof.models.operators.definitions import Definitions
+from clusterproof.models.operators.assembling import assembled
+from clusterproof.models.operators.assumptions import assumptions_of, errors_without_faults
+from clusterproof.models.operators.building import checked_steps
+from clusterproof.models.operators.claims import Invariant, Properties
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.narration import objects_shown, worth_showing
 from clusterproof.models.operators.oracle.counting import what_is_counted
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.oracle import Oracle
 from clusterproof.models.operators.oracle.waiting import ends_in_errors
-from clusterproof.models.operators.pasting import Additions, joined, with_later_advice
-from clusterproof.models.operators.running.container import Container
-from clusterproof.models.operators.running.guesses import Guesses
-from clusterproof.models.operators.running.loading import existing_path
-from clusterproof.models.operators.running.replacing import functions_in, services_in
-from clusterproof.models.operators.scenario import Apply, GivenManifests, UserStep, objects_in
-from clusterproof.models.operators.starting import Loader
+from clusterproof.models.operators.pasting import with_later_advice
+from clusterproof.models.operators.scenario import GivenManifests, Scenario, UserStep
 from clusterproof.models.operators.steps.faults import start_process
 from clusterproof.models.operators.steps.reconciling import canonical
 from clusterproof.models.operators.world import CannotFollowError, World
@@ -75,90 +67,39 @@ def operator_system(
     Paths are relative to the file that calls this function, or else to the current folder.
     """
     here = Path(sys._getframe(1).f_globals.get("__file__") or "-").resolve().parent  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
-    given: dict[str, Any] = {"crds": crds, "existing": existing, "files": files, "outside": outside}
-    given |= {"ignore": ignore, "without": without}
-    build = partial(_built, operator, here, user, (kind, owns, watches), cached, workers, tuple(invariants))
-
-    def stop_with(additions: Additions) -> str:
-        try:
-            return _obstacle(build(**given | {name: joined(given[name], each) for name, each in additions.items()})[0])
-        except (SpecError, UserCodeError) as error:
-            return str(error)
-
-    def advised(message: str) -> str:
-        is_imported_anew = isinstance(operator, str | Path)
-        return with_later_advice(message, stop_with) if is_imported_anew and message else message
-
+    scenario = Scenario(
+        operator=operator,
+        here=here,
+        user=checked_steps(user),
+        crds=crds,
+        existing=existing,
+        kind=kind,
+        owns=owns,
+        watches=watches,
+        cached=cached,
+        workers=workers,
+        outside=outside or {},
+        files=files or {},
+        invariants=tuple(invariants),
+        ignore=ignore,
+        without=without,
+    )
     try:
-        oracle, assumptions = build(**given)
+        oracle, assumptions = assembled(scenario)
     except (SpecError, UserCodeError) as error:
-        error.args = (advised(str(error)),)
+        error.args = (with_later_advice(str(error), scenario, _stop),)
         raise
     obstacle = _obstacle(oracle)
-    budgets = USUAL_FAULTS if faults is None else faults
-    return _system(oracle, budgets, invariants, assumptions, type(obstacle)(advised(obstacle)))
+    advised = type(obstacle)(with_later_advice(obstacle, scenario, _stop))
+    return _system(oracle, USUAL_FAULTS if faults is None else faults, scenario.invariants, assumptions, advised)
 
 
-def _built(
-    operator: object,
-    here: Path,
-    user: Sequence[UserStep],
-    triggers: tuple[str, Sequence[str], Sequence[str]],
-    cached: bool | int,
-    workers: int | None,
-    invariants: Sequence[Invariant],
-    *,
-    crds: GivenManifests,
-    existing: GivenManifests,
-    files: Mapping[str, str | Path] | None,
-    outside: Mapping[str, Callable[..., object] | str] | None,
-    ignore: Sequence[str],
-    without: Sequence[str],
-) -> tuple[Oracle, list[str]]:
-    """The oracle of the model after its reference run, and the assumptions about the start."""
-    kind, owns, watches = triggers
-    steps, present = checked_steps(user), [*objects_in(existing, here)]
-    applied = [body for each in steps if isinstance(each, Apply) for body in objects_in(each.manifests, here)]
-    definitions, guesses = Definitions(), Guesses()
-    stand_ins = functions_in(outside or {}, guesses)
-    definitions.read([*objects_in(crds, here)], [*present, *applied])
-    server, setup = definitions.server, Setup(definitions, services_in(stand_ins))
-    setup.create(present, tuple(script_of(server, steps, here)))
-    mounts = {inside: existing_path(local, here).resolve() for inside, local in (files or {}).items()}
-    loader = Loader(setup, Container(here, mounts), stand_ins, _as_tuple(without))
-    loader.runner.inventions.undescribed = [name for name, each in (outside or {}).items() if isinstance(each, str)]
-    loader.runner.inventions.guesses, loader.program.replaced_names = guesses, {*stand_ins}
-    loader.load(operator)
-    kopf = None if loader.registry is None else loader.use_kopf()
-    script = tuple(script_of(server, steps, here))  # the operator may have defined kinds
-    if kopf is None:
-        kinds = [each.kind for each in script if each.kind] + [kind_named(server, each["kind"]) for each in present]
-        main = kind_named(server, kind) if kind else min(kinds, key=lambda each: not each.is_custom)
-        loader.use_function(main, _as_tuple(owns), _as_tuple(watches))
-    loader.runner.memory.ignore(_as_tuple(ignore))
-    m = Model(
-        server=server,
-        runner=loader.runner,
-        start=World(setup.objects, tuple(each.fields_at_start() for each in setup.services)),
-        script=script,
-        services=setup.services,
-        lag=0 if kopf else int(cached),
-        is_kopf=kopf is not None,
-        has_invariants=bool(invariants),
-        makes_pods=any(map(may_read_pods, invariants)),
-        ignored=_as_tuple(ignore),
-        random_at_import=tuple(each for each in loader.random_variables if each not in _as_tuple(ignore)),
-        handler_ids=kopf.handler_ids if kopf else {},
-    )
-    oracle = Oracle(calibrated(m, definitions, kopf, workers))
-    oracle.reference_run.rest_after(len(script))
-    assumptions = [*assumptions_of_the_start(loader)]
-    assumptions += ["kopf has no cache, so handlers read from the API server"] * bool(kopf and cached)
-    return oracle, assumptions
-
-
-def _as_tuple(names: Sequence[str]) -> tuple[str, ...]:
-    return (names,) if isinstance(names, str) else tuple(names)
+def _stop(scenario: Scenario) -> str:
+    """The message that stands between a scenario and a verdict; empty if there is none."""
+    try:
+        return _obstacle(assembled(scenario).oracle)
+    except (SpecError, UserCodeError) as error:
+        return str(error)
 
 
 def _system(

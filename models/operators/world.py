@@ -75,6 +75,8 @@ class DelayedTask(NamedTuple):
     """For a no-op, the seconds after which it would act differently; 0 for never."""
     once: bool = False
     """Whether it is a timer without an interval, which fires once after each edit of its object, or an ended daemon."""
+    is_prompt: bool = False
+    """Whether it is a daemon that begins before the next event of its object is handled."""
     quiet_points: frozenset[bytes] = frozenset()
     """The sleeps that a daemon has passed since anything changed. It is a no-op when it comes back to one of them."""
 

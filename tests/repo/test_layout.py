@@ -56,16 +56,17 @@ LAYERS = {
         builtin examples topology
     """,
     "models/operators": """
-        api_server pasting
+        api_server
         transports world
         running
         definitions model scenario
-        building steps
+        building pasting steps
         oracle starting
         guessing
         assumptions calibration narration
         actions
         claims
+        assembling
         system
         history
         confirming examples

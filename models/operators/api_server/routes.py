@@ -19,13 +19,23 @@ _RESOURCE = re.compile(
     r"(?:/namespaces/(?P<namespace>[^/]+)(?!/(?:status|finalize)$))?"
     r"/(?P<plural>[^/]+)(?:/(?P<name>[^/]+)(?:/(?P<subresource>.+))?)?"
 )
+_EMPTY_NAMESPACE = re.compile(r"namespaces//(?=[^/]+$)")
+"""A real server then lists all namespaces."""
+
 _ON_OBJECT = {"GET": "get", "POST": "create", "PUT": "update", "PATCH": "patch", "DELETE": "delete"}
 _ON_COLLECTION = {"GET": "list", "POST": "create", "PUT": "update", "PATCH": "patch", "DELETE": "deletecollection"}
 _PARAMETERS = frozenset(
     {
         *("dryRun", "fieldManager", "fieldValidation", "force", "labelSelector", "fieldSelector", "limit"),
         *("gracePeriodSeconds", "orphanDependents", "propagationPolicy", "resourceVersion", "watch"),
-        *("allowWatchBookmarks", "pretty", "timeout", "timeoutSeconds"),  # these do not change the answer
+        *(
+            "allowWatchBookmarks",
+            "pretty",
+            "timeout",
+            "timeoutSeconds",
+            "exact",
+            "export",
+        ),  # these do not change the answer
     }
 )
 
@@ -44,7 +54,8 @@ class Target(NamedTuple):
 
 def normal_path(request: Request) -> str:
     """The path without slashes at its ends, and without double ones, which some clients send."""
-    return "/".join(filter(None, request.path.split("/")))
+    path = _EMPTY_NAMESPACE.sub("", request.path) if request.method == "GET" else request.path
+    return "/".join(filter(None, path.split("/")))
 
 
 def target_of(request: Request, kinds: Mapping[tuple[str, str], Kind]) -> Target:

@@ -73,7 +73,7 @@ class ApiServer:
         """The assumptions about the definitions: rules and formats that the server does not evaluate."""
         unchecked = {kind.kind: list(unchecked_fields(kind.schema)) for kind in self.kinds if kind.is_custom}
         return tuple(
-            f"Every {kind} passes the CEL rules and formats of {', '.join(fields[:3])}"
+            f"Every {kind} passes the CEL rules, formats and patterns of {', '.join(fields[:3])}"
             + (f" and {len(fields) - 3} more fields." if len(fields) > 3 else ".")
             for kind, fields in unchecked.items()
             if fields

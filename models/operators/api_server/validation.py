@@ -72,6 +72,8 @@ def causes_of(kind: Kind, new: Body, old: Body | None, subresource: str) -> list
 
 def _metadata_causes(kind: Kind, metadata: Body) -> Iterator[Cause]:
     syntax = DNS_SUBDOMAIN if kind.is_custom else _NAMES.get(kind.kind, DNS_SUBDOMAIN)
+    if kind.group.endswith(".openshift.io"):  # OpenShift has its own API server, with names such as sso:alice
+        syntax = PATH_SEGMENT
     if "name" not in metadata:
         yield required_value("metadata.name", "name or generateName is required")
     elif not syntax(metadata["name"]):

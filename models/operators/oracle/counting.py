@@ -25,6 +25,15 @@ def what_is_counted(m: Model, run: FaultFreeRun) -> str:
     return f"the operator keeps changing its variables\n  write {advice}"
 
 
+def what_repeats(m: Model, run: FaultFreeRun) -> list[str]:
+    """The fields that an endless run keeps changing, and who does that. A short trace may not show it."""
+    moves = _late_moves(run)
+    writers = (move.task for before, move in pairwise(moves) if before.world.objects != move.world.objects)
+    who = ", ".join(sorted({each.timer for each in writers if each and each.timer})) or "it"
+    fields = sorted(map(m.field_title, changing_fields([each.world for each in moves])))
+    return [f"{who} keeps changing {', '.join(fields)}"] * bool(fields)
+
+
 def counters_of(run: FaultFreeRun) -> set[Field]:
     """The fields that timers and daemons keep changing, if nobody else writes."""
     moves = _late_moves(run)

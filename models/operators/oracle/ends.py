@@ -68,8 +68,9 @@ class Ends:
 
     def _plans(self, done: int, *, restarts: bool) -> Iterator[Plan]:
         """The schedules to try. A slow operator sees several steps as one, and a restart may show in the status."""
-        pauses = range(1, done)
-        subsets = (frozenset(each) for size in range(done) for each in combinations(pauses, size))
+        is_busy_at_first = bool(self.model.operator.at_start(self.model.start.objects))
+        pauses = [*range(1, done), *[0] * (is_busy_at_first and done > 0)]
+        subsets = (frozenset(each) for size in range(len(pauses) + 1) for each in combinations(pauses, size))
         for batched in [*islice(subsets, _MAX_PLANS - 1), frozenset(pauses)]:
             yield Plan(batched)
             if self.run(Plan(batched)).had_choice:

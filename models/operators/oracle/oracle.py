@@ -123,7 +123,8 @@ class Oracle:
     def history_differences(self, w: World) -> list[str]:
         """The differences from a run that creates the objects with their last spec.
 
-        The status may record history, and claims may outlive a scale-down. Without a deleted input, a new object could
+        The status may record history, a Job may apply an edit, and claims may outlive a scale-down.
+        Without a deleted input, a new object could
         not be made, so there is nothing to compare with.
         """
         m = self.model
@@ -250,8 +251,8 @@ def _is_terminating(w: World, key: Key) -> bool:
 
 
 def _may_record_history(difference: Difference) -> bool:
-    is_old_claim = len(difference.path) == 1 and difference.expected is None and difference.path[0].startswith(CLAIM)
-    return is_old_claim or difference.path[1:2] == ("status",)
+    is_extra = len(difference.path) == 1 and difference.expected is None
+    return (is_extra and difference.path[0].startswith((CLAIM, "Job/"))) or difference.path[1:2] == ("status",)
 
 
 def _location(difference: Difference, path: tuple[str, ...] = ()) -> str:

@@ -10,7 +10,7 @@ import json
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
-from clusterproof.models.operators.oracle.wildcards import WORDS, Identity, Wildcard, wildcard_of
+from clusterproof.models.operators.oracle.wildcards import WORDS, Identity, Wildcard, common_start, wildcard_of
 
 
 class Difference(NamedTuple):
@@ -36,6 +36,7 @@ class _Entries(NamedTuple):
 
 Pattern = Wildcard | _Entries | str | float | bool | None
 _NO_SAMPLE = object()
+_CONTEXT = 20
 
 
 def pattern_of(samples: Sequence[Any], other_time: Any = _NO_SAMPLE) -> Pattern:
@@ -112,7 +113,7 @@ def _differences(
                 yield Difference(path, shown(value), shown(found), twin)
     elif not isinstance(pattern, _Entries):
         if pattern != actual:
-            yield Difference(path, shown(pattern), shown(actual))
+            yield Difference(path, *_shown_from_the_difference(pattern, actual))
     elif not isinstance(actual, list if pattern.is_list else dict):
         yield Difference(path, shown(pattern), shown(actual))
     else:
@@ -167,3 +168,12 @@ def shown(value: Any) -> str:
     """A value or a pattern as short JSON, with * for a wildcard."""
     text = json.dumps(_example(value), ensure_ascii=False)
     return text if len(text) <= 60 else f"{text[:57]}..."
+
+
+def _shown_from_the_difference(expected: object, actual: object) -> tuple[str, str]:
+    """Two values. Long texts lose their common start, which could fill the whole line."""
+    if isinstance(expected, str) and isinstance(actual, str):
+        start = len(common_start([expected, actual])) - _CONTEXT
+        if start > _CONTEXT:
+            return shown(f"...{expected[start:]}"), shown(f"...{actual[start:]}")
+    return shown(expected), shown(actual)

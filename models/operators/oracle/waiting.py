@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
 
-from clusterproof.models.operators.api_server import Key, Request, Response
+from clusterproof.models.operators.api_server import Key, Request
 from clusterproof.models.operators.definitions import missing_object
 from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.oracle.expected_writes import writes_of
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
+from clusterproof.models.operators.oracle.inputs import WITH_DATA, advice_for_input, keys_read_near
 from clusterproof.models.operators.steps.move import Move
 from clusterproof.models.operators.steps.requests import changes, request_title
 from clusterproof.models.operators.steps.workloads import BECOME_READY, PODS
 from clusterproof.models.operators.world import DelayedTask, Sleep, Task
-
-_WITH_DATA = ("secrets", "configmaps")
 
 
 def lacks_of_the_container(m: Model, moves: Sequence[Move]) -> Iterator[tuple[Key, str]]:
@@ -38,6 +39,10 @@ def makes_something(run: FaultFreeRun) -> bool:
 
 def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
     """The reason if the operator makes nothing after an error or an invented answer, so a proof would say nothing."""
+    last = next((each for each in reversed(run.moves) if each.ended), None) if run.is_endless else None
+    if last and last.task and last.ended and last.task.reason == "startup" and last.ended.error:
+        advice = m.runner.container.advice_for(last.ended.error, is_fatal=True) or "a scenario in which it starts"
+        yield f"the operator never gets past its start: {last.ended.error}\n  write {advice}"
     if makes_something(run):
         return
     yield from () if m.expected_writes else _empty_inputs(m, run.moves)
@@ -53,7 +58,12 @@ def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
 
 def hidden_work(m: Model, run: FaultFreeRun) -> str:
     """The reason why the state shows nothing of the operator's work; empty if it does."""
-    names = () if run.failure or run.is_endless or makes_something(run) else m.runner.inventions.undescribed
+    if run.failure or run.is_endless or makes_something(run):
+        return ""
+    for error in (each.error for rest in run.rests.values() for each in rest.delayed if each.error):
+        return f"the operator makes nothing, because {error}; mend that first"
+    is_written = any(writes_of(run))
+    names = [each for each in m.runner.inventions.undescribed if is_written or "://" not in each]
     reason = f'all the work of the operator is behind "anything", whose state is unknown: {", ".join(names)}'
     return f"{reason}\n  write a class that keeps its state, or a function if its effect does not matter" * bool(names)
 
@@ -63,19 +73,34 @@ def _empty_inputs(m: Model, moves: Sequence[Move]) -> Iterator[str]:
     requests = [each.request for move in moves if move.call for each in move.exchanges if each.request.method == "GET"]
     for stored in m.start.objects:
         is_empty = {*stored.body()} <= {"apiVersion", "kind", "metadata", "type"}
-        has_content = m.kind_of(stored.key).is_custom or stored.resource in _WITH_DATA
+        has_content = m.kind_of(stored.key).is_custom or stored.resource in WITH_DATA
         if is_empty and has_content and any(_is_about(m, each, stored.key) for each in requests):
             yield f"the operator reads {m.title(stored.key)}, which is empty\n  write the fields that it needs into it"
 
 
 def what_is_lacking(m: Model, moves: Sequence[Move], stuck: DelayedTask) -> str:
     """Why a task of the reference run fails forever, with advice; empty if the operator is at fault."""
-    if reason := _awaited_object(m, moves, stuck.task) or (stuck.error and next(_empty_inputs(m, moves), "")):
+    error, inventions = stuck.error, m.runner.inventions
+    if reason := _missing_key(m, moves, error) or _awaited_object(m, moves, stuck.task):
         return reason
-    if advice := m.runner.container.advice_for(stuck.error, is_fatal=True):
-        return f"{stuck.error}\n  write {advice}"
-    name = next(iter(m.runner.inventions.undescribed), "")
-    return str(m.runner.inventions.failure(stuck.error, name)) if name and stuck.error else ""
+    if reason := error and next(_empty_inputs(m, moves), ""):
+        return reason
+    if advice := m.runner.container.advice_for(error, is_fatal=True):
+        return f"{error}\n  write {advice}"
+    name = next(iter(inventions.undescribed), "")
+    return str(inventions.failure(error, name)) if name and inventions.may_have_caused(error) else ""
+
+
+def _missing_key(m: Model, moves: Sequence[Move], error: str) -> str:
+    """Advice if an error names a key just after the operator has read a Secret or a ConfigMap of `existing`."""
+    found = re.search(r"KeyError: '([\w.-]+)'", error)
+    reads = [each.request for move in moves if move.call for each in move.exchanges if each.request.agent != "kopf"]
+    for stored in m.start.objects if found and reads and reads[-1].method == "GET" else ():
+        keys = [*stored.body().get("data", ())]
+        if found and stored.resource in WITH_DATA and _is_about(m, reads[-1], stored.key) and found[1] not in keys:
+            advice = advice_for_input(m.kind_of(stored.key), stored.namespace, stored.name, [*keys, found[1]])
+            return f"{error}, after the operator has read {m.title(stored.key)}\n  write {advice}"
+    return ""
 
 
 def _awaited_object(m: Model, moves: Sequence[Move], task: Task) -> str:
@@ -94,7 +119,7 @@ def _awaited_object(m: Model, moves: Sequence[Move], task: Task) -> str:
             return ""
         polls = any(each.call and isinstance(each.call.request, Sleep) for each in calls)
         is_patient = polls or not (calls[0].ended and calls[0].ended.mishaps)
-        reason = _lack(m, moves, move.exchanges[0].request, move.reply, is_patient=is_patient)
+        reason = _lack(m, moves, move, is_patient=is_patient)
         return reason and f"{move.call.place or 'the operator'} {reason}"
     return ""
 
@@ -104,8 +129,11 @@ def _is_about(m: Model, request: Request, key: Key) -> bool:
     return target.kind is not None and (target.kind.resource, target.namespace, target.name) == key
 
 
-def _lack(m: Model, moves: Sequence[Move], request: Request, reply: Response, *, is_patient: bool) -> str:
+def _lack(m: Model, moves: Sequence[Move], move: Move, *, is_patient: bool) -> str:
     """is_patient: whether the operator asks for a retry or polls, and does not stumble over what it has read."""
+    assert move.call is not None
+    assert move.reply is not None
+    request, reply, place = move.exchanges[0].request, move.reply, move.call.place
     target, body = m.target(request), reply.body()
     kind, name, namespace = target.kind, target.name, target.namespace
     ever = {each.key for w in (m.start, *(move.world for move in moves)) for each in w.objects}
@@ -118,10 +146,8 @@ def _lack(m: Model, moves: Sequence[Move], request: Request, reply: Response, *,
         return ""  # probably it fails to write a child of its own
     namesakes = [key for key in ever if key[0] == kind.resource and name in ("", key[2]) and namespace in ("", key[1])]
     if (reply.code == 404 or body.get("items") == []) and not namesakes:
-        metadata = {"name": name or "a"} | ({"namespace": namespace} if namespace else {})
-        manifest = json.dumps({"apiVersion": kind.api_version, "kind": kind.kind, "metadata": metadata})
         title = m.title((kind.resource, namespace, name)) if name else f"a {kind.kind}"
-        advice = f"existing=[{manifest}], with the fields that it reads"
+        advice = advice_for_input(kind, namespace, name, keys_read_near(m, place))
         return f"waits for {title}, which the scenario never creates\n  write {advice}"
     if kind.resource == PODS and is_patient and body.get("spec", {}).get("restartPolicy", "Always") != "Always":
         title = m.title((PODS, namespace, name))
@@ -132,7 +158,8 @@ def _lack(m: Model, moves: Sequence[Move], request: Request, reply: Response, *,
     is_driven = kind.resource in BECOME_READY or (kind.is_custom and m.operator.watches(kind.resource))
     if reply.code == 200 and is_patient and not is_driven:
         title = m.title((kind.resource, namespace, name)) if name else f"{kind.kind}/NAME"
-        field = "data" if kind.resource in _WITH_DATA else "status"
-        advice = f'edit("{title}", {field}={{...}}) into user=, in place of its controller'
+        keys = json.dumps(dict.fromkeys(keys_read_near(m, place) or ["key"], "1"))
+        change = f"{WITH_DATA[kind.resource]}={keys}" if kind.resource in WITH_DATA else "status={...}"
+        advice = f'edit("{title}", {change}) into user=, in place of its controller'
         return f"waits for a change after `{request_title(m, request)}` that nobody makes\n  write {advice}"
     return ""

@@ -55,8 +55,8 @@ def wildcard_of(values: Sequence[Any], samples: int) -> Wildcard:
     if not all(isinstance(each, str) for each in values):
         return Wildcard(holes=(Hole(is_time=any(each != values[0] for each in values[samples:])),))
     words = [WORDS.findall(each) for each in values]
-    start = _common_start(words)
-    end = _common_start([each[len(start) :][::-1] for each in words])[::-1]
+    start = common_start(words)
+    end = common_start([each[len(start) :][::-1] for each in words])[::-1]
     middles = ["".join(each[len(start) : len(each) - len(end)]) for each in words]
     fixed, holes = ["".join(start)], list[Hole]()
     for piece in _with_whole_times(_pieces(middles), samples):
@@ -71,7 +71,8 @@ def wildcard_of(values: Sequence[Any], samples: int) -> Wildcard:
     return Wildcard(tuple(fixed), tuple(holes))
 
 
-def _common_start(texts: Sequence[Sequence[str]]) -> list[str]:
+def common_start(texts: Sequence[Sequence[str]]) -> list[str]:
+    """The words or letters with which all texts begin."""
     return [words[0] for words in takewhile(lambda words: len({*words}) == 1, zip(*texts, strict=False))]
 
 

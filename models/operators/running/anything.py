@@ -9,7 +9,7 @@ from collections.abc import Callable, Generator, Iterator
 from typing import Any, Self
 
 from clusterproof.data_classes import define
-from clusterproof.models.operators.running.call_sites import unpacked_count
+from clusterproof.models.operators.running.call_sites import is_catching, unpacked_count
 from clusterproof.models.operators.running.guesses import Guesses, Question, Test
 from clusterproof.models.operators.running.programs import PROGRAM
 from clusterproof.models.operators.running.sandbox import (
@@ -31,6 +31,10 @@ def _guess(test: Test, *, usual: bool) -> bool:
     return entered_sandbox().on_test(test, usual) if is_called_by_the_operator(2) else usual
 
 
+class _NeverRaisedError(Exception):
+    """What a client offers to catch, as in `except client.exceptions.NotFound`."""
+
+
 class _Anything(str):
     """A text that is also a client, a result, a number, a context manager and a collection. It remembers nothing."""
 
@@ -39,8 +43,11 @@ class _Anything(str):
     def __getattribute__(self, name: str) -> Any:
         if name.startswith("__") or name == "get":
             return super().__getattribute__(name)
-        is_text_method = hasattr(str, name) and (name == "encode" or not is_called_by_the_operator(1))
-        return getattr(_TEXT, name) if is_text_method else self
+        if not is_called_by_the_operator(1):
+            return getattr(_TEXT, name, self)
+        if is_catching(sys._getframe(1)):  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+            return _NeverRaisedError
+        return _TEXT.encode if name == "encode" else self
 
     def get(self, _key: object = None, *default: object, **_named: object) -> object:
         return self if _guess("`in` or `get`", usual=not default) else next(iter(default), None)
@@ -191,6 +198,12 @@ def _decode_base64(_sandbox: Sandbox, s: Any, *others: Any, **named: Any) -> obj
     return _TEXT.encode() if s is ANYTHING else _REAL_BASE64(s, *others, **named)
 
 
+def _encode_base64(_sandbox: Sandbox, s: Any, *others: Any, **named: Any) -> object:
+    return _REAL_ENCODE(_TEXT.encode() if s is ANYTHING else s, *others, **named)
+
+
+_REAL_ENCODE = base64.b64encode
+stand_in(base64, "b64encode", _encode_base64)
 _REAL_JSON, _REAL_BASE64 = json.JSONDecoder.decode, base64.b64decode
 stand_in(json.JSONDecoder, "decode", _decode_json)
 stand_in(base64, "b64decode", _decode_base64)

@@ -10,13 +10,15 @@ from functools import cache
 from types import CodeType, FrameType
 from typing import Literal, NamedTuple
 
+_Use = Literal["dropped", "returned", "caught", "used"]
 _Position = tuple[int | None, int | None]
+_USES: dict[type, _Use] = {ast.Expr: "dropped", ast.Return: "returned"}
 
 
 class _Site(NamedTuple):
     function: str
     """The source of what is called, such as `cursor.execute`."""
-    result: Literal["dropped", "returned", "used"]
+    result: _Use
 
 
 def called_name(frame: FrameType) -> str:
@@ -28,6 +30,16 @@ def drops_the_result(frames: Sequence[FrameType]) -> bool:
     """Whether a call is made only for its effect. frames: the operator's, the innermost first."""
     uses = (_site(each.f_code, each.f_lasti).result for each in frames)
     return next((each for each in uses if each != "returned"), "dropped") == "dropped"
+
+
+def is_catching(frame: FrameType) -> bool:
+    """Whether a frame reads the class in an `except` clause."""
+    return _site(frame.f_code, frame.f_lasti).result == "caught"
+
+
+def is_raising(frame: FrameType) -> bool:
+    """Whether a frame is at a `raise` statement."""
+    return dis.opname[frame.f_code.co_code[frame.f_lasti]] == "RAISE_VARARGS"
 
 
 def unpacked_count(frame: FrameType) -> int | None:
@@ -48,17 +60,17 @@ def _site(code: CodeType, offset: int) -> _Site:
 
 @cache
 def _sites(source: str) -> dict[_Position, _Site]:
-    """The calls in a file, by the position of their end, which `await` shares with its call."""
+    """The calls and caught classes in a file, by the position of their end, which `await` shares with its call."""
     sites: dict[_Position, _Site] = {}
     for parent in ast.walk(ast.parse(source)):
         for child in ast.iter_child_nodes(parent):
             call = child.value if isinstance(child, ast.Await) else child
             if isinstance(call, ast.Call) and not isinstance(parent, ast.Await):
-                is_dropped, is_returned = isinstance(parent, ast.Expr), isinstance(parent, ast.Return)
-                result: Literal["dropped", "returned", "used"] = (
-                    "dropped" if is_dropped else "returned" if is_returned else "used"
-                )
-                sites[call.end_lineno, call.end_col_offset] = _Site(_short_name(call.func), result)
+                use = _USES.get(type(parent), "used")
+                sites[call.end_lineno, call.end_col_offset] = _Site(_short_name(call.func), use)
+        if isinstance(parent, ast.ExceptHandler) and parent.type:
+            for caught in parent.type.elts if isinstance(parent.type, ast.Tuple) else [parent.type]:
+                sites[caught.end_lineno, caught.end_col_offset] = _Site(_short_name(caught), "caught")
     return sites
 
 

@@ -6,6 +6,7 @@ import os
 import re
 import sys
 from collections.abc import Mapping
+from importlib.metadata import packages_distributions
 from itertools import takewhile
 from pathlib import Path, PurePosixPath
 
@@ -15,10 +16,13 @@ from clusterproof.data_classes import define
 
 _ACCOUNT = "/run/secrets/kubernetes.io/serviceaccount"
 _ACCOUNT_FOLDER = Path(__file__).with_name("service_account")
+AWS_ADVICE = 'outside={"boto3.client": "anything", "boto3.resource": "anything", "boto3.session.Session": "anything"}'
+"""Most services of AWS answer with XML, and boto3 looks for a region and credentials first."""
+
 _SAYS_MISSING = re.compile("no such|not ?found|not exist|missing", re.IGNORECASE)
 
 
-def _value_for(variable: str) -> str:
+def value_for(variable: str) -> str:
     """A value that most code accepts. "1" is a name, a number and a truth value."""
     if re.search("URL|URI|ENDPOINT", variable):
         return "https://service.example.com"
@@ -58,20 +62,26 @@ class Container:
         named = [name for name, is_own in self.unset.items() if name in words and (is_own or "_" in name)]
         if names := named or own[-1:] * (is_fatal and "None" in error):
             return (
-                "; ".join(f'os.environ["{each}"] = "{_value_for(each)}"' for each in names) + " before operator_system"
+                "; ".join(f'os.environ["{each}"] = "{value_for(each)}"' for each in names) + " before operator_system"
             )
+        if module := re.search(r"No module named '(\w+)", error):
+            is_standard = module[1] in sys.stdlib_module_names
+            other = f"another name for the package {module[1]}, because Python has a module of that name"
+            return other if is_standard else f"the folder of {module[1]} into sys.path, or install it"
         old = re.search(r"module '(\w+)[\w.]*' has no attribute|cannot import name '\w+' from '(\w+)", error)
         if old and (old[1] or old[2]) in sys.modules.keys() - sys.stdlib_module_names:  # the operator's own are private
-            return f"pip install {old[1] or old[2]}==VERSION, with the version that the operator needs"
+            package = packages_distributions().get(old[1] or old[2], [old[1] or old[2]])[0]
+            return f"pip install {package}==VERSION, with the version that the operator needs"
         if error.startswith("SyntaxError"):
-            return "the command with the version of Python that the operator needs"
+            return "that line correctly or, if it needs a newer Python, run the check with that version"
         for path in reversed(self.missed) if _SAYS_MISSING.search(error) else ():
             if PurePosixPath(path).name in words:
                 return self._mount_for(PurePosixPath(path))
+        if "NoRegionError" in error:
+            return AWS_ADVICE
         if "No matches found for" in error:  # the dynamic client, about a kind
             return "the CRD of that kind into crds="
-        module = re.search(r"No module named '(\w+)", error)
-        return f"the folder of {module[1]} into sys.path, or install it" if module else ""
+        return ""
 
     def _mount_for(self, path: PurePosixPath) -> str:
         """A guess: the file beside the scenario whose path ends most like the missing one."""

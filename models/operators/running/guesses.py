@@ -7,6 +7,7 @@ from typing import Literal, NamedTuple
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.errors import SpecError
 from clusterproof.models.operators.world import CannotFollowError
 
 Test = Literal["`if`", "`==`", "`<` or `>`", "`in` or `get`", "`for`", "answering with JSON", "succeeding"]
@@ -14,6 +15,14 @@ Test = Literal["`if`", "`==`", "`<` or `>`", "`in` or `get`", "`for`", "answerin
 
 class InventedAnswerError(CannotFollowError):
     """The operator fails after an answer that the checker has invented, so the failure is no finding."""
+
+
+class RejectedAnswerError(InventedAnswerError):
+    """The operator's own code rejects an invented answer, and does not stumble over it on the way to its work."""
+
+
+class InventedStartError(SpecError):
+    """The operator does not start after an answer that the checker has invented."""
 
 
 class Question(NamedTuple):

@@ -2,17 +2,25 @@
 
 from __future__ import annotations
 
+import re
 import sys
 from collections import Counter
 from collections.abc import Callable, Collection
-from types import CodeType, FrameType
+from types import FrameType
 from typing import Any
 
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.models.operators.running.call_sites import is_raising
 from clusterproof.models.operators.running.container import Container
-from clusterproof.models.operators.running.guesses import Guesses, InventedAnswerError, Question, Test
+from clusterproof.models.operators.running.guesses import (
+    Guesses,
+    InventedAnswerError,
+    Question,
+    RejectedAnswerError,
+    Test,
+)
 from clusterproof.models.operators.running.loading import Program, place_of
 from clusterproof.models.operators.running.operator import error_text
 from clusterproof.models.operators.running.sandbox import Unwind, stand_in_advice
@@ -37,19 +45,12 @@ class Inventions:
     """The name of a stand-in that has given the running code an empty answer since its last request."""
     _stop: Callable[[Exception], None] = lambda _failure: None
     _tests: Counter[Question] = field(factory=Counter)
-    _cluster_callers: set[CodeType] = field(factory=set)
-    """The operator's functions that have sent requests to the API server. A stand-in would hide these."""
     _wrappers: dict[str, str] = field(factory=dict)
     """For each stand-in, the advice that replaces the function which last got its empty answer."""
 
     def begin_run(self, stop: Callable[[Exception], None]) -> None:
         """Forget the last run. stop: gets the reason why the new one cannot be followed."""
         self.latest, self._stop, self._tests = "", stop, Counter()
-
-    def note_cluster_call(self) -> None:
-        """The running code sends a request to the API server."""
-        if self.undescribed:
-            self._cluster_callers.update(each.f_code for each in self.program.running_frames())
 
     def decide(self, test: Test, usual: bool) -> bool:
         """The result of a test that the running code makes on an invented answer."""
@@ -59,24 +60,34 @@ class Inventions:
         question = Question(place_of(frames[0]), test)
         self._tests[question] += 1
         if self._tests[question] > _MAX_TESTS:
-            self._stop(self.failure(f"{question.place} waits for another answer"))
+            self._stop(RejectedAnswerError(*self.failure(f"{question.place} waits for another answer").args))
             raise Unwind
         return self.guesses.answer(question, usual=usual)
+
+    def note_answer(self, name: str) -> None:
+        """The running code has got the empty answer of a stand-in or, without a name, a real one."""
+        self.latest = name
+        self._wrappers[name] = name and self.program.wrapper_advice()
 
     def watch(self, name: str) -> None:
         """After the empty answer of a stand-in, see each exception. Catching it would hide the code that follows."""
         if name or self.latest:
-            self.latest = name
-            self._wrappers[name] = name and self.program.wrapper_advice(self._cluster_callers)
+            self.note_answer(name)
             sys.settrace(self._trace if name else None)
             for frame in self.program.running_frames():
                 frame.f_trace, frame.f_trace_lines = self._trace, False
 
     def _trace(self, frame: FrameType, event: str, argument: Any) -> Any:
         error = argument[1] if event == "exception" else None
-        if isinstance(error, Exception) and not isinstance(error, _ROUTINE):
-            self._stop(self.failure(error_text(error.with_traceback(argument[2]), self.program)))
+        if isinstance(error, Exception) and not isinstance(error, _ROUTINE) and type(error) is not NameError:
+            failure = self.failure(error_text(error.with_traceback(argument[2]), self.program))
+            is_raised_here = argument[2].tb_next is None and is_raising(frame)
+            self._stop(RejectedAnswerError(*failure.args) if is_raised_here else failure)
         return self._trace if self.program.is_own(frame.f_globals.get("__name__", "")) else None
+
+    def may_have_caused(self, error: str) -> bool:
+        """Whether an error may come from an invented answer. A misspelt name or a conflict does not."""
+        return bool(error) and not re.search(r"\bNameError|\(409\)", error)
 
     def failure(self, error: str, name: str = "") -> InventedAnswerError:
         """The reason why an error after an empty answer decides nothing, with what to write."""

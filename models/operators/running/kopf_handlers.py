@@ -52,6 +52,8 @@ class _Handling:
     """The ids of the handlers other than on.create that have returned something."""
     delays: list[float] = field(factory=list)
     timers: list[Any] = field(factory=list)
+    patched: str = ""
+    """The object after kopf's last patch."""
     handlers: dict[str, Any] = field(factory=dict)
     """The handlers that have run, by id."""
 
@@ -286,7 +288,9 @@ class KopfHandlers:
             return outcome
 
         def send(request: Request) -> Response:
-            return self.runner.send(request, results=tuple(handling.results))
+            reply = self.runner.send(request, results=tuple(handling.results))
+            handling.patched = reply.text if reply.code == 200 else handling.patched
+            return reply
 
         async def spawn(*, handlers: Sequence[Any], **_others: Any) -> list[float]:
             handling.timers += handlers
@@ -365,7 +369,7 @@ class KopfHandlers:
             if handling.delays
             else []
         )
-        delayed += _spawned(start, handling.timers, self.settings.persistence.finalizer)
+        delayed += _spawned(start, handling, self.settings.persistence.finalizer)
         if task.reason == "DELETED":
             return RunResult(error)
         kept = self.runner.memory.pickled(kopf_state) if any(kopf_state) else b""
@@ -420,12 +424,13 @@ def leave_out(registry: Any, ids: Sequence[str]) -> Any:
     return copied
 
 
-def _spawned(start: RunInput, spawned: Sequence[Any], finalizer: str) -> Iterator[DelayedTask]:
+def _spawned(start: RunInput, handling: _Handling, finalizer: str) -> Iterator[DelayedTask]:
     """The timers and daemons of an object after an event. A daemon that kopf no longer wants runs until it stops."""
-    key, body = start.task.key, start.task.body
+    key, body, spawned = start.task.key, start.task.body, handling.timers
     for each in spawned:
         if isinstance(each, handlers.DaemonHandler):
-            yield from [DelayedTask(Task(key, "daemon", body, each.id))] * (finalizer in body)
+            daemon = DelayedTask(Task(key, "daemon", body, each.id), is_prompt=not each.initial_delay)
+            yield from [daemon] * (finalizer in body + handling.patched)
         else:
             waits = bool(each.idle or each.initial_delay)
             yield DelayedTask(Task(key, "timer", body, each.id), waits_for_idle=waits, once=each.interval is None)

@@ -41,7 +41,8 @@ class KopfStart:
         async def operator(**arguments: Any) -> None:
             self._record(**arguments)
 
-        with replaced([(kopf, "run", self._record), (kopf, "operator", operator)]):
+        command = importlib.import_module("kopf.cli"), "main", lambda *_, **__: self._record()
+        with replaced([(kopf, "run", self._record), (kopf, "operator", operator), command]):
             yield
 
     def _record(self, **arguments: Any) -> None:
@@ -50,9 +51,9 @@ class KopfStart:
             raise _Started
 
     def run_main(self, module: ModuleType) -> None:
-        """Run the block `if __name__ == "__main__"` of a module that starts kopf, unless its import has done so."""
+        """Run the block `if __name__ == "__main__"`, unless the import has started kopf already."""
         source = _source_of(module)
-        if self.is_called or not starts_kopf(module):
+        if self.is_called:
             return
         tests = (each for each in ast.parse(source).body if isinstance(each, ast.If))
         block = [line for each in tests if ast.unparse(each.test) == "__name__ == '__main__'" for line in each.body]
@@ -63,7 +64,7 @@ class KopfStart:
 
 def starts_kopf(code: Any) -> bool:
     """Whether a module or a function calls kopf's main function."""
-    return any(each in _source_of(code) for each in ("kopf.run(", "kopf.operator("))
+    return any(each in _source_of(code) for each in ("kopf.run(", "kopf.operator(", "kopf.cli.main("))
 
 
 def _source_of(code: Any) -> str:

@@ -9,7 +9,7 @@ import importlib.util
 import re
 import sys
 import sysconfig
-from collections.abc import Callable, Collection, Generator, Iterable
+from collections.abc import Callable, Generator, Iterable
 from contextlib import contextmanager
 from functools import cache, partial
 from itertools import takewhile
@@ -46,6 +46,8 @@ class Program:
     """The global variables and class attributes that hold a stand-in for a service or a cache while it runs."""
     replaced_names: set[str] = field(factory=set)
     """The keys of `outside`. Advice never names one of them again."""
+    irreplaceable: set[CodeType] = field(factory=set)
+    """The handlers, and the functions that have sent requests to the API server. A stand-in would hide these."""
     _own: dict[str, bool] = field(factory=dict)
 
     def is_own(self, name: str) -> bool:
@@ -70,6 +72,10 @@ class Program:
         """The operator's frames on the present stack, the innermost first."""
         return self.own_frames(sys._getframe())  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
 
+    def note_cluster_call(self) -> None:
+        """The running code sends a request to the API server."""
+        self.irreplaceable.update(each.f_code for each in self.running_frames())
+
     def caller(self, *, by_a_client: bool = False) -> tuple[str, str]:
         """The operator's line that has led to the running code, and the advice that replaces the function there.
 
@@ -81,16 +87,20 @@ class Program:
             return "", ""
         called = next((each for each, _ in walk_stack(here) if each.f_back is frames[0]), None)
         is_importing = any(each.f_code.co_name == "<module>" for each in frames)
-        candidates = [frames[0]] * (len(frames) > 1 and not is_importing) + [called] * (called is not None)
+        is_replaceable = len(frames) > 1 and not is_importing and frames[0].f_code not in self.irreplaceable
+        candidates = [frames[0]] * is_replaceable + [called] * (called is not None)
         names = [_function_name(each) for each in candidates if each is not None]
         if by_a_client and called is not None:
             names.insert(0, _client_name(called))
         return place_of(frames[0]), self._advice_for_one_of(names)
 
-    def wrapper_advice(self, excluded: Collection[CodeType]) -> str:
-        """The advice that replaces the operator's innermost running function, but no handler or excluded one."""
+    def wrapper_advice(self) -> str:
+        """The advice that replaces the operator's innermost running function, if that hides no other work."""
         frames = self.running_frames()[:-1]
-        return self._advice_for_one_of(map(_function_name, takewhile(lambda each: each.f_code not in excluded, frames)))
+        if any(each.f_code.co_name == "<module>" for each in self.running_frames()):
+            return ""  # the operator's own functions are replaced only after the import
+        replaceable = takewhile(lambda each: each.f_code not in self.irreplaceable, frames)
+        return self._advice_for_one_of(map(_function_name, replaceable))
 
     def _advice_for_one_of(self, names: Iterable[str]) -> str:
         usable = (each for each in names if "<" not in each and not each.startswith("clusterproof."))

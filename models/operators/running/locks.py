@@ -116,14 +116,19 @@ def _report(lock: object, event: str) -> None:
     sandbox.on_lock(lock, event)
 
 
-def _watch_thread_lock(name: str, *, is_reentrant: bool) -> None:
-    real = getattr(threading, name)
+class _LockFactory:
+    """Replaces threading.Lock. It is a class, because annotations such as `Lock | None` need one."""
 
-    class Factory:  # a class, because annotations such as `Lock | None` need one
-        def __new__(cls) -> Any:
-            return ThreadLock(is_reentrant) if is_called_by_the_operator(1) else real()
+    def __new__(cls) -> Any:
+        return ThreadLock(is_reentrant=False) if is_called_by_the_operator(1) else _REAL_LOCK()
 
-    put_in_sandboxes(threading, name, Factory)
+
+class _ReentrantLockFactory:
+    def __new__(cls) -> Any:
+        return ThreadLock(is_reentrant=True) if is_called_by_the_operator(1) else _REAL_REENTRANT_LOCK()
+
+
+_REAL_LOCK, _REAL_REENTRANT_LOCK = threading.Lock, threading.RLock
 
 
 def _watch(cls: Any) -> None:
@@ -160,7 +165,7 @@ def _watch(cls: Any) -> None:
         stand_in(cls, "__enter__", acquire_now)
 
 
-_watch_thread_lock("Lock", is_reentrant=False)
-_watch_thread_lock("RLock", is_reentrant=True)
+put_in_sandboxes(threading, "Lock", _LockFactory)
+put_in_sandboxes(threading, "RLock", _ReentrantLockFactory)
 for _class in (asyncio.Lock, asyncio.Semaphore, threading.Semaphore, threading.BoundedSemaphore):
     _watch(_class)

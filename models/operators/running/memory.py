@@ -7,8 +7,10 @@ process is a pickle of the containers that differ from this snapshot. It is rest
 from __future__ import annotations
 
 import enum
+import gc
 import inspect
 import io
+import json
 import pickle
 import queue
 import sys
@@ -16,7 +18,7 @@ import threading
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, MutableMapping, MutableSequence, MutableSet
 from datetime import datetime
-from functools import cache, partial
+from functools import cache, partial, reduce
 from types import CellType, FunctionType, MappingProxyType, MethodType, ModuleType, SimpleNamespace
 from typing import Any
 
@@ -131,7 +133,22 @@ class Memory:
     def saved(self) -> bytes:
         """The changes since the import. Raises CannotFollowError for a value that cannot be kept."""
         changes = self._differences()
-        return self.pickled(changes) if changes else b""
+        try:
+            return self.pickled(changes) if changes else b""
+        except CannotFollowError as error:
+            names = json.dumps([*dict.fromkeys(self._uncopyable_variables(changes))])
+            raise CannotFollowError(f"{error}\n  write ignore={names} if that decides nothing") from None
+
+    def _uncopyable_variables(self, changes: Mapping[int, Content]) -> Iterator[str]:
+        for variables in self.modules():
+            rebound: Any = changes.get(self._number_of[id(variables)], {})
+            for name in (each for each in variables if not _is_internal_name(each)):
+                inside = self._inside([variables[name]])
+                parts = [change for number, change in changes.items() if inside.is_tracked(self._known[number])]
+                try:
+                    self.pickled([rebound.get(name), parts])
+                except CannotFollowError:
+                    yield name
 
     def _differences(self) -> dict[int, Content]:
         changes: dict[int, Content] = {}
@@ -311,11 +328,11 @@ class Memory:
             return [*value]
         if isinstance(value, type):
             return [*inspect.getmro(value)] if self.is_own(value.__module__) else []
-        fields = getattr(value, "__dict__", None)
         if self.is_own(type(value).__module__) or isinstance(value, _HOLDERS) or _is_index(value):
-            return [] if _is_environment(value) else [type(value), fields]
+            return [] if _is_environment(value) else [type(value), getattr(value, "__dict__", None)]
         # A library's client may hold an object of the operator, such as one that keeps a token.
-        return [each for each in fields.values() if self.is_own(type(each).__module__)] if type(fields) is dict else []
+        fields = (each.values() if type(each) is dict else [each] for each in gc.get_referents(value))
+        return [each for some in fields for each in some if self.is_own(type(each).__module__)]
 
     # ---------------------------------------------------------------- pickles
     def _reference(self, value: Any) -> object:
@@ -330,12 +347,23 @@ class Memory:
         cls: Any = type(value)
         if isinstance(value, LOCKS):
             return "lock", (cls, arguments_of(value))
-        if not self.is_own(cls.__module__) and _is_interchangeable(cls):
-            name = sys.intern(f"{cls.__module__}.{cls.__qualname__}")
+        if name := sys.intern(self._interchangeable_name(value)):
             if self._stateless.setdefault(name, value) is value:
                 self.track(self._references_of(value))
             return "one of", name
         return None
+
+    def _interchangeable_name(self, value: object) -> str:
+        """The name that a value shares with all that can replace it; empty if none can."""
+        cls = value if isinstance(value, type) else type(value)
+        name = f"{cls.__module__}.{cls.__qualname__}"
+        if cls is not value:
+            return name * (not self.is_own(cls.__module__) and _is_interchangeable(cls))
+        if _is_importable(cls):
+            return ""
+        # Clients make a class for each custom kind, which no module holds.
+        fields = {key: each for key, each in vars(cls).items() if not key.startswith("_")}
+        return f"{name} {cls.__bases__} {fields}" * all(type(each) in _ATOMS for each in fields.values())
 
     def _dereference(self, reference: Any) -> object:
         if isinstance(reference, tuple) and reference[0] == "lock":
@@ -374,6 +402,11 @@ def _is_interchangeable(cls: type) -> bool:
     """Whether a library's class, or one of its bases, is a client or a handle. boto3 makes a class for each service."""
     is_client = any(each.__name__.endswith(_STATELESS) for each in cls.__mro__[1:]) and not issubclass(cls, _HOLDERS)
     return is_client or cls.__name__.endswith((*_STATELESS, *_HANDLES))
+
+
+def _is_importable(cls: type) -> bool:
+    module: object = sys.modules.get(cls.__module__)
+    return reduce(lambda owner, name: getattr(owner, name, None), cls.__qualname__.split("."), module) is cls
 
 
 def _is_time(value: object) -> bool:

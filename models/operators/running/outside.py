@@ -19,6 +19,7 @@ from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.api_server import Request, Response
 from clusterproof.models.operators.running.anything import RawBody
+from clusterproof.models.operators.running.container import AWS_ADVICE
 from clusterproof.models.operators.running.programs import PROGRAM
 from clusterproof.models.operators.running.sandbox import Sandbox, stand_in_advice
 from clusterproof.models.operators.world import BEGINNING, ServiceCall
@@ -154,6 +155,9 @@ class Service:
             result = method(*arguments, **named)  # type: ignore[misc]  # pyright: ignore[reportOptionalCall]
             if inspect.iscoroutine(result):
                 result = _run_coroutine(result)
+        except (AttributeError, NameError) as error:
+            message = f"{type(instance).__name__}.{call.method} fails with {type(error).__name__}: {error}.\n"
+            raise SpecError(message + "  it gets plain data, and the text of any other object") from None
         except Exception as error:  # noqa: BLE001
             text = f"{type(error).__name__}: {error}"
             self._raised.setdefault(text, error)
@@ -207,7 +211,7 @@ def service_for(services: Sequence[Service], request: Request | ServiceCall) -> 
             return service
     origin = "/".join(request.path.split("/")[:3])
     message = f"{request.method} {request.path} goes to a service outside the cluster.\n"
-    raise SpecError(f"{message}  write {stand_in_advice(origin)}")
+    raise SpecError(f"{message}  write {AWS_ADVICE if request.agent.startswith('Boto') else stand_in_advice(origin)}")
 
 
 def _run_coroutine(coroutine: Any) -> object:

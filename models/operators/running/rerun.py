@@ -155,7 +155,7 @@ class Runner:
         sandbox = self.sandbox(first.seed, first.now)
         sandbox.on_sleep, sandbox.on_refusal, sandbox.on_pause = self._sleep, self._refused, self._pause
         sandbox.on_lock, sandbox.on_empty_answer = locks.note, self._watch_errors
-        sandbox.on_test, sandbox.on_undescribed_call = self.inventions.decide, self._call_undescribed
+        sandbox.on_undescribed_call = self._call_undescribed
         if start.task.reason == "startup":
             sandbox.on_background = lambda _work: None  # it is known since the first start
         attempt = self._attempt = _Attempt(sandbox, start, [*replies], known, guess, locks)
@@ -188,7 +188,9 @@ class Runner:
 
     def sandbox(self, seed: int, now: int) -> Sandbox:
         """A sandbox for the operator's code."""
-        return Sandbox(seed, now, is_own=self.program.is_own, programs=self.programs, container=self.container)
+        sandbox = Sandbox(seed, now, is_own=self.program.is_own, programs=self.programs, container=self.container)
+        sandbox.on_test = self.inventions.decide
+        return sandbox
 
     def logged(self, sandbox: Sandbox) -> list[str]:
         """The exceptions that the operator's own code has caught and logged as errors."""
@@ -213,8 +215,8 @@ class Runner:
             raise CannotFollowError(self.explain("still holds a lock when it returns or sleeps, which is not modelled"))
         logged = (f"it logs {each}" for each in self.logged(sandbox) if each not in result.error)
         mishaps = (*result.mishaps, *logged)
-        if self.inventions.latest and (result.error or mishaps):
-            raise self.inventions.failure(result.error or mishaps[-1])
+        if self.inventions.latest and self.inventions.may_have_caused(error := result.error or "".join(mishaps[-1:])):
+            raise self.inventions.failure(error)
         attempt.ended = result._replace(
             memory=self.memory.saved(),
             mishaps=mishaps,
@@ -274,6 +276,8 @@ class Runner:
 
     def _reply(self, attempt: _Attempt, request: Request | ServiceCall | Sleep, **details: Any) -> Response:
         if isinstance(request, Request) and (constant := self._constant_reply(request)):
+            if constant.code >= 400:
+                self._watch_errors("")
             return constant
         locks = attempt.locks.since_last_call()
         if attempt.rounds:
@@ -303,9 +307,11 @@ class Runner:
     def _call(self, attempt: _Attempt, request: Request | ServiceCall | Sleep) -> Call:
         sandbox, (place, advice) = attempt.sandbox, self._caller()
         if isinstance(request, Request) and "://" not in request.path:
-            self.inventions.note_cluster_call()
+            self.program.note_cluster_call()
         if len(attempt.calls) >= MAX_CALLS:
-            sandbox.refuse(f"makes more than {MAX_CALLS} calls without returning")
+            last = attempt.replies[-1]
+            refusal = f" (the last is refused: {last.body().get('message')})" if last.code == 422 else ""
+            sandbox.refuse(f"makes more than {MAX_CALLS} calls without returning{refusal}")
         return Call(
             request,
             place,
@@ -410,6 +416,10 @@ def constant_reply(server: ApiServer, request: Request) -> Response | None:
     if target.kind is not None and target.kind.kind in ("SelfSubjectAccessReview", "SubjectAccessReview"):
         review = {"apiVersion": target.kind.api_version, "kind": target.kind.kind, **json.loads(request.body)}
         return Response(201, json.dumps(review | {"status": {"allowed": True}}))
+    if target.subresource == "token" and target.verb == "create":
+        status = {"token": "token", "expirationTimestamp": "2031-01-01T00:00:00Z"}
+        answer = {"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": {"audiences": []}}
+        return Response(201, json.dumps(answer | {"status": status}))
     is_event = target.kind is not None and target.kind.kind == "Event" and not target.kind.is_custom
     return Response(201, request.body) if is_event and target.verb == "create" else None
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import atexit
 import builtins
 import concurrent.futures
 import gc
@@ -12,6 +13,7 @@ import logging
 import os
 import platform
 import random
+import select
 import signal
 import socketserver
 import ssl
@@ -340,7 +342,7 @@ STAND_IN_FOR: dict[int, object] = {}
 """The stand-ins by the id of the real function, for modules that imported that function before the check."""
 
 _ENVIRONMENT: Any = type(os.environ)
-_REAL_SLEEP, _REAL_VARIABLE = asyncio.sleep, _ENVIRONMENT.__getitem__
+_REAL_SLEEP, _REAL_VARIABLE, _REAL_AT_EXIT = asyncio.sleep, _ENVIRONMENT.__getitem__, atexit.register
 
 
 def stand_in(owner: object, name: str, inside: Callable[..., object]) -> None:
@@ -370,8 +372,12 @@ def is_in_a_sandbox() -> bool:
 
 def is_called_by_the_operator(depth: int) -> bool:
     """Whether the function this many frames above the caller belongs to the operator in the entered sandbox."""
-    module = sys._getframe(depth + 1).f_globals.get("__name__", "")  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
-    return is_in_a_sandbox() and _ENTERED[-1].is_own(module)
+    return is_in_a_sandbox() and _ENTERED[-1].is_own(sys._getframe(depth + 1).f_globals.get("__name__", ""))  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+
+
+def _at_exit(_sandbox: Sandbox, function: Callable[..., object], /, *arguments: Any, **named: Any) -> object:
+    """The operator's callbacks would run after the check, outside the sandbox."""
+    return function if is_called_by_the_operator(2) else _REAL_AT_EXIT(function, *arguments, **named)
 
 
 def _monotonic_ns(sandbox: Sandbox) -> int:
@@ -407,6 +413,13 @@ def _wait_in_vain(sandbox: Sandbox, _condition: object, timeout: float | None = 
         sandbox.refuse("waits for another thread")
     sandbox.sleep(timeout)
     return False
+
+
+def _select(sandbox: Sandbox, _reading: object, _writing: object, _failing: object, timeout: Any = None) -> object:
+    """Nothing ever arrives on a descriptor."""
+    if timeout != 0 and not sandbox.on_pause():
+        _wait_in_vain(sandbox, None, timeout)
+    return [], [], []
 
 
 def _in_the_background(sandbox: Sandbox, work: Callable[[], object]) -> None:
@@ -479,6 +492,9 @@ def _install() -> None:
         (logging.Logger, "isEnabledFor", _drop_log),
         (vars(platform)["_Processor"], "get", lambda *_: ""),  # it would start uname, in the imports of many libraries
         (ssl.SSLContext, "load_default_certs load_verify_locations load_cert_chain", lambda *_, **__: None),  # slow
+        (select, "select", _select),
+        (platform, "architecture", lambda *_: ("64bit", "ELF")),  # it would start the program file
+        (atexit, "register", _at_exit),
         (signal, "signal", lambda *_: signal.SIG_DFL),
         (threading.Event, "wait", _wait_for_event),
         (threading.Condition, "wait", _wait_in_vain),

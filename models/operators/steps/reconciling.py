@@ -60,7 +60,8 @@ def _unblocked(m: Model, w: World) -> list[Task]:
         return []
     if w.queue and w.queue[0].reason in _EXCLUSIVE:
         return [] if running else [w.queue[0]]
-    heads = {task.key: task for task in reversed(w.queue)}
+    unbegun = {each.task.key for each in w.delayed if each.is_prompt and each.task not in running}
+    heads = {task.key: task for task in reversed(w.queue) if task.key not in unbegun}
     due = [each.task for each in w.delayed if not each.noop and (not each.waits_for_idle or is_idle(m, w))]
     due = [task for task in due if task.reason != "retry" or task.key not in heads]  # an event ends kopf's sleep
     if w.delayed and not (heads or due or w.runs) and is_at_rest(m, w):

@@ -26,6 +26,7 @@ REVISION_ANNOTATION = "deployment.kubernetes.io/revision"
 _MAX_REQUESTS = 100
 _LAST_REVISION = 10
 """Later rollouts keep this number, so that endless ones form a loop."""
+_NODE = "172.18.0.2"
 _SINCE = "2030-01-01T00:00:00Z"
 _AGENT = "kube-controller-manager"
 _REVISION = "controller-revision-hash"
@@ -163,7 +164,9 @@ def _ready_status(body: Body) -> Body:
         ]
         conditions = _conditions("Initialized", "Ready", "ContainersReady", "PodScheduled")
         address = "10.244.{}.{}".format(*(zlib.crc32(body["metadata"]["name"].encode()) % 2**16).to_bytes(2))
-        return {"phase": "Running", "conditions": conditions, "containerStatuses": containers, "podIP": address}
+        addresses = {"podIP": address, "podIPs": [{"ip": address}], "hostIP": _NODE, "hostIPs": [{"ip": _NODE}]}
+        running = {"phase": "Running", "startTime": _SINCE, "conditions": conditions, "containerStatuses": containers}
+        return running | addresses
     if kind == "PersistentVolumeClaim":
         return {"phase": "Bound", "accessModes": spec["accessModes"], "capacity": spec["resources"]["requests"]}
     if spec.get("suspend") or spec.get("parallelism") == 0 or _is_gated(spec["template"]):

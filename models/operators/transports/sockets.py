@@ -18,6 +18,7 @@ NATIVE_CLIENTS = {
     "psycopg.connection_async": ("AsyncConnection.connect",),
     "psycopg2": ("connect",),
     "pycurl": ("Curl",),
+    "pygit2": ("clone_repository", "Remote.fetch", "Remote.push"),
     "pyodbc": ("connect",),
 }
 """The functions that connect from C and so bypass the module `socket`, by module."""

@@ -160,7 +160,7 @@ def test_unchecked_rules_are_assumptions() -> None:
     spec["x-kubernetes-validations"] = [{"rule": "self.size > self.replicas"}]
 
     assert SERVER.assumptions == ()
-    assert ApiServer([crd]).assumptions == ("Every Widget passes the CEL rules and formats of .spec.",)
+    assert ApiServer([crd]).assumptions == ("Every Widget passes the CEL rules, formats and patterns of .spec.",)
 
 
 def test_a_given_definition_exists() -> None:

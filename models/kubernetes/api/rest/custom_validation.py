@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.api.rest.decoding import PYTHON_TYPES
-from clusterproof.models.kubernetes.api.rest.errors import Cause, NotModelledError, invalid_value, required_value
+from clusterproof.models.kubernetes.api.rest.errors import Cause, invalid_value, required_value
 from clusterproof.models.kubernetes.api.rest.schemas import Schema
 from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of
 
@@ -88,12 +88,16 @@ def _broken_limits(value: Json, rules: Body) -> Iterator[str]:
 
 
 def _matches(pattern: str, text: str) -> bool:
+    compiled = _compiled(pattern)
+    return compiled is None or compiled.search(text) is not None
+
+
+def _compiled(pattern: str) -> re.Pattern[str] | None:
+    """None for a pattern of Go that Python lacks. It reads the classes of POSIX as something else."""
     try:
-        if "[:" not in pattern:  # Python reads the classes of POSIX as something else
-            return re.search(pattern, text, re.ASCII) is not None
+        return None if "[:" in pattern else re.compile(pattern, re.ASCII)
     except re.error:
-        pass
-    raise NotModelledError(f"the pattern {pattern} of the CustomResourceDefinition is not modelled")
+        return None
 
 
 def _broken_combinations(value: Json, rules: Body) -> Iterator[str]:
@@ -115,9 +119,10 @@ def _is_immutability_rule(rule: Body) -> bool:
 
 
 def unchecked_fields(schema: Schema, path: str = "") -> Iterator[str]:
-    """The fields with a rule in CEL or a format that is not evaluated."""
+    """The fields with a rule in CEL, a format or a pattern that is not evaluated."""
     rules = schema.rules
-    if rules.get("format") in _UNCHECKED_FORMATS or not all(map(_is_immutability_rule, rules.get("validations") or ())):
+    is_unchecked = rules.get("format") in _UNCHECKED_FORMATS or _compiled(rules.get("pattern", "")) is None
+    if is_unchecked or not all(map(_is_immutability_rule, rules.get("validations") or ())):
         yield path or "."
     for name, field in schema.fields.items():
         yield from () if field.name else unchecked_fields(field, f"{path}.{name}")

@@ -1,0 +1,54 @@
+"""Writes the manifest of an object that the operator needs, with the keys that its code takes from it."""
+
+from __future__ import annotations
+
+import ast
+import json
+import linecache
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+from clusterproof.models.kubernetes.api.rest.values import Body
+from clusterproof.models.operators.api_server import Kind
+from clusterproof.models.operators.model import Model
+from clusterproof.models.operators.running.container import value_for
+
+WITH_DATA = {"secrets": "stringData", "configmaps": "data"}
+"""The resources that hold keys, each with the field for plain values."""
+
+
+def advice_for_input(kind: Kind, namespace: str, name: str, keys: Sequence[str]) -> str:
+    """The argument that creates an object."""
+    metadata = {"name": name or "a"} | ({"namespace": namespace} if namespace else {})
+    manifest: Body = {"apiVersion": kind.api_version, "kind": kind.kind, "metadata": metadata}
+    if kind.resource not in WITH_DATA:
+        return f"existing=[{json.dumps(manifest)}], with the fields that it reads"
+    manifest[WITH_DATA[kind.resource]] = {key: value_for(key.upper()) for key in keys or ["key"]}
+    return f"existing=[{json.dumps(manifest)}], whose keys and values are guesses"
+
+
+def keys_read_near(m: Model, place: str) -> list[str]:
+    """A guess: the constant keys that the function around a line takes from something that is called data."""
+    file, _, line = place.partition(":")
+    paths = (getattr(each, "__file__", None) or "" for each in m.runner.program.modules())
+    trees = (ast.parse("".join(linecache.getlines(each))) for each in paths if line and Path(each).name == file)
+    functions = (
+        each
+        for tree in trees
+        for each in ast.walk(tree)
+        if isinstance(each, ast.FunctionDef | ast.AsyncFunctionDef)
+        and each.lineno <= int(line) <= (each.end_lineno or 0)
+    )
+    return [*dict.fromkeys(key for function in functions for key in _keys_in(function))]
+
+
+def _keys_in(function: ast.AST) -> Iterator[str]:
+    for node in ast.walk(function):
+        match node:
+            case (
+                ast.Subscript(value=holder, slice=ast.Constant(value=str(key)), ctx=ast.Load())
+                | ast.Call(func=ast.Attribute(value=holder, attr="get"), args=[ast.Constant(value=str(key)), *_])
+            ) if ast.unparse(holder).rstrip("']").endswith("data") and "metadata" not in ast.unparse(holder):
+                yield key
+            case _:
+                pass
