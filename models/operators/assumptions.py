@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.models.operators.model import Model
-from clusterproof.models.operators.oracle.expected_writes import writes_of
+from clusterproof.models.operators.oracle.expected_calls import undescribed_calls
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.running.variations import HORIZON
 from clusterproof.models.operators.starting import Loader
@@ -86,7 +86,7 @@ def assumptions_of(m: Model, run: FaultFreeRun) -> Iterator[str]:
 
 
 def _about_undescribed_services(m: Model, run: FaultFreeRun) -> Iterator[str]:
-    if writes := dict.fromkeys(each.title for each in writes_of(run)):
+    if writes := dict.fromkeys(each.title for each in undescribed_calls(run)):
         yield SpecificAssumption(f"these calls succeed and do no harm if a fault repeats them: {', '.join(writes)}")
     asked = m.runner.inventions.guesses.asked
     results = (f"{each.test} at {each.place} is {asked[each]}" for each in sorted(asked))

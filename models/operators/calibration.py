@@ -15,7 +15,7 @@ from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.comparable_state import is_ignored
 from clusterproof.models.operators.oracle.counting import counters_of
 from clusterproof.models.operators.oracle.ends import Ends
-from clusterproof.models.operators.oracle.expected_writes import expected_writes
+from clusterproof.models.operators.oracle.expected_calls import expected_calls
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.steps.environment import RefusedStepError, command_title
 from clusterproof.models.operators.steps.workloads import CLAIMS, PODS, holds_back_pods
@@ -29,13 +29,17 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
         message = "the operator watches none of the user's objects.\n"
         raise SpecError(message + "  compare their kinds with crds= and the handlers")
     m.own_classes = _own_classes(m)
-    run = with_accepted_answers(m, _first_run)
-    while _defines_kinds(definitions, run):
+    run = _first_run(m)
+    while True:
+        if not _defines_kinds(definitions, run):
+            run = with_accepted_answers(m, run, _first_run)
+            if not _defines_kinds(definitions, run):
+                break
         m.runner.forget()
         if kopf:
             kopf.find_resources()
         m = evolve(m)  # without its caches
-        run = with_accepted_answers(m, _first_run)
+        run = _first_run(m)
     sent = (each.request for move in run.moves if move.call for each in move.exchanges)
     definitions.correct_scopes(each for each in sent if each.agent != "kopf")
     if not m.makes_pods and _needs_pods(m, run):
@@ -51,8 +55,8 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
     m.workers = workers or (1 if is_serial else 2)
     _refuse_idle_scenario(m, run)
     if m.runner.inventions.undescribed:
-        m.expected_writes = expected_writes(m)
-        m.start = m.start._replace(owed=frozenset(m.expected_writes.get(0, ())))
+        m.expected_calls = expected_calls(m)
+        m.start = m.start._replace(owed=frozenset(m.expected_calls.get(0, ())))
     return m
 
 

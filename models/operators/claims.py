@@ -29,7 +29,7 @@ _LOST_RESULT = (
     "or, if nobody needs it, add the field to ignore="
 )
 
-_LOST_WRITE = "repeat the call until it succeeds. If it only reads, or may be lost, add its name to ignore="
+_LOST_CALL = "repeat the call until it succeeds. If it only reads, or may be lost, add its name to ignore="
 
 _SIGNS = {
     "comes-to-rest": ("rest",),
@@ -37,7 +37,7 @@ _SIGNS = {
     "deletion-completes": ("rest", "deleting"),
     "history-does-not-matter": ("rest",),
     "no-data-is-lost": ("loss",),
-    "outside-writes-arrive": ("rest",),
+    "outside-calls-arrive": ("rest",),
 }
 """The flags that make each property read the world. Without them, comes-to-rest is false and the others hold."""
 
@@ -57,10 +57,10 @@ class Properties:
         """The built-in properties."""
         oracle, hidden = self.oracle, hidden_work(self.oracle.model, self.oracle.reference_run)
         data = "no claim or Secret of a living owner is deleted or made anew"
-        writes = "each write to an undescribed service arrives at least once, if the user waits for the operator"
-        arrives = [self._property(always, "outside-writes-arrive", writes, oracle.missing_writes)]
+        calls = "each call of an undescribed service arrives at least once, if the user waits for the operator"
+        arrives = [self._property(always, "outside-calls-arrive", calls, oracle.missing_calls)]
         by_state = [*self._state_properties(), self._property(always, "no-data-is-lost", data, oracle.lost_data)]
-        return [*(evolve(each, obstacle=hidden) for each in by_state), *arrives * bool(oracle.model.expected_writes)]
+        return [*(evolve(each, obstacle=hidden) for each in by_state), *arrives * bool(oracle.model.expected_calls)]
 
     def _state_properties(self) -> list[Property[OperatorState]]:
         oracle = self.oracle
@@ -150,8 +150,8 @@ class Properties:
         results = [f".status.{name} is missing" for name in self.oracle.model.handler_ids]
         is_result_lost = any(result in line for line in lines for result in results)
         change = (_LOST_RESULT,) * (is_result_lost and not s.packed.world.delayed)
-        is_write_lost = broken.property_name == "outside-writes-arrive"
-        return Diagnosis(happened=tuple(lines), change=(_LOST_WRITE,) if is_write_lost else change)
+        is_call_lost = broken.property_name == "outside-calls-arrive"
+        return Diagnosis(happened=tuple(lines), change=(_LOST_CALL,) if is_call_lost else change)
 
 
 def may_read_pods(invariant: Invariant) -> bool:

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import NamedTuple, TypeVar
 
 from clusterproof.models.operators.model import Model
-from clusterproof.models.operators.oracle.expected_writes import writes_of
+from clusterproof.models.operators.oracle.expected_calls import undescribed_calls
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.waiting import makes_something
 from clusterproof.models.operators.running.guesses import (
@@ -19,7 +19,11 @@ from clusterproof.models.operators.running.guesses import (
 
 T = TypeVar("T")
 
-_MAX_TRIALS, _MAX_STARTS = 30, 8
+_MAX_STARTS = 8
+_MAX_MOVES = 3_000
+"""The search ends when its runs have taken this many steps together, counting at least _MOVES_PER_RUN for each."""
+
+_MOVES_PER_RUN = 75
 
 
 class _Rank(NamedTuple):
@@ -54,22 +58,23 @@ def with_accepted_start(start: Callable[[Guesses], T]) -> T:
         guesses = Guesses(guesses.flipped | {untried[-1]})
 
 
-def with_accepted_answers(m: Model, first_run: Callable[[Model], FaultFreeRun]) -> FaultFreeRun:
+def with_accepted_answers(m: Model, run: FaultFreeRun, first_run: Callable[[Model], FaultFreeRun]) -> FaultFreeRun:
     """The first run after a best-first search for results of tests, each of which differs in one test from another."""
-    guesses, run = m.runner.inventions.guesses, first_run(m)
+    guesses = m.runner.inventions.guesses
 
     def run_with(flipped: frozenset[Question]) -> FaultFreeRun:
         guesses.start_again(flipped)
         m.forget_runs()
         return first_run(m)
 
-    trials = [_trial(m, run)]
-    while len(trials) < _MAX_TRIALS and not _best(trials).is_accepted and any(each.untried for each in trials):
+    trials, moves = [_trial(m, run)], 0
+    while moves < _MAX_MOVES and not _best(trials).is_accepted and any(each.untried for each in trials):
         parent = _most_promising(trials)
         flipped = parent.flipped | {parent.untried.pop()}
         if all(each.flipped != flipped for each in trials):
             run = run_with(flipped)
             trials.append(_trial(m, run))
+            moves += max(len(run.moves), _MOVES_PER_RUN)
     best = _best(trials)
     return run if best is trials[-1] else run_with(best.flipped)
 
@@ -79,15 +84,28 @@ def _most_promising(trials: list[_Trial]) -> _Trial:
 
 
 def _best(trials: list[_Trial]) -> _Trial:
-    """Among runs that are not accepted, the one that gets farthest shows most."""
-    return min(trials, key=lambda each: (each.rank, -each.progress * (not each.is_accepted), len(each.flipped)))
+    """Among runs that stop or do nothing, the one that gets farthest shows most."""
+
+    def order(each: _Trial) -> tuple[_Rank, int, int]:
+        return each.rank, -each.progress * (each.rank.is_idle or each.rank.missing_rests > 0), len(each.flipped)
+
+    return min(trials, key=order)
+
+
+def _doubtful_errors(m: Model, run: FaultFreeRun) -> set[str]:
+    """The errors that an invented answer may have caused. A guess should not hide the others."""
+    callers = {(move.task.key, move.task.timer) for move in run.moves if move.task and move.call and not move.exchanges}
+    ends = (
+        move.ended for move in run.moves if move.ended and move.task and (move.task.key, move.task.timer) in callers
+    )
+    return {each for end in ends for each in (end.error, *end.mishaps) if m.runner.inventions.may_have_caused(each)}
 
 
 def _trial(m: Model, run: FaultFreeRun) -> _Trial:
     """A run that stops for another reason, such as a missing stand-in, is accepted: a guess must not hide that code."""
     guesses = m.runner.inventions.guesses
-    errors = {each for move in run.moves if move.ended for each in (move.ended.error, *move.ended.mishaps)} - {""}
-    writes = any(not each.may_only_read for each in writes_of(run))
+    errors = _doubtful_errors(m, run)
+    writes = any(not each.may_only_read for each in undescribed_calls(run))
     is_idle = not (run.failure or run.is_endless or makes_something(run) or writes)
     is_misled = isinstance(run.failure, InventedAnswerError)
     progress = len(guesses.asked) + len({move.call.place for move in run.moves if move.call})

@@ -73,8 +73,8 @@ class Model:
     """Whether workloads get pods and claims. They do if the operator, an invariant or a status may depend on them."""
     own_classes: frozenset[str] = frozenset()
     """The StorageClasses that the operator provisions. Their claims are bound only when a volume names them."""
-    expected_writes: Mapping[int, Mapping[str, str]] = field(factory=dict)
-    """By the number of the user's steps, the writes to undescribed services that follow, each with its line."""
+    expected_calls: Mapping[int, Mapping[str, str]] = field(factory=dict)
+    """By the number of the user's steps, the calls of undescribed services that follow, each with its line."""
     variations: Variations = field(init=False)
     handle: Callable[[Objects, Request, Fresh], tuple[Objects, Response]] = field(init=False)
     target: Callable[[Request], Target] = field(init=False)
@@ -93,7 +93,7 @@ class Model:
     def forget_runs(self) -> None:
         """Drop what is known about the operator's runs, because a stand-in answers differently now."""
         self.runner.forget()
-        self.variations = Variations(self.runner)
+        self.variations.forget()
 
     @property
     def operator(self) -> Operator:

@@ -90,7 +90,7 @@ class ServiceCall(NamedTuple):
     is_described: bool = True
     """False for a call of "anything", which has no state and no reply. `service` is then the name in the code."""
     may_fail: bool = True
-    """False for a program that is "anything", if the code reads its result: it may be a question."""
+    """False for a call of "anything" whose result the code reads."""
 
 
 class Sleep(NamedTuple):
@@ -239,7 +239,7 @@ class World(NamedTuple):
     results: frozenset[tuple[Key, str]] = frozenset()
     """The objects and the fields of their statuses that hold what handlers other than on.create have returned."""
     owed: frozenset[str] = frozenset()
-    """The writes to undescribed services that must still arrive. None are owed after a step that did not wait."""
+    """The calls of undescribed services that must still arrive. None are owed after a step that did not wait."""
     loss: Loss | None = None
     salt: int = 0
     """Changes all generated ids. It is 0, except in the runs that find out which fields are random."""

@@ -28,14 +28,8 @@ _PARAMETERS = frozenset(
     {
         *("dryRun", "fieldManager", "fieldValidation", "force", "labelSelector", "fieldSelector", "limit"),
         *("gracePeriodSeconds", "orphanDependents", "propagationPolicy", "resourceVersion", "watch"),
-        *(
-            "allowWatchBookmarks",
-            "pretty",
-            "timeout",
-            "timeoutSeconds",
-            "exact",
-            "export",
-        ),  # these do not change the answer
+        *("allowWatchBookmarks", "pretty", "timeout", "timeoutSeconds"),  # these do not change the answer
+        *("exact", "export"),  # old clients send these, and today's servers ignore them
     }
 )
 

@@ -99,9 +99,9 @@ class Oracle:
             return []
         return _describe(self._ends.differences(w), "a fault-free run")
 
-    def missing_writes(self, w: World) -> list[str]:
-        """The writes to undescribed services that have not arrived at rest."""
-        expected = self.model.expected_writes.get(w.done, {}) if w.owed and is_at_rest(self.model, w) else {}
+    def missing_calls(self, w: World) -> list[str]:
+        """The calls of undescribed services that have not arrived at rest."""
+        expected = self.model.expected_calls.get(w.done, {}) if w.owed and is_at_rest(self.model, w) else {}
         return [f"{line} never arrives; in a fault-free run it does" for key, line in expected.items() if key in w.owed]
 
     # ---------------------------------------------------------------- deletions

@@ -10,7 +10,7 @@ from itertools import takewhile
 from clusterproof.models.operators.api_server import Key, Request
 from clusterproof.models.operators.definitions import missing_object
 from clusterproof.models.operators.model import Model
-from clusterproof.models.operators.oracle.expected_writes import writes_of
+from clusterproof.models.operators.oracle.expected_calls import undescribed_calls
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.inputs import WITH_DATA, advice_for_input, keys_read_near
 from clusterproof.models.operators.steps.move import Move
@@ -39,13 +39,10 @@ def makes_something(run: FaultFreeRun) -> bool:
 
 def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
     """The reason if the operator makes nothing after an error or an invented answer, so a proof would say nothing."""
-    last = next((each for each in reversed(run.moves) if each.ended), None) if run.is_endless else None
-    if last and last.task and last.ended and last.task.reason == "startup" and last.ended.error:
-        advice = m.runner.container.advice_for(last.ended.error, is_fatal=True) or "a scenario in which it starts"
-        yield f"the operator never gets past its start: {last.ended.error}\n  write {advice}"
+    yield from _failing_start(m, run)
     if makes_something(run):
         return
-    yield from () if m.expected_writes else _empty_inputs(m, run.moves)
+    yield from () if m.expected_calls else _empty_inputs(m, run.moves)
     retries = any(each.error for rest in run.rests.values() for each in rest.delayed)
     for at, move in enumerate(() if retries or run.is_endless else run.moves):
         if move.task and move.ended and move.ended.mishaps and move.task.key in (e.key for e in m.script if e.kind):
@@ -62,10 +59,17 @@ def hidden_work(m: Model, run: FaultFreeRun) -> str:
         return ""
     for error in (each.error for rest in run.rests.values() for each in rest.delayed if each.error):
         return f"the operator makes nothing, because {error}; mend that first"
-    is_written = any(writes_of(run))
+    is_written = any(undescribed_calls(run))
     names = [each for each in m.runner.inventions.undescribed if is_written or "://" not in each]
     reason = f'all the work of the operator is behind "anything", whose state is unknown: {", ".join(names)}'
     return f"{reason}\n  write a class that keeps its state, or a function if its effect does not matter" * bool(names)
+
+
+def _failing_start(m: Model, run: FaultFreeRun) -> Iterator[str]:
+    for move in reversed(run.moves) if run.is_endless and run.world.done == 0 else ():
+        if move.task and move.ended and move.ended.error and (move.task.reason == "startup" or move.ended.exits):
+            advice = m.runner.container.advice_for(move.ended.error, is_fatal=True) or "a scenario in which it starts"
+            yield f"the operator never gets past its start: {move.ended.error}\n  write {advice}"
 
 
 def _empty_inputs(m: Model, moves: Sequence[Move]) -> Iterator[str]:

@@ -15,6 +15,7 @@ from clusterproof.models.operators.transports.connection import replace
 from clusterproof.models.operators.transports.interception import patch_on_import
 
 _KEYS = "cryptography.hazmat.primitives.asymmetric"
+_MAX_RESULTS = 2**12
 _PRIME_BITS = 512
 _SMALL_FACTORS = math.lcm(*range(2, 2000))
 
@@ -33,15 +34,36 @@ def _patch_yaml(yaml: Any) -> None:
 
 def _pretty(_sandbox: object, value: object, *others: Any, **named: Any) -> str:
     """The models of the official client print themselves like this, mostly for logs that nobody reads."""
-    key = repr((value, others, named))
-    if key not in _PRETTY:
-        _PRETTY[key] = _REAL_PRETTY(value, *others, **named)
-    return _PRETTY[key]
+    return str(_remembered(_REAL_PRETTY, value, *others, **named))
 
 
-_PRETTY: dict[str, str] = {}
+def _remembered(function: Callable[..., object], /, *arguments: object, **named: object) -> object:
+    """The result of a slow function that depends only on the text of its arguments."""
+    key = function, repr((arguments, named))
+    if key not in _RESULTS:
+        if len(_RESULTS) == _MAX_RESULTS:
+            _RESULTS.clear()
+        _RESULTS[key] = function(*arguments, **named)
+    return _RESULTS[key]
+
+
+_RESULTS: dict[object, object] = {}
 _REAL_PRETTY = pprint.pformat
 stand_in(pprint, "pformat", _pretty)
+
+
+# ---------------------------------------------------------------- hashes of passwords, which are slow on purpose
+def _patch_argon2(argon2: Any) -> None:
+    replace(argon2, "hash_secret", _remembered)
+
+
+def _patch_bcrypt(bcrypt: Any) -> None:
+    def salt(_: Any, *__: Any, **___: Any) -> bytes:
+        """A salt from the sandbox, for the fewest rounds."""
+        digits = entered_sandbox().random_bytes(11).hex()[:21]
+        return f"$2b$04${digits}.".encode()
+
+    replace(bcrypt, "gensalt", salt)
 
 
 # ---------------------------------------------------------------- keys, which OpenSSL would draw behind the sandbox
@@ -78,6 +100,8 @@ def _rsa_key(rsa: Any, exponent: int, seed: bytes) -> object:
 
 
 patch_on_import("yaml", _patch_yaml)
+patch_on_import("argon2.low_level", _patch_argon2)
+patch_on_import("bcrypt", _patch_bcrypt)
 patch_on_import(f"{_KEYS}.ec", _patch_elliptic_curves)
 patch_on_import(f"{_KEYS}.rsa", _patch_rsa)
 patch_on_import(f"{_KEYS}.ed25519", partial(_patch_key_class, "Ed25519PrivateKey"))

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from pathlib import Path
 
 from attrs import field
 
@@ -30,6 +31,7 @@ HORIZON = 2**22
 
 _OTHER_SEEDS = (LOWEST, HIGHEST, 1001, 1002, 1003, 1004)
 _VERSION_BYTES = re.compile(VERSION.pattern.encode())
+_VERSION_FIELD = re.compile(rb"resource.?version", re.IGNORECASE)
 _COMPLEMENT = str.maketrans("0123456789", "9876543210")
 
 
@@ -40,15 +42,39 @@ class Variations:
     runner: Runner
     _problems: dict[tuple[RunInput, Replies], str] = field(factory=dict)
     _deadlines: dict[tuple[RunInput, Replies], int] = field(factory=dict)
+    _tried_paths: set[object] = field(factory=set)
+    """The sequences of calls that have been repeated with other versions, and did not depend on them."""
+    _mentions: dict[int, bool] = field(factory=dict)
     _random_decisions: dict[object, str] = field(factory=dict)
 
-    def require_deterministic(self, start: RunInput, replies: Replies, found: Progress) -> None:
-        """Raise CannotFollowError if a finished run depends on the order of versions, or decides by chance."""
+    def require_deterministic(self, start: RunInput, replies: Replies, found: Progress, *, reduces: bool) -> None:
+        """Raise CannotFollowError if a finished run depends on the order of versions, or decides by chance.
+
+        reduces: code that never names resourceVersion can only hash or copy it, and does so whenever it makes the same
+        calls from the same lines. Such runs are then tried once.
+        """
         if (start, replies) not in self._problems:
-            problem = self._orders_versions(start, replies, found) or self._decides_by_chance(start, replies, found)
-            self._problems[start, replies] = problem
+            path = _path(start, found), found.ended and (found.ended.error, found.ended.memory == start.memory)
+            is_known = reduces and path in self._tried_paths and not self._names_versions()
+            ordering = "" if is_known else self._orders_versions(start, replies, found)
+            self._tried_paths.update([] if ordering else [path])
+            self._problems[start, replies] = ordering or self._decides_by_chance(start, replies, found)
         if self._problems[start, replies]:
             raise CannotFollowError(self._problems[start, replies])
+
+    def forget(self) -> None:
+        """Drop the answers for single runs, because a stand-in answers differently now."""
+        self._problems, self._deadlines = {}, {}
+
+    def _names_versions(self) -> bool:
+        """Whether the operator's source names resourceVersion, or cannot be read."""
+        modules = self.runner.program.modules()
+        if len(modules) not in self._mentions:
+            files = [Path(file) for each in modules if (file := getattr(each, "__file__", None))]
+            sources = (each.read_bytes() if each.is_file() else b"resourceVersion" for each in files)
+            is_whole = bool(files) and self.runner.program.main is not None and bool(self.runner.program.folders)
+            self._mentions[len(modules)] = not is_whole or any(map(_VERSION_FIELD.search, sources))
+        return self._mentions[len(modules)]
 
     def _orders_versions(self, start: RunInput, replies: Replies, found: Progress) -> str:
         other = self.runner.run_variant(_reversed_input(start), _reversed_replies(replies))
@@ -61,16 +87,20 @@ class Variations:
         )
         place = next(differing, found.calls[-1] if found.calls else None)
         near = f" near {place.place}" if place and place.place else ""
-        again = self.runner.run_variant(start, replies)
-        if again.ended != found.ended or [each.request for each in again.calls] != [e.request for e in found.calls]:
-            return f"the operator does something else each time{near}, although it gets the same replies"
+        repeated = [self.runner.run_variant(start, replies) for _ in range(2)]  # state in a file may alternate
+        requests = [each.request for each in found.calls]
+        if any(again.ended != found.ended or [each.request for each in again.calls] != requests for again in repeated):
+            return (
+                f"the operator does something else each time{near}, although it gets the same replies\n"
+                "  write the function that keeps state in a file or in a library into outside="
+            )
         return f"the operator orders or hashes resourceVersions{near}; the model only knows whether they are equal"
 
     def _decides_by_chance(self, start: RunInput, replies: Replies, found: Progress) -> str:
         """The reason if another seed changes the calls. Runs with the same calls from the same lines are tried once."""
         if not (found.ended and found.ended.used_random):
             return ""
-        path = tuple((each.place, _shape(each)) for each in found.calls), start.task.reason
+        path = _path(start, found)
         if path not in self._random_decisions:
             others = (self.runner.run_variant(start._replace(seed=seed), replies) for seed in _OTHER_SEEDS)
             place = next(filter(None, (_decision(found, other) for other in others)), "")
@@ -109,6 +139,11 @@ def _requeues_alike(one: Progress, other: Progress) -> bool:
         return False
     asked = ([(bool(each.error), each.once) for each in ended.delayed] for ended in (one.ended, other.ended))
     return next(asked) == next(asked)
+
+
+def _path(start: RunInput, found: Progress) -> object:
+    """The kind of a task and the lines of its calls, without the values in them."""
+    return tuple((each.place, _shape(each)) for each in found.calls), start.task.reason
 
 
 def _shape(call: Call) -> str:

@@ -1,4 +1,4 @@
-"""Tracks the writes to undescribed services that the operator still owes after a step of the user.
+"""Tracks the calls of undescribed services that the operator still owes after a step of the user.
 
 Nothing is known about such a service, but a write that a fault-free run sends to it should arrive at least once.
 """
@@ -13,7 +13,7 @@ from clusterproof.models.operators.world import ServiceCall, Sleep, World
 
 
 def descriptions_of(m: Model, request: Request | ServiceCall | Sleep) -> tuple[str, ...]:
-    """Texts that identify a write to an undescribed service, the most exact one first; none for other calls."""
+    """Texts that identify a call of an undescribed service, the most exact one first; none for other calls."""
     if isinstance(request, ServiceCall) and not request.is_described:
         return f"{request.service} {request.arguments}", request.service
     if not isinstance(request, Request) or "://" not in request.path or request.method in ("GET", "HEAD", "OPTIONS"):

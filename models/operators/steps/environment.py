@@ -32,7 +32,7 @@ def user_acts(m: Model, w: World) -> list[Move]:
 
 def user_sends(m: Model, w: World, command: UserCommand) -> list[Move]:
     """A step of the user. It waits until its object exists, or, for `apply`, until an old one is gone."""
-    owed = frozenset(m.expected_writes.get(w.done + 1, ()) if m.expected_writes and is_at_rest(m, w) else ())
+    owed = frozenset(m.expected_calls.get(w.done + 1, ()) if m.expected_calls and is_at_rest(m, w) else ())
     w = w._replace(done=w.done + 1, clock_jumps=0, owed=owed)
     if command.kind is None:
         after = mark_changed(w._replace(clock=w.clock + command.body["seconds"]))

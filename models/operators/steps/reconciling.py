@@ -269,7 +269,7 @@ def _until_next_call(m: Model, w: World, at: int) -> tuple[World, RunResult | No
 
     def guess(asked: Call) -> Response | None:
         nonlocal ahead
-        if not isinstance(asked.request, Request) or "://" in asked.request.path:
+        if isinstance(asked.request, Sleep):
             return None
         try:
             after, reply = _answer(m, ahead, at, asked)
@@ -295,7 +295,7 @@ def _finish_run(m: Model, w: World, at: int, result: Progress, ended: RunResult)
     run = w.runs[at]
     start, task = run.start, run.start.task
     w = w._replace(runs=w.runs[:at] + w.runs[at + 1 :])
-    m.variations.require_deterministic(start, run.replies, result)
+    m.variations.require_deterministic(start, run.replies, result, reduces=m.reduces_orders)
     if run.old_cache is not None:
         return w
     if ended.exits:

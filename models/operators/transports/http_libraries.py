@@ -44,6 +44,12 @@ def patch_urllib3(urllib3: Any) -> None:
     replace(urllib3.HTTPConnectionPool, "urlopen", urlopen)
 
 
+def patch_requests(sessions: Any) -> None:
+    """Patch `requests.sessions`. The proxies and passwords of this machine are not the operator's, and slow to find."""
+    replace(sessions, "get_environ_proxies", lambda *_, **__: {})
+    replace(sessions, "get_netrc_auth", lambda *_, **__: None)
+
+
 @cache
 def _unused_context() -> ssl.SSLContext:
     return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)

@@ -37,6 +37,7 @@ _pending: dict[str, Callable[[Any], None]] = {
     "httpx": http_libraries.patch_httpx,
     "httpx2": http_libraries.patch_httpx,
     "loguru._logger": _silence_loguru,
+    "requests.sessions": http_libraries.patch_requests,
     "urllib.request": http_libraries.patch_urllib,
     "urllib3": http_libraries.patch_urllib3,
     "easykube.kubernetes.config": kubernetes_clients.patch_easykube_configuration,

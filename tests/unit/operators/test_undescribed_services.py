@@ -8,7 +8,7 @@ from support.operators.checking import answers, happened, new
 from clusterproof.checker.check import check_system
 from clusterproof.operators import delete, edit
 
-WRITES = "outside-writes-arrive"
+ARRIVE = "outside-calls-arrive"
 START = """
     import contextlib, json, subprocess, time, requests
 
@@ -43,7 +43,7 @@ def test_write_that_a_crash_skips_is_found(system, call):
     """The child is taken as a sign that the service has got its call."""
     skips = f"if name not in maps():\n    ensure(name)\n    {call}"
 
-    assert "at operator.py:" in happened(system(skips), WRITES)
+    assert "at operator.py:" in happened(system(skips), ARRIVE)
     assert answers(system(f"ensure(name)\n{call}")) == {}
 
 
@@ -52,7 +52,7 @@ def test_swallowed_failure_of_a_write_is_found(system, call):
     """The handler succeeds, so kopf never repeats it."""
     swallows = f"ensure(name)\nwith contextlib.suppress(Exception):\n    {call}"
 
-    assert "never arrives" in happened(system(swallows, faults={"lose-request": 1}), WRITES)
+    assert "never arrives" in happened(system(swallows, faults={"lose-request": 1}), ARRIVE)
     assert answers(system(swallows, faults={"lose-reply": 1})) == {}
 
 
@@ -64,14 +64,14 @@ def test_writes_from_one_line_are_told_apart(system):
                 connect().add(user)
     """
 
-    assert "connect().add" in happened(system(body, faults={"lose-request": 1}), WRITES)
+    assert "connect().add" in happened(system(body, faults={"lose-request": 1}), ARRIVE)
 
 
 def test_random_arguments_may_differ_in_a_repetition(system):
     """The second attempt has another password and another time."""
     body = "import secrets\nconnect().add(name, secrets.token_hex(), int(time.time()))\nensure(name)"
 
-    assert verdicts(system(body, faults={"crash": 1, "lose-request": 1}))[WRITES] == "PROVED"
+    assert verdicts(system(body, faults={"crash": 1, "lose-request": 1}))[ARRIVE] == "PROVED"
 
 
 def test_write_that_may_be_lost_can_be_ignored(system):
@@ -96,7 +96,7 @@ def test_user_who_does_not_wait_is_owed_nothing(system):
     """The operator need not send a size that it has never seen."""
     user = [new(), edit("Thing/x", spec={"size": 2}), edit("Thing/x", spec={"size": 3}), delete("Thing/x")]
 
-    assert verdicts(system('connect().resize(spec["size"])', user, 'on.update("things")'))[WRITES] == "PROVED"
+    assert verdicts(system('connect().resize(spec["size"])', user, 'on.update("things")'))[ARRIVE] == "PROVED"
 
 
 def test_write_about_an_unready_workload_is_not_owed(system):
@@ -111,20 +111,20 @@ def test_write_about_an_unready_workload_is_not_owed(system):
         connect().add(name)
     """
 
-    assert verdicts(system(body, faults={}))[WRITES] == "PROVED"
+    assert verdicts(system(body, faults={}))[ARRIVE] == "PROVED"
 
 
 def test_only_the_writes_are_proved_if_all_work_is_outside(system):
     """The other properties compare states, and that of the service is unknown."""
     found = verdicts(system("connect().add(name)"))
 
-    assert found.pop(WRITES) == "PROVED"
+    assert found.pop(ARRIVE) == "PROVED"
     assert {*found.values()} == {"UNDETERMINED"}
 
 
 def test_trace_shows_no_arguments_of_a_function(system):
     """They may come from a Secret."""
-    result = answers(system("if name not in maps():\n    ensure(name)\n    connect().login('hunter2')"))[WRITES]
+    result = answers(system("if name not in maps():\n    ensure(name)\n    connect().login('hunter2')"))[ARRIVE]
 
     assert "hunter2" not in repr(result.traces[0].why)
 
