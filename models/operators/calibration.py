@@ -19,7 +19,7 @@ from clusterproof.models.operators.oracle.expected_calls import expected_calls
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.steps.environment import RefusedStepError, command_title
 from clusterproof.models.operators.steps.workloads import CLAIMS, PODS, holds_back_pods
-from clusterproof.models.operators.world import Field
+from clusterproof.models.operators.world import NO_OBJECT, Field
 
 
 def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | None) -> Model:
@@ -53,6 +53,7 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
         kopf is None or kopf.is_serial or (m.writes_globals and not _may_race(m, run, (kopf.memos, kopf.indexers)))
     )
     m.workers = workers or (1 if is_serial else 2)
+    _refuse_failing_start(m, run)
     _refuse_idle_scenario(m, run)
     if m.runner.inventions.undescribed:
         m.expected_calls = expected_calls(m)
@@ -92,6 +93,13 @@ def _needs_pods(m: Model, run: FaultFreeRun) -> bool:
     looked_at = {each.kind.resource for each in asked if each.kind and each.verb != "create"}
     seen = {each for w in (m.start, *(move.world for move in run.moves)) for each in w.objects}
     return m.operator.watches(PODS) or bool(looked_at & {PODS, CLAIMS}) or any(map(holds_back_pods, seen))
+
+
+def _refuse_failing_start(m: Model, run: FaultFreeRun) -> None:
+    for move in reversed(run.moves) if run.is_endless and run.world.done == 0 else ():
+        if move.task and move.task.key == NO_OBJECT and move.ended and move.ended.exits:
+            advice = m.runner.container.advice_for(move.ended.error, is_fatal=True) or "a scenario in which it starts"
+            raise SpecError(f"the operator never gets past its start: {move.ended.error}\n  write {advice}")
 
 
 def _refuse_idle_scenario(m: Model, run: FaultFreeRun) -> None:

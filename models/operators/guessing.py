@@ -94,10 +94,9 @@ def _best(trials: list[_Trial]) -> _Trial:
 
 def _doubtful_errors(m: Model, run: FaultFreeRun) -> set[str]:
     """The errors that an invented answer may have caused. A guess should not hide the others."""
-    callers = {(move.task.key, move.task.timer) for move in run.moves if move.task and move.call and not move.exchanges}
-    ends = (
-        move.ended for move in run.moves if move.ended and move.task and (move.task.key, move.task.timer) in callers
-    )
+    tasks = [((move.task.key, move.task.timer), move) for move in run.moves if move.task]
+    callers = {task for task, move in tasks if move.call and not move.exchanges}
+    ends = (move.ended for task, move in tasks if move.ended and task in callers)
     return {each for end in ends for each in (end.error, *end.mishaps) if m.runner.inventions.may_have_caused(each)}
 
 

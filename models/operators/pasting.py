@@ -8,13 +8,13 @@ import os
 import re
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from typing import Any
+from typing import Any, NamedTuple
 
 from attrs import evolve
 
 from clusterproof.models.operators.scenario import Scenario
 
-_MAX_TRIALS = 24
+_MAX_TRIALS, _MAX_REPLAYS = 24, 1_000
 _ARGUMENT = re.compile(r"\b(crds|existing|files|outside|ignore|without)=(?=[\[{])")
 _VARIABLE = re.compile(r'os\.environ\["([^"]+)"\] = "([^"]*)"')
 _WRITE = "\n  write "
@@ -23,18 +23,29 @@ Additions = dict[str, Any]
 """Entries for the arguments of `operator_system`, by argument."""
 
 
-def with_later_advice(message: str, scenario: Scenario, stop_of: Callable[[Scenario], str]) -> str:
-    """A message with one line for each argument that needs more. stop_of: the message for a scenario, or ""."""
+class Stop(NamedTuple):
+    """The outcome of a trial run."""
+
+    message: str
+    """What stands between the scenario and a verdict; empty if nothing does."""
+    replays: int
+
+
+def with_later_advice(message: str, scenario: Scenario, stop_of: Callable[[Scenario], Stop]) -> str:
+    """A message with one line for each argument that needs more."""
     if not scenario.is_imported_anew:
         return message
     additions: Additions = {}
-    followed, outer, stop = list[str](), dict(os.environ), message
+    followed, outer, stop, replays = list[str](), dict(os.environ), message, 0
     try:
-        while len(followed) < _MAX_TRIALS and (advice := stop.partition(_WRITE)[2]) not in followed:
-            if not _follow(advice, additions):
+        while len(followed) < _MAX_TRIALS and replays < _MAX_REPLAYS:
+            advice = stop.partition(_WRITE)[2]
+            if advice in followed or not _follow(advice, additions):
                 break
             followed.append(advice)
-            stop = stop_of(evolve(scenario, **{k: _joined(getattr(scenario, k), e) for k, e in additions.items()}))
+            changes = {name: _joined(getattr(scenario, name), each) for name, each in additions.items()}
+            stop, more = stop_of(evolve(scenario, **changes))
+            replays += more
     finally:
         variables = {name: os.environ.pop(name) for name in [*os.environ] if name not in outer}
     if not followed or (len(followed) == 1 and not stop):

@@ -29,7 +29,7 @@ from clusterproof.models.operators.oracle.counting import what_is_counted
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.oracle import Oracle
 from clusterproof.models.operators.oracle.waiting import ends_in_errors
-from clusterproof.models.operators.pasting import with_later_advice
+from clusterproof.models.operators.pasting import Stop, with_later_advice
 from clusterproof.models.operators.scenario import GivenManifests, Scenario, UserStep
 from clusterproof.models.operators.steps.faults import start_process
 from clusterproof.models.operators.steps.reconciling import canonical
@@ -94,12 +94,12 @@ def operator_system(
     return _system(oracle, USUAL_FAULTS if faults is None else faults, scenario.invariants, assumptions, advised)
 
 
-def _stop(scenario: Scenario) -> str:
-    """The message that stands between a scenario and a verdict; empty if there is none."""
+def _stop(scenario: Scenario) -> Stop:
     try:
-        return _obstacle(assembled(scenario).oracle)
+        oracle = assembled(scenario).oracle
     except (SpecError, UserCodeError) as error:
-        return str(error)
+        return Stop(str(error), 0)
+    return Stop(_obstacle(oracle), oracle.model.runner.replays)
 
 
 def _system(

@@ -39,7 +39,6 @@ def makes_something(run: FaultFreeRun) -> bool:
 
 def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
     """The reason if the operator makes nothing after an error or an invented answer, so a proof would say nothing."""
-    yield from _failing_start(m, run)
     if makes_something(run):
         return
     yield from () if m.expected_calls else _empty_inputs(m, run.moves)
@@ -63,13 +62,6 @@ def hidden_work(m: Model, run: FaultFreeRun) -> str:
     names = [each for each in m.runner.inventions.undescribed if is_written or "://" not in each]
     reason = f'all the work of the operator is behind "anything", whose state is unknown: {", ".join(names)}'
     return f"{reason}\n  write a class that keeps its state, or a function if its effect does not matter" * bool(names)
-
-
-def _failing_start(m: Model, run: FaultFreeRun) -> Iterator[str]:
-    for move in reversed(run.moves) if run.is_endless and run.world.done == 0 else ():
-        if move.task and move.ended and move.ended.error and (move.task.reason == "startup" or move.ended.exits):
-            advice = m.runner.container.advice_for(move.ended.error, is_fatal=True) or "a scenario in which it starts"
-            yield f"the operator never gets past its start: {move.ended.error}\n  write {advice}"
 
 
 def _empty_inputs(m: Model, moves: Sequence[Move]) -> Iterator[str]:

@@ -79,15 +79,17 @@ class Inventions:
 
     def _trace(self, frame: FrameType, event: str, argument: Any) -> Any:
         error = argument[1] if event == "exception" else None
-        if isinstance(error, Exception) and not isinstance(error, _ROUTINE) and type(error) is not NameError:
-            failure = self.failure(error_text(error.with_traceback(argument[2]), self.program))
-            is_raised_here = argument[2].tb_next is None and is_raising(frame)
-            self._stop(RejectedAnswerError(*failure.args) if is_raised_here else failure)
+        if isinstance(error, Exception) and not isinstance(error, _ROUTINE):
+            text = error_text(error.with_traceback(argument[2]), self.program)
+            if self.may_have_caused(text):
+                is_raised_here = argument[2].tb_next is None and is_raising(frame)
+                failure = self.failure(text)
+                self._stop(RejectedAnswerError(*failure.args) if is_raised_here else failure)
         return self._trace if self.program.is_own(frame.f_globals.get("__name__", "")) else None
 
     def may_have_caused(self, error: str) -> bool:
-        """Whether an error may come from an invented answer. A misspelt name or a conflict does not."""
-        return bool(error) and not re.search(r"\bNameError|\(409\)", error)
+        """Whether an error may come from an invented answer. A misspelt name, a conflict or a fault does not."""
+        return bool(error) and not re.search(r"\bNameError|\((409|504)\)|did not answer", error)
 
     def failure(self, error: str, name: str = "") -> InventedAnswerError:
         """The reason why an error after an empty answer decides nothing, with what to write."""

@@ -101,6 +101,8 @@ class Runner:
     _progress: dict[tuple[RunInput, Replies], Progress] = field(factory=dict)
     _failed: dict[tuple[RunInput, Replies], Exception] = field(factory=dict)
     _constant: dict[Request, Response | None] = field(factory=dict)
+    replays: int = 0
+    """How often the code has run."""
     _attempt: _Attempt | None = None
     inventions: Inventions = field(init=False)
     caches: Caches = field(init=False)
@@ -162,6 +164,7 @@ class Runner:
             sandbox.on_background = lambda _work: None  # it is known since the first start
         attempt = self._attempt = _Attempt(sandbox, start, [*replies], known, guess, locks)
         self.inventions.begin_run(attempt.stop)
+        self.replays += 1
         attempt.rounds = [(each.start, [*each.replies]) for each in rounds]
         modules, tracer = len(self.program.private), sys.gettrace()
         with self.program.importable():
@@ -332,7 +335,8 @@ class Runner:
             call = undescribed_call(name, arguments, named)._replace(may_fail=is_dropped)
             if self.send(call).code == TIMED_OUT:
                 raise TimeoutError(f"{name} did not answer")
-        self._watch_errors(name)
+        if not (is_dropped and sys.exception()):  # a cleanup does not cause the exception that it follows
+            self._watch_errors(name)
 
     def _constant_reply(self, request: Request) -> Response | None:
         """The reply to discovery or a new Event. These are not steps: discovery is constant, and Events are dropped."""
