@@ -56,7 +56,7 @@ class Definitions:
             return None
         crd = {"apiVersion": "/".join(request.path.split("/")[2:4]), "kind": DEFINITION, **body}
         self._define(crd)
-        self.corrections += [crd] * (was_made_up and crd["spec"].get("scope") == "Cluster")
+        self.corrections += [crd] * (was_made_up and body["spec"].get("scope") == "Cluster")
         return Response(201, json.dumps(crd))
 
     def make_up_for(self, request: Request) -> bool:

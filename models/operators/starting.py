@@ -222,7 +222,7 @@ class Loader:
             refusals.append(SpecError(self.runner.explain(what, advice)))
 
         sandbox.on_sleep, sandbox.on_refusal, sandbox.on_background = stop_polling, refused, self._note_task
-        sandbox.on_undescribed_call = lambda program, *_: inventions.note_answer(program or "a client")
+        sandbox.on_undescribed_call = lambda program, _a, _n: inventions.note_answer(program or "a client")
         inventions.begin_run(lambda failure: refusals.append(InventedStartError(str(failure))))
         arguments = replaced([(sys, "argv", ["operator"])])
         try:

@@ -57,7 +57,7 @@ class _Anything(str):
             entered_sandbox().on_undescribed_call("", arguments, named)
         return self
 
-    def _itself(self, *_others: object) -> Self:
+    def _itself(self: Any, *_others: Any, **_named: Any) -> Any:
         return self
 
     __getitem__ = __enter__ = __aiter__ = __neg__ = __abs__ = __round__ = __or__ = __ror__ = _itself
@@ -202,8 +202,7 @@ def _encode_base64(_sandbox: Sandbox, s: Any, *others: Any, **named: Any) -> obj
     return _REAL_ENCODE(_TEXT.encode() if s is ANYTHING else s, *others, **named)
 
 
-_REAL_ENCODE = base64.b64encode
+_REAL_JSON, _REAL_BASE64, _REAL_ENCODE = json.JSONDecoder.decode, base64.b64decode, base64.b64encode
 stand_in(base64, "b64encode", _encode_base64)
-_REAL_JSON, _REAL_BASE64 = json.JSONDecoder.decode, base64.b64decode
 stand_in(json.JSONDecoder, "decode", _decode_json)
 stand_in(base64, "b64decode", _decode_base64)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import atexit
+import concurrent.futures
 import copy
 import math
 import pprint
@@ -10,7 +12,7 @@ from collections.abc import Callable
 from functools import lru_cache, partial
 from typing import Any
 
-from clusterproof.models.operators.running.sandbox import entered_sandbox, stand_in
+from clusterproof.models.operators.running.sandbox import Sandbox, entered_sandbox, is_called_by_the_operator, stand_in
 from clusterproof.models.operators.transports.connection import replace
 from clusterproof.models.operators.transports.interception import patch_on_import
 
@@ -50,6 +52,29 @@ def _remembered(function: Callable[..., object], /, *arguments: object, **named:
 _RESULTS: dict[object, object] = {}
 _REAL_PRETTY = pprint.pformat
 stand_in(pprint, "pformat", _pretty)
+
+
+# ---------------------------------------------------------------- work that would run outside the replay
+def _at_exit(_sandbox: Sandbox, function: Callable[..., object], /, *arguments: Any, **named: Any) -> object:
+    """The operator's callbacks would run after the check, outside the sandbox."""
+    return function if is_called_by_the_operator(2) else _REAL_AT_EXIT(function, *arguments, **named)
+
+
+def _submit(
+    _sandbox: Sandbox, _pool: object, function: Callable[..., object], /, *arguments: Any, **named: Any
+) -> object:
+    """Do the work of a thread pool at once, as `run_in_executor` does."""
+    future = concurrent.futures.Future[object]()
+    try:
+        future.set_result(function(*arguments, **named))
+    except Exception as error:  # noqa: BLE001
+        future.set_exception(error)
+    return future
+
+
+_REAL_AT_EXIT = atexit.register
+stand_in(atexit, "register", _at_exit)
+stand_in(concurrent.futures.ThreadPoolExecutor, "submit", _submit)
 
 
 # ---------------------------------------------------------------- hashes of passwords, which are slow on purpose

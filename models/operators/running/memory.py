@@ -18,7 +18,7 @@ import threading
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, MutableMapping, MutableSequence, MutableSet
 from datetime import datetime
-from functools import cache, partial, reduce
+from functools import cache, partial
 from types import CellType, FunctionType, MappingProxyType, MethodType, ModuleType, SimpleNamespace
 from typing import Any
 
@@ -405,8 +405,10 @@ def _is_interchangeable(cls: type) -> bool:
 
 
 def _is_importable(cls: type) -> bool:
-    module: object = sys.modules.get(cls.__module__)
-    return reduce(lambda owner, name: getattr(owner, name, None), cls.__qualname__.split("."), module) is cls
+    found: Any = sys.modules.get(cls.__module__)
+    for name in cls.__qualname__.split("."):
+        found = getattr(found, name, None)
+    return found is cls
 
 
 def _is_time(value: object) -> bool:

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-import atexit
 import builtins
-import concurrent.futures
 import gc
 import inspect
 import io
@@ -342,7 +340,7 @@ STAND_IN_FOR: dict[int, object] = {}
 """The stand-ins by the id of the real function, for modules that imported that function before the check."""
 
 _ENVIRONMENT: Any = type(os.environ)
-_REAL_SLEEP, _REAL_VARIABLE, _REAL_AT_EXIT = asyncio.sleep, _ENVIRONMENT.__getitem__, atexit.register
+_REAL_SLEEP, _REAL_VARIABLE = asyncio.sleep, _ENVIRONMENT.__getitem__
 
 
 def stand_in(owner: object, name: str, inside: Callable[..., object]) -> None:
@@ -373,11 +371,6 @@ def is_in_a_sandbox() -> bool:
 def is_called_by_the_operator(depth: int) -> bool:
     """Whether the function this many frames above the caller belongs to the operator in the entered sandbox."""
     return is_in_a_sandbox() and _ENTERED[-1].is_own(sys._getframe(depth + 1).f_globals.get("__name__", ""))  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
-
-
-def _at_exit(_sandbox: Sandbox, function: Callable[..., object], /, *arguments: Any, **named: Any) -> object:
-    """The operator's callbacks would run after the check, outside the sandbox."""
-    return function if is_called_by_the_operator(2) else _REAL_AT_EXIT(function, *arguments, **named)
 
 
 def _monotonic_ns(sandbox: Sandbox) -> int:
@@ -461,16 +454,6 @@ def _variable(sandbox: Sandbox, environment: object, name: str) -> object:
         raise
 
 
-def _submit(_sandbox: Sandbox, _pool: object, function: Callable[..., T], /, *arguments: Any, **named: Any) -> object:
-    """Do the work of a thread pool at once, as `run_in_executor` does."""
-    future = concurrent.futures.Future[T]()
-    try:
-        future.set_result(function(*arguments, **named))
-    except Exception as error:  # noqa: BLE001
-        future.set_exception(error)
-    return future
-
-
 def _install() -> None:
     stand_ins: list[tuple[object, str, Callable[..., object]]] = [
         (time, "sleep", _sleep),
@@ -494,13 +477,11 @@ def _install() -> None:
         (ssl.SSLContext, "load_default_certs load_verify_locations load_cert_chain", lambda *_, **__: None),  # slow
         (select, "select", _select),
         (platform, "architecture", lambda *_: ("64bit", "ELF")),  # it would start the program file
-        (atexit, "register", _at_exit),
         (signal, "signal", lambda *_: signal.SIG_DFL),
         (threading.Event, "wait", _wait_for_event),
         (threading.Condition, "wait", _wait_in_vain),
         (threading.Thread, "start", _start_thread),
         (threading.Thread, "join", _refusing("waits for a thread")),
-        (concurrent.futures.ThreadPoolExecutor, "submit", _submit),
         (subprocess.Popen, "_execute_child", _refusing("starts a program")),
         (os, "fork posix_spawn posix_spawnp execv execve", _refusing("starts a program")),
         (os, "_exit", _refusing("ends its process")),

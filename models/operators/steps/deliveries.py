@@ -1,6 +1,6 @@
 """Tracks the calls of undescribed services that the operator still owes after a step of the user.
 
-Nothing is known about such a service, but a write that a fault-free run sends to it should arrive at least once.
+Nothing is known about such a service, but a call that a fault-free run sends to it should arrive at least once.
 """
 
 from __future__ import annotations
