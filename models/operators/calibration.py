@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Any
 
 from attrs import evolve
@@ -63,8 +62,8 @@ def calibrated(m: Model, definitions: Definitions, kopf: Any, workers: int | Non
 
 def _own_classes(m: Model) -> frozenset[str]:
     """The StorageClasses whose provisioner the operator's code names, if it watches claims."""
-    files = (getattr(each, "__file__", None) for each in m.runner.program.modules() if m.operator.watches(CLAIMS))
-    source = "".join(Path(each).read_text(encoding="utf-8", errors="replace") for each in files if each)
+    files = m.runner.program.files() if m.operator.watches(CLAIMS) else []
+    source = "".join(each.read_text(encoding="utf-8", errors="replace") for each in files)
     bodies = [*(each.body() for each in m.start.objects), *(each.body for each in m.script)]
     classes = (each for each in bodies if each.get("kind") == "StorageClass" and each.get("provisioner"))
     return frozenset(each["metadata"]["name"] for each in classes if each["provisioner"] in source)

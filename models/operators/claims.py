@@ -56,11 +56,10 @@ class Properties:
     def built_in(self) -> list[Property[OperatorState]]:
         """The built-in properties."""
         oracle, hidden = self.oracle, hidden_work(self.oracle.model, self.oracle.reference_run)
-        data = "no claim or Secret of a living owner is deleted or made anew"
         calls = "each call of an undescribed service arrives at least once, if the user waits for the operator"
         arrives = [self._property(always, "outside-calls-arrive", calls, oracle.missing_calls)]
-        by_state = [*self._state_properties(), self._property(always, "no-data-is-lost", data, oracle.lost_data)]
-        return [*(evolve(each, obstacle=hidden) for each in by_state), *arrives * bool(oracle.model.expected_calls)]
+        by_state = [evolve(each, obstacle=hidden) for each in self._state_properties()]
+        return by_state + arrives * bool(oracle.model.expected_calls)
 
     def _state_properties(self) -> list[Property[OperatorState]]:
         oracle = self.oracle
@@ -80,6 +79,12 @@ class Properties:
                 "history-does-not-matter",
                 "after edits, everything is as for a new object with the last spec",
                 oracle.history_differences,
+            ),
+            self._property(
+                always,
+                "no-data-is-lost",
+                "no claim or Secret of a living owner is deleted or made anew",
+                oracle.lost_data,
             ),
         ]
 

@@ -32,7 +32,7 @@ class Definitions:
     """The definitions that have turned out to fit better than made-up ones. Objects must be created again for them."""
 
     def read(self, given: Sequence[Body], objects: Sequence[Body], corrections: Sequence[Body]) -> None:
-        """Serve the given definitions, and make one up for each object of another group. Raises SpecError."""
+        """Serve the given definitions, and make one up for each kind that is unknown and no typo. Raises SpecError."""
         for each in (*given, *objects):
             if each["kind"] == DEFINITION:
                 self._define(each)

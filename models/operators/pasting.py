@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import ast
 import json
 import os
 import re
 from collections.abc import Callable, Mapping
-from contextlib import suppress
 from typing import Any, NamedTuple
 
 from attrs import evolve
@@ -51,7 +49,7 @@ def with_later_advice(message: str, scenario: Scenario, stop_of: Callable[[Scena
     if not followed or (len(followed) == 1 and not stop):
         return message
     lines = [f"os.environ.update({json.dumps(variables)}) before operator_system"] * bool(variables)
-    lines += [f"{name}={_written(value)}" for name, value in additions.items()]
+    lines += [f"{name}={json.dumps(value)}" for name, value in additions.items()]
     left = "\n  the next obstacle is then: " + stop.replace("\n", "\n  ")
     return message.partition(_WRITE)[0] + _WRITE + "\n  and ".join(lines) + left * bool(stop)
 
@@ -64,23 +62,12 @@ def _follow(advice: str, additions: Additions) -> bool:
     found = _ARGUMENT.search(advice)
     if found is None or "a local file" in advice:
         return False
-    value = _literal_at_the_start(advice[found.end() :])
-    if value is None:
+    try:
+        value = json.JSONDecoder().raw_decode(advice, found.end())[0]
+    except ValueError:
         return False
     additions[found[1]] = _joined(additions.get(found[1]), value)
     return True
-
-
-def _literal_at_the_start(text: str) -> Any:
-    for end in re.finditer(r"[]}](?=$|[, ])", text, re.MULTILINE):
-        with suppress(SyntaxError, ValueError):
-            return ast.literal_eval(text[: end.end()])
-    return None
-
-
-def _written(value: object) -> str:
-    """A value as Python, with the quotes that the manual has."""
-    return re.sub(r'(?<=": )true\b', "True", json.dumps(value))
 
 
 def _joined(given: Any, added: Any) -> Any:

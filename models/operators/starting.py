@@ -103,7 +103,7 @@ class Loader:
         """Run what the operator does before it starts kopf. That is optional, because `kopf run` skips it."""
         main = self.program.main
         assert main is not None
-        if not (starts_kopf(main) or not (has_handlers or hasattr(main, "reconcile"))):
+        if (has_handlers or hasattr(main, "reconcile")) and not starts_kopf(main):
             return
         try:
             with self.program.importable(), self._starting(_MAIN) as sandbox:

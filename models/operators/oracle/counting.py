@@ -9,7 +9,7 @@ from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.steps.counters import changing_fields
 from clusterproof.models.operators.steps.move import Move
-from clusterproof.models.operators.world import Field, without_times
+from clusterproof.models.operators.world import Field, Task, without_times
 
 
 def what_is_counted(m: Model, run: FaultFreeRun) -> str:
@@ -28,8 +28,7 @@ def what_is_counted(m: Model, run: FaultFreeRun) -> str:
 def what_repeats(m: Model, run: FaultFreeRun) -> list[str]:
     """The fields that an endless run keeps changing, and who does that. A short trace may not show it."""
     moves = _late_moves(run)
-    writers = (move.task for before, move in pairwise(moves) if before.world.objects != move.world.objects)
-    who = ", ".join(sorted({each.timer for each in writers if each and each.timer})) or "it"
+    who = ", ".join(sorted({each.timer for each in _writers(moves) if each.timer})) or "it"
     fields = sorted(map(m.field_title, changing_fields([each.world for each in moves])))
     return [f"{who} keeps changing {', '.join(fields)}"] * bool(fields)
 
@@ -37,10 +36,13 @@ def what_repeats(m: Model, run: FaultFreeRun) -> list[str]:
 def counters_of(run: FaultFreeRun) -> set[Field]:
     """The fields that timers and daemons keep changing, if nobody else writes."""
     moves = _late_moves(run)
-    writers = [move.task for before, move in pairwise(moves) if before.world.objects != move.world.objects]
     are_same_objects = len({tuple(each.key for each in move.world.objects) for move in moves}) == 1
-    is_periodic = are_same_objects and all(each.timer for each in writers if each)
+    is_periodic = are_same_objects and all(each.timer for each in _writers(moves))
     return changing_fields([each.world for each in moves]) if is_periodic else set()
+
+
+def _writers(moves: list[Move]) -> list[Task]:
+    return [move.task for before, move in pairwise(moves) if move.task and before.world.objects != move.world.objects]
 
 
 def _late_moves(run: FaultFreeRun) -> list[Move]:

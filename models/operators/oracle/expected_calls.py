@@ -25,7 +25,7 @@ class UndescribedCall(NamedTuple):
 
 
 def undescribed_calls(run: FaultFreeRun) -> Iterator[UndescribedCall]:
-    """The writes of a run to undescribed services. A task that fails may do so only because it came early."""
+    """A run's calls of undescribed services. A task that fails may do so only because it came early."""
     m, pending = run.model, list[UndescribedCall]()
     for move in run.moves:
         if move.call and (descriptions := descriptions_of(m, move.call.request)):
@@ -37,7 +37,7 @@ def undescribed_calls(run: FaultFreeRun) -> Iterator[UndescribedCall]:
 
 
 def expected_calls(m: Model) -> dict[int, dict[str, str]]:
-    """By the number of the user's steps, each write with the most exact description that all runs share, and its line.
+    """By the number of the user's steps, each call with the most exact description that all runs share, and its line.
 
     The runs differ in their ids, random numbers, times and schedules.
     """

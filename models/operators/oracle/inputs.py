@@ -6,7 +6,6 @@ import ast
 import json
 import linecache
 from collections.abc import Iterator, Sequence
-from pathlib import Path
 
 from clusterproof.models.kubernetes.api.rest.values import Body
 from clusterproof.models.operators.api_server import Kind
@@ -30,8 +29,8 @@ def advice_for_input(kind: Kind, namespace: str, name: str, keys: Sequence[str])
 def keys_read_near(m: Model, place: str) -> list[str]:
     """A guess: the constant keys that the function around a line takes from something that is called data."""
     file, _, line = place.partition(":")
-    paths = (getattr(each, "__file__", None) or "" for each in m.runner.program.modules())
-    trees = (ast.parse("".join(linecache.getlines(each))) for each in paths if line and Path(each).name == file)
+    paths = (each for each in m.runner.program.files() if line and each.name == file)
+    trees = (ast.parse("".join(linecache.getlines(str(each)))) for each in paths)
     functions = (
         each
         for tree in trees

@@ -123,9 +123,8 @@ class Oracle:
     def history_differences(self, w: World) -> list[str]:
         """The differences from a run that creates the objects with their last spec.
 
-        The status may record history, a Job may apply an edit, and claims may outlive a scale-down.
-        Without a deleted input, a new object could
-        not be made, so there is nothing to compare with.
+        The status may record history, a Job may apply an edit, and claims may outlive a scale-down. Without a
+        deleted input, a new object could not be made, so there is nothing to compare with.
         """
         m = self.model
         first = 0 if any(target_of(m.start, each) for each in m.script[: w.done]) else 1

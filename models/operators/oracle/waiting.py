@@ -38,7 +38,7 @@ def makes_something(run: FaultFreeRun) -> bool:
 
 
 def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
-    """The reason if the operator makes nothing after an error or an invented answer, so a proof would say nothing."""
+    """The reason if the operator makes nothing after an error or from an empty input, so a proof would say nothing."""
     if makes_something(run):
         return
     yield from () if m.expected_calls else _empty_inputs(m, run.moves)
@@ -91,9 +91,11 @@ def _missing_key(m: Model, moves: Sequence[Move], error: str) -> str:
     """Advice if an error names a key just after the operator has read a Secret or a ConfigMap of `existing`."""
     found = re.search(r"KeyError: '([\w.-]+)'", error)
     reads = [each.request for move in moves if move.call for each in move.exchanges if each.request.agent != "kopf"]
-    for stored in m.start.objects if found and reads and reads[-1].method == "GET" else ():
+    if not (found and reads and reads[-1].method == "GET"):
+        return ""
+    for stored in m.start.objects:
         keys = [*stored.body().get("data", ())]
-        if found and stored.resource in WITH_DATA and _is_about(m, reads[-1], stored.key) and found[1] not in keys:
+        if stored.resource in WITH_DATA and _is_about(m, reads[-1], stored.key) and found[1] not in keys:
             advice = advice_for_input(m.kind_of(stored.key), stored.namespace, stored.name, [*keys, found[1]])
             return f"{error}, after the operator has read {m.title(stored.key)}\n  write {advice}"
     return ""

@@ -52,10 +52,9 @@ class KopfStart:
 
     def run_main(self, module: ModuleType) -> None:
         """Run the block `if __name__ == "__main__"`, unless the import has started kopf already."""
-        source = _source_of(module)
         if self.is_called:
             return
-        tests = (each for each in ast.parse(source).body if isinstance(each, ast.If))
+        tests = (each for each in ast.parse(_source_of(module)).body if isinstance(each, ast.If))
         block = [line for each in tests if ast.unparse(each.test) == "__name__ == '__main__'" for line in each.body]
         self._is_in_main = True
         with suppress(_Started):
@@ -64,7 +63,8 @@ class KopfStart:
 
 def starts_kopf(code: Any) -> bool:
     """Whether a module or a function calls kopf's main function."""
-    return any(each in _source_of(code) for each in ("kopf.run(", "kopf.operator(", "kopf.cli.main("))
+    source = _source_of(code)
+    return any(each in source for each in ("kopf.run(", "kopf.operator(", "kopf.cli.main("))
 
 
 def _source_of(code: Any) -> str:

@@ -96,10 +96,10 @@ class Program:
 
     def wrapper_advice(self) -> str:
         """The advice that replaces the operator's innermost running function, if that hides no other work."""
-        frames = self.running_frames()[:-1]
-        if any(each.f_code.co_name == "<module>" for each in self.running_frames()):
+        frames = self.running_frames()
+        if any(each.f_code.co_name == "<module>" for each in frames):
             return ""  # the operator's own functions are replaced only after the import
-        replaceable = takewhile(lambda each: each.f_code not in self.irreplaceable, frames)
+        replaceable = takewhile(lambda each: each.f_code not in self.irreplaceable, frames[:-1])
         return self._advice_for_one_of(map(_function_name, replaceable))
 
     def _advice_for_one_of(self, names: Iterable[str]) -> str:
@@ -201,6 +201,10 @@ class Program:
         """The operator's modules that have been imported so far."""
         own = sys.modules.get(self.package)
         return [*dict.fromkeys(filter(None, (self.main, own, *self.private.values())))]
+
+    def files(self) -> list[Path]:
+        """The files of those modules."""
+        return [Path(file) for each in self.modules() if (file := getattr(each, "__file__", None))]
 
     def prepare(self, variables: dict[str, object], for_cached: Callable[[object], object]) -> None:
         """Replace a module's own references to `time.sleep` and the like, its locks, and its functions with a cache."""

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from pathlib import Path
 
 from attrs import field
 
@@ -70,7 +69,7 @@ class Variations:
         """Whether the operator's source names resourceVersion, or cannot be read."""
         modules = self.runner.program.modules()
         if len(modules) not in self._mentions:
-            files = [Path(file) for each in modules if (file := getattr(each, "__file__", None))]
+            files = self.runner.program.files()
             sources = (each.read_bytes() if each.is_file() else b"resourceVersion" for each in files)
             is_whole = bool(files) and self.runner.program.main is not None and bool(self.runner.program.folders)
             self._mentions[len(modules)] = not is_whole or any(map(_VERSION_FIELD.search, sources))
