@@ -42,8 +42,6 @@ from clusterproof.models.operators.world import (
 
 MAX_CALLS = 200
 
-_METHODS_OF_DATA = frozenset(name for each in (str, bytes, dict) for name in dir(each))
-
 Replies = tuple[Response, ...]
 Guess = Callable[[Call], Response | None]
 """Predicts the reply to a call if nothing interferes, so that one replay finds several calls."""
@@ -330,8 +328,7 @@ class Runner:
         """A call of "anything" is a step. If the code reads its result, it may be a question with a fallback."""
         frames = self.program.running_frames()
         name, is_dropped = program or (called_name(frames[0]) if frames else ""), drops_the_result(frames)
-        reads_an_answer = not (program or is_dropped) and name.rpartition(".")[2] in _METHODS_OF_DATA
-        if frames and not reads_an_answer:
+        if frames:
             call = undescribed_call(name, arguments, named)._replace(may_fail=is_dropped)
             if self.send(call).code == TIMED_OUT:
                 raise TimeoutError(f"{name} did not answer")

@@ -56,6 +56,14 @@ def test_swallowed_failure_of_a_write_is_found(system, call):
     assert answers(system(swallows, faults={"lose-reply": 1})) == {}
 
 
+@pytest.mark.parametrize("method", ["grant", "update", "replace"])
+def test_skipped_call_is_found_whatever_its_name(system, method):
+    """A client may have a method that dicts or texts have, too."""
+    body = f"client = connect()\nif name not in maps():\n    ensure(name)\n    result = client.{method}(name)"
+
+    assert f"client.{method}" in happened(system(body), ARRIVE)
+
+
 def test_writes_from_one_line_are_told_apart(system):
     """A later call with other arguments does not make up for a lost one."""
     body = """
