@@ -15,7 +15,7 @@ from clusterproof.models.operators.definitions import Definitions
 from clusterproof.models.operators.guessing import with_accepted_start
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.oracle.oracle import Oracle
-from clusterproof.models.operators.running.container import Container
+from clusterproof.models.operators.running.container import SCRATCH, Container, new_scratch_path
 from clusterproof.models.operators.running.guesses import Guesses
 from clusterproof.models.operators.running.loading import existing_path
 from clusterproof.models.operators.running.replacing import functions_in, services_in
@@ -65,7 +65,10 @@ def _started(scenario: Scenario, corrections: Sequence[Body], guesses: Guesses) 
     setup = Setup(definitions, services_in(stand_ins))
     script = tuple(script_of(setup.server, scenario.user, present, here))
     setup.create(present, script)
-    mounts = {inside: existing_path(local, here).resolve() for inside, local in scenario.files.items()}
+    mounts = {
+        inside: new_scratch_path(inside) if local == SCRATCH else existing_path(local, here).resolve()
+        for inside, local in scenario.files.items()
+    }
     loader = Loader(setup, Container(here, mounts), stand_ins, scenario.without)
     loader.runner.inventions.undescribed = [name for name, each in outside.items() if isinstance(each, str)]
     loader.runner.inventions.guesses, loader.program.replaced_names = guesses, {*stand_ins}

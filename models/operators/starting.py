@@ -22,7 +22,7 @@ from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.models.operators.api_server import Kind, Request, Response
 from clusterproof.models.operators.building import Setup, kind_named
 from clusterproof.models.operators.oracle.inputs import advice_for_not_found
-from clusterproof.models.operators.running import container_reads, libraries, logs, pydantic_models  # noqa: F401  # pyright: ignore[reportUnusedImport]
+from clusterproof.models.operators.running import container_reads, container_writes, libraries, logs, pydantic_models  # noqa: F401  # pyright: ignore[reportUnusedImport]
 from clusterproof.models.operators.running.container import Container
 from clusterproof.models.operators.running.guesses import InventedStartError
 from clusterproof.models.operators.running.kopf_start import KopfStart, starts_kopf

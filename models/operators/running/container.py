@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import atexit
 import json
 import os
 import re
+import shutil
 import sys
+import tempfile
 from collections.abc import Mapping
+from functools import cache
 from importlib.metadata import packages_distributions
 from itertools import takewhile
 from pathlib import Path, PurePosixPath
@@ -20,10 +24,26 @@ _ACCOUNT_FOLDER = Path(__file__).with_name("service_account")
 AWS_ADVICE = 'outside={"boto3.client": "anything", "boto3.resource": "anything", "boto3.session.Session": "anything"}'
 """Most services of AWS answer with XML, and boto3 looks for a region and credentials first."""
 
+SCRATCH = "<scratch>"
+"""In `files`, this stands for an empty place in the scratch folder."""
+
 _REMOVED_FROM_KOPF = re.compile(
     r"No module named 'kopf\.|(module|from) 'kopf[\w.]*' |required positional argument: '(event|cause)'"
 )
 _SAYS_MISSING = re.compile("no such|not ?found|not exist|missing", re.IGNORECASE)
+
+
+@cache
+def scratch_folder() -> str:
+    """The only folder in which operators may change files. It is deleted when Python ends."""
+    folder = os.path.realpath(tempfile.mkdtemp(prefix="clusterproof-"))
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    return folder
+
+
+def new_scratch_path(inside: str) -> Path:
+    """A place in the scratch folder for a path of the container. Nothing is there yet."""
+    return Path(tempfile.mkdtemp(dir=scratch_folder()), PurePosixPath(inside).name or "folder")
 
 
 def value_for(variable: str) -> str:
@@ -49,7 +69,7 @@ class Container:
 
     def local(self, path: object) -> object:
         """The local file that the operator gets when it reads a path."""
-        if not isinstance(path, str | os.PathLike):
+        if not isinstance(path, str | os.PathLike) or Path(str(path)).is_relative_to(scratch_folder()):
             return path
         inside = PurePosixPath(str(path))
         mounts = {_ACCOUNT: _ACCOUNT_FOLDER, f"/var{_ACCOUNT}": _ACCOUNT_FOLDER, **self.files}
@@ -57,6 +77,16 @@ class Container:
             if inside.is_relative_to(mount):
                 return str(self.here / mounts[mount] / inside.relative_to(mount))
         return path
+
+    def writable(self, path: object) -> object:
+        """The file in the scratch folder that the operator gets when it changes a path; otherwise that path."""
+        local = self.local(path)
+        if local is path or not Path(str(local)).is_relative_to(scratch_folder()):
+            return path
+        for mount in (Path(each) for each in self.files.values()):
+            if mount in Path(str(local)).parents:  # only now is it known to be a folder
+                mount.mkdir(exist_ok=True)
+        return local
 
     def advice_for(self, error: str, *, is_fatal: bool) -> str:
         """What to write if an error may come from a missing file, variable, kind or library; otherwise empty.

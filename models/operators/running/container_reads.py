@@ -20,8 +20,10 @@ def _reading(real: Callable[..., object]) -> Callable[..., object]:
 
     def read(sandbox: Sandbox, *arguments: Any, **named: Any) -> object:
         mode = str(named.get("mode", arguments[1] if len(arguments) > 1 else "r"))
-        if not arguments or mode.strip("rbt"):
-            return real(*arguments, **named)
+        if not arguments:
+            return real(**named)
+        if mode.strip("rbt"):
+            return real(sandbox.container.writable(arguments[0]), *arguments[1:], **named)
         try:
             return real(sandbox.container.local(arguments[0]), *arguments[1:], **named)
         except FileNotFoundError:

@@ -10,6 +10,7 @@ import re
 import tempfile
 import zlib
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from typing import Any, Self
 from urllib.parse import parse_qsl, urlsplit
 
@@ -21,7 +22,7 @@ from clusterproof.models.operators.api_server import Request, Response
 from clusterproof.models.operators.running.anything import RawBody
 from clusterproof.models.operators.running.container import AWS_ADVICE
 from clusterproof.models.operators.running.programs import PROGRAM
-from clusterproof.models.operators.running.sandbox import Sandbox, stand_in_advice
+from clusterproof.models.operators.running.sandbox import Sandbox, Unwind, stand_in_advice
 from clusterproof.models.operators.world import BEGINNING, ServiceCall
 
 RAISED, TIMED_OUT = 500, 504
@@ -101,12 +102,15 @@ class Service:
         """The fields after a request, and the reply. Raises SpecError if the class cannot answer."""
         if (fields, asked, salt) not in self._answers:
             instance = self._instance(ast.literal_eval(fields))
-            with Sandbox(seed=zlib.crc32(f"{fields}{asked}{salt}".encode()), now=BEGINNING).entered():
+            sandbox = Sandbox(seed=zlib.crc32(f"{fields}{asked}{salt}".encode()), now=BEGINNING)
+            with suppress(Unwind), sandbox.entered():
                 reply = (
                     self._answer_http(instance, asked)
                     if isinstance(asked, Request)
                     else self._answer_call(instance, asked)
                 )
+            if sandbox.refused:
+                raise SpecError(f"the stand-in for {self.name} {sandbox.refused}.\n  keep its state in its fields")
             self._answers[fields, asked, salt] = self._fields(instance), reply
         return self._answers[fields, asked, salt]
 

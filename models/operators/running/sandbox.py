@@ -15,6 +15,7 @@ import socketserver
 import ssl
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 import warnings
@@ -29,7 +30,7 @@ import time_machine
 from attrs import field
 
 from clusterproof.data_classes import define
-from clusterproof.models.operators.running.container import Container
+from clusterproof.models.operators.running.container import Container, scratch_folder
 from clusterproof.models.operators.running.guesses import Test
 
 T = TypeVar("T")
@@ -107,11 +108,12 @@ class Sandbox:
     def entered(self) -> Generator[Sandbox]:
         """Run code in the sandbox. Its output, logs and warnings are dropped, because it runs many times."""
         outer, null = random.getstate(), open(_NULL, "w", encoding="utf-8", closefd=False)  # noqa: SIM115
+        own = [(sys, "stdout", null), (sys, "stderr", null), (tempfile, "tempdir", scratch_folder())]
         self.restart(self.seed, self.now)
         _ENTERED.append(self)
         try:
             with (
-                replaced([*_STAND_INS, (sys, "stdout", null), (sys, "stderr", null)]),
+                replaced([*_STAND_INS, *own]),
                 warnings.catch_warnings(action="ignore"),
                 time_machine.travel(self.now, tick=False) as traveller,
             ):
