@@ -8,6 +8,7 @@ from clusterproof.checker.cli.cores_option import add_cores_option
 from clusterproof.checker.cli.from_option import add_from_option
 from clusterproof.checker.cli.input_options import add_input_options
 from clusterproof.checker.cli.ray_option import add_ray_option
+from clusterproof.checker.inputs.targets.check_file_keys import FAIL_ON
 from clusterproof.checker.reports.finding_options import add_finding_options
 
 DRILL_HELP = """\
@@ -25,7 +26,7 @@ events:
 
 exit codes:
   0  no outage, or none that --accept does not cover
-  1  an outage
+  1  an outage; with --fail-on breakage only one that needs no fault, or whose event you name
   2  usage error, nothing to drill, or an object or an update that Kubernetes would refuse
   3  no outage, but some answers or sources are missing; with --strict also if something was not drilled
 """
@@ -95,6 +96,11 @@ def add_drill_options(parser: argparse.ArgumentParser) -> None:
         action="append",
         default=[],
         help="show everything about one Service, workload or address: its stories, its fixes and their YAML",
+    )
+    results.add_argument(
+        "--fail-on",
+        choices=FAIL_ON,
+        help="breakage: fail only for what needs no fault, and report other outages as weaknesses; default: outages",
     )
     add_finding_options(results)
     results.add_argument("--out", metavar="DIR", help="save a trace of each outage, for replay, kubectl and serve")

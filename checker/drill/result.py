@@ -143,7 +143,7 @@ class DrillResult:
         """2 if Kubernetes would refuse an object or no event can happen, 1 for an outage, 3 if answers are missing."""
         if self.is_refused or self.is_idle:
             return WRONG_INPUT
-        if self.outages and not self.coverage.has_only_side_files:
+        if any(not each.is_weakness for each in findings(self.answers)) and not self.coverage.has_only_side_files:
             return OUTAGE
         is_open = self.is_interrupted or any(each.state == "no answer" for each in self.answers)
         is_missing = is_open or (self.is_strict and self.coverage.omitted)

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from clusterproof.checker.drill.change.weaknesses import with_weaknesses
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Outcome
 from clusterproof.checker.drill.planning import planned_drill
@@ -39,7 +40,7 @@ class _Drill:
         result = self.plan.run(Runner(cores=cores(), progress=ProgressLine().tasks))
         if result.is_interrupted:
             raise KeyboardInterrupt
-        return result
+        return with_weaknesses(result, self.plan.facts.choice)
 
 
 def drill_items(parent: pytest.File, request: Request) -> Iterator[pytest.Item]:
@@ -73,6 +74,8 @@ class DrillItem(pytest.Item):
         answer = next((each for each in own if each.state in ("finding", "no answer")), own[0])
         if answer.state == "not checked":
             pytest.skip(printable(answer.text))
+        if answer.is_weakness:
+            pytest.xfail(printable(answer.text))
         if answer.state in ("finding", "no answer"):
             row = result.complete_rows[self.service]
             raise PropertyFailed("\n".join(self._lines(result, row.outcomes[self.event.name])))

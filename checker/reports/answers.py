@@ -49,6 +49,8 @@ class Answer:
     """The event in words that follow "when"; empty for a property."""
     is_stuck: bool = False
     """Whether it says that the event does not end. An outage in the same event is another finding."""
+    is_weakness: bool = False
+    """Whether it is a finding that fails no run, because it needs a fault and only breakage is to fail."""
 
     @property
     def key(self) -> tuple[str, str, bool]:
@@ -72,6 +74,7 @@ class Answer:
             "line": self.line or None,
             "seconds": None if self.seconds == inf else int(self.seconds),
             "stuck": self.is_stuck,
+            **({"weakness": True} if self.is_weakness else {}),
         }
 
 
@@ -85,6 +88,11 @@ class Alert:
     def first(self) -> Answer:
         """The worst finding, which represents the others."""
         return self.findings[0]
+
+    @property
+    def is_weakness(self) -> bool:
+        """Whether none of the findings fails the run."""
+        return all(each.is_weakness for each in self.findings)
 
     @property
     def what_happens(self) -> str:
@@ -120,14 +128,14 @@ def all_findings(answers: Iterable[Answer]) -> list[Answer]:
 
 
 def alerts(answers: Iterable[Answer]) -> list[Alert]:
-    """The findings among some answers, the worst first, grouped by cause and place."""
+    """The findings among some answers, the worst first and weaknesses last, grouped by cause and place."""
     groups: dict[tuple[str, str, int, str], list[Answer]] = {}
     for each in findings(answers):
         place = (each.file, each.line, "") if each.file else ("", 0, each.about)
         groups.setdefault((each.rule, *place), []).append(each)
-    found = [Alert(findings=tuple(sorted(group, key=_seconds, reverse=True))) for group in groups.values()]
-    return sorted(found, key=lambda alert: _seconds(alert.first), reverse=True)
+    found = [Alert(findings=tuple(sorted(group, key=_badness, reverse=True))) for group in groups.values()]
+    return sorted(found, key=lambda alert: _badness(alert.first), reverse=True)
 
 
-def _seconds(finding: Answer) -> float:
-    return finding.seconds
+def _badness(finding: Answer) -> tuple[bool, float]:
+    return not finding.is_weakness, finding.seconds

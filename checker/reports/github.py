@@ -47,7 +47,7 @@ def write_for_github(report: Report) -> None:
 def annotation_lines(found: list[Alert], missing: Sequence[Gap]) -> Iterator[str]:
     """The commands that GitHub turns into annotations, one on each line."""
     for alert in found[:MAX_ANNOTATIONS]:
-        yield _annotation("error", alert.first, alert.first.cause, alert.text)
+        yield _annotation("warning" if alert.is_weakness else "error", alert.first, alert.first.cause, alert.text)
     if len(found) > MAX_ANNOTATIONS:
         yield f"::notice::{len(found) - MAX_ANNOTATIONS} more findings are in the summary of this step"
     for gap in missing[:MAX_ANNOTATIONS]:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from xml.etree.ElementTree import Element, SubElement, indent, tostring
 
+from attrs import evolve
+
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.answers import Answer, State
 from clusterproof.checker.reports.gaps import Gap
@@ -21,7 +23,7 @@ _ELEMENTS = {
 def junit_text(report: Report) -> str:
     """The whole file."""
     name = f"clusterproof.{report.command}"
-    answers = [*map(_as_answer, report.gaps), *report.answers]
+    answers = [*map(_as_answer, report.gaps), *map(_skipping_weakness, report.answers)]
     states = [answer.state for answer in answers]
     counts = {f"{_ELEMENTS[state]}s": states.count(state) for state in ("finding", "no answer")}
     numbers = {"tests": len(states), **counts, "skipped": sum(_ELEMENTS.get(state) == "skipped" for state in states)}
@@ -41,6 +43,10 @@ def _as_answer(gap: Gap) -> Answer:
     """A gap as a test case, so that the file does not look complete."""
     state: State = "no answer" if gap.fails else "not checked"
     return Answer(name=gap.name, about=gap.about, state=state, text=gap.text)
+
+
+def _skipping_weakness(answer: Answer) -> Answer:
+    return evolve(answer, state="accepted", note="a weakness") if answer.is_weakness else answer
 
 
 def _message(answer: Answer) -> str:

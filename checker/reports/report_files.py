@@ -89,7 +89,7 @@ def add_report_options(parser: argparse._ActionsContainer) -> None:
 
 
 def comment_text(report: Report) -> str:
-    """The differences if there is something to compare with, and otherwise the findings that fail the run."""
+    """The differences if there is something to compare with, and otherwise the findings."""
     found = alerts(report.answers)
     plain = Summary(
         headline=f"clusterproof {report.command}: {counted(len(found), 'finding') if found else 'no findings'}.",

@@ -37,9 +37,10 @@ _HEAD = """\
 _ANSWERS = """\
 # Your answers. They can also stand in an environment.
 # exclude: [k8s/debug.yaml, Job/migrate]  # files and objects of the sources that are not deployed
-# drill:
-#   twice: [Deployment/web]             # may get a second pod
-#   once: [Deployment/scheduler]        # must never run twice
+drill:
+  fail_on: breakage                     # an outage that needs a fault is only reported; with `outages` it fails, too
+  # twice: [Deployment/web]             # may get a second pod
+  # once: [Deployment/scheduler]        # must never run twice
 # needs:                                # what needs what; `clusterproof needs` prints its guesses
 #   Deployment/web: {Service/db: requests}
 # accept:                               # outages that do not fail the run

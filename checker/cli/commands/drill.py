@@ -21,6 +21,7 @@ from clusterproof.checker.drill.change.judging import since_baseline
 from clusterproof.checker.drill.change.reading import in_namespace_of, new_side, old_side
 from clusterproof.checker.drill.change.report import baseline_summary, change_json, change_summary
 from clusterproof.checker.drill.change.run import ChangePlan, ChangeResult, planned_change
+from clusterproof.checker.drill.change.weaknesses import with_weaknesses
 from clusterproof.checker.drill.plan.comparison import compare
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.coverage import gaps_of
@@ -75,12 +76,14 @@ def run(options: argparse.Namespace) -> int:
     finally:
         progress.close()
     if isinstance(found, ChangeResult):
-        found = attrs.evolve(found, result=attrs.evolve(found.result, is_strict=options.strict))
+        result = attrs.evolve(found.result, is_strict=options.strict)
+        found = attrs.evolve(found, result=with_weaknesses(result, request.drill))
         report = _report(found.result, change_summary(found), options, explained)
         report = attrs.evolve(report, data=partial(change_json, found))
         result = found.ordinary
     else:
         result = attrs.evolve(found if baseline is None else since_baseline(found, baseline), is_strict=options.strict)
+        result = with_weaknesses(result, request.drill)
         summary = None if baseline is None else baseline_summary(result, baseline, options.baseline)
         report = _report(result, summary, options, explained)
     code = deliver(attrs.evolve(report, inputs=inputs_of(request)), options)
@@ -115,6 +118,8 @@ def _report(
     parts = [summary.text(terminal, is_whole=options.verbose)] if summary else []
     if not summary or ((options.verbose or explained) and result.all_rows):
         parts.append(Screen(result=result, terminal=terminal, verbose=options.verbose, about=explained).text())
+    if not summary and any(each.is_weakness for each in result.answers):
+        parts[-1] += "Outages that need a fault are weaknesses, and do not fail this run (--fail-on breakage).\n"
     return Report(
         command="drill",
         result=result,
@@ -184,6 +189,7 @@ def _request(options: argparse.Namespace) -> Request:
         once=tuple(options.once),
         twice=tuple(options.twice),
         kinds=tuple(options.kinds),
+        fail_on=options.fail_on or "",
         healthy=options.healthy,
         now=options.now,
         node=options.node,

@@ -62,7 +62,7 @@ def change_summary(found: ChangeResult) -> Summary:
         *(item_of("stuck", each) for each in alerts(a for a in cells if a.name == CHANGE.name and a.is_stuck)),
         *_notes(explaining),
         *(item_of("new", each) for each in alerts(a for a in cells if a.name != CHANGE.name)),
-        *(Item("unread", _unread(each, found)) for each in result.unrendered),
+        *(Item("unread", _unread(each, found)) for each in found.change.unrendered),
         *_notes(each for each in notes if not each.is_failure and each not in explaining),
     ]
     context = " ".join([_extent(found.change, found.since), *_deletions(found.change), *_restarts(found)])
@@ -88,7 +88,8 @@ def _notes(notes: Iterable[Note]) -> Iterator[Item]:
 
 def _headline(found: ChangeResult) -> str:
     result = found.result
-    failing, names = findings(result.answers), short_names(row.name for row in result.all_rows)
+    failing = [each for each in findings(result.answers) if not each.is_weakness]
+    names = short_names(row.name for row in result.all_rows)
     applied = {each.about for each in failing if each.name == CHANGE.name}
     rows = [row for row in result.all_rows if not applied.isdisjoint((row.name, *row.services, *row.controllers))]
     longest = max((FOREVER if row.broken else row.outcomes[CHANGE.name].seconds for row in rows), default=0)
@@ -107,6 +108,8 @@ def _headline(found: ChangeResult) -> str:
         return f"The rollout of {some_names([names[row.name] for row in rows if not row.is_address])} {gets} stuck."
     if refused or failing:
         return refused or f"This change brings {counted(len(alerts(failing)), 'new finding')}."
+    if weak := len(alerts(result.answers)):
+        return f"This change brings {weak} new {'weakness' if weak == 1 else 'weaknesses'}."
     if result.unrendered and not found.change.old.objects:
         return f"No answer, because nothing of {found.since} could be read."
     is_partial = (

@@ -24,7 +24,15 @@ from typing import TYPE_CHECKING, Any
 from attrs import evolve, field
 
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS
-from clusterproof.checker.inputs.targets.check_file_keys import DRILL, ENVIRONMENT, FAULT, KEYS, SWITCH, UNDETERMINED
+from clusterproof.checker.inputs.targets.check_file_keys import (
+    DRILL,
+    ENVIRONMENT,
+    FAIL_ON,
+    FAULT,
+    KEYS,
+    SWITCH,
+    UNDETERMINED,
+)
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, dashed, unknown
 from clusterproof.checker.inputs.targets.request import (
     ActionChoice,
@@ -168,9 +176,9 @@ class _Reader:
         _refuse_unknown(fields, DRILL, "a drill")
         for name in DRILL:
             self._record_place(f"drill.{name}", fields, name)
-        lists: dict[str, Any] = {name: self._texts(name, fields) for name in DRILL}
+        lists: dict[str, Any] = {name: self._texts(name, fields) for name in DRILL if name != "fail_on"}
         lists["kinds"] = tuple(self._kinds(each, fields) for each in lists["kinds"])
-        return DrillChoice(**lists)
+        return DrillChoice(**lists, fail_on=fields.choice("fail_on", FAIL_ON, ""))
 
     def _kinds(self, text: str, fields: Any) -> str:
         """The path of a file of kinds. Earlier releases read it from the working folder, so it is also found there."""

@@ -21,6 +21,7 @@ TIMES: Schema = {
 SCALAR: Schema = {"type": ["string", "number", "boolean", "null"]}
 
 UNDETERMINED = ("allow", "forbid")
+FAIL_ON = ("outages", "breakage")
 SWITCH = ("on", "off")
 
 
@@ -69,6 +70,7 @@ DRILL: Mapping[str, Key] = {
     "kinds": Key("files that say what operators make of further kinds", lambda: _one_or_more(TEXT)),
     "twice": Key("workloads that may get a second pod, or all", lambda: _one_or_more(TEXT)),
     "once": Key("workloads that may run only once", lambda: _one_or_more(TEXT)),
+    "fail_on": Key("breakage: an outage that needs a fault does not fail the run", lambda: {"enum": [*FAIL_ON, None]}),
 }
 
 

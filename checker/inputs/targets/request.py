@@ -78,6 +78,8 @@ class DrillChoice:
     """Workloads that may get a second pod."""
     kinds: tuple[str, ...] = ()
     """Files that say what operators make of further kinds."""
+    fail_on: str = ""
+    """`breakage` or `outages`; empty for the default, which is `outages`."""
     seed: int | None = None
     placements: int | None = None
     """How many placements are drawn at random; None for the default."""
@@ -298,6 +300,7 @@ def _merged_drills(first: DrillChoice | None, over: DrillChoice | None) -> Drill
         once=(*first.once, *over.once),
         twice=(*first.twice, *over.twice),
         kinds=(*first.kinds, *over.kinds),
+        fail_on=over.fail_on or first.fail_on,
         seed=first.seed if over.seed is None else over.seed,
         placements=first.placements if over.placements is None else over.placements,
     )

@@ -18,10 +18,12 @@ SIDE |= {"k8s/db/c.yaml": workload("c"), "tools/load/load.yaml": workload("load"
 
 
 def written(files, *words):
-    """Run the command in a folder with some files, and return what it has written."""
+    """Run the command in a folder with some files, and return what it has written besides the usual `drill`."""
     write(files)
     assert main(["init", *words]) == 0
-    return yaml.safe_load(OWN.read_text())
+    found = yaml.safe_load(OWN.read_text())
+    assert found.pop("drill") == {"fail_on": "breakage"}
+    return found
 
 
 def test_doubtful_units_are_commented_out(drill):
