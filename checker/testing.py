@@ -20,7 +20,7 @@ from typing import Any
 
 from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
 from clusterproof.checker.check.summary import SpeedWarning
-from clusterproof.checker.render.text import trace_text
+from clusterproof.checker.render.text import Printed, trace_text
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
@@ -258,7 +258,8 @@ def _passed(result: CheckResult, *, allow_undetermined: bool) -> CheckResult:
     allowed = {Verdict.PROVED, None} | ({Verdict.UNDETERMINED} if allow_undetermined else set())
     failed = [one for one in result.properties if one.verdict not in allowed]
     if failed:
-        raise PropertyFailed("\n" + "\n".join(_failure(one) for one in failed))
+        printed = Printed()
+        raise PropertyFailed("\n" + "\n".join(_failure(one, printed) for one in failed))
     if result.verdict is None:
         reasons = "; ".join(map(str, result.not_checked)) or "the system has no properties"
         raise PropertyFailed(f"nothing was checked: {reasons}")
@@ -273,7 +274,7 @@ def warn_of_mistakes(result: CheckResult) -> None:
             warnings.warn(line, SpecWarning, stacklevel=4)
 
 
-def _failure(one: PropertyResult) -> str:
+def _failure(one: PropertyResult, printed: Printed) -> str:
     if one.verdict is Verdict.REFUTED and one.traces:
-        return "\n".join(trace_text(trace, replay_line(trace), WIDTH) for trace in one.traces)
+        return "\n".join(trace_text(trace, replay_line(trace), WIDTH, printed) for trace in one.traces)
     return f"{one}\n"

@@ -108,6 +108,11 @@ class Narration:
     machinery: Sequence[Action[...]] = ()
     """Actions that many scenarios do not need. They cause no warning if they never happen."""
 
+    @property
+    def summarizes(self) -> bool:
+        """Whether the system describes its states itself, as a cluster does. Otherwise traces show them whole."""
+        return self.describe is not _no_lines or self.show is not None
+
 
 def _no_obstacle(*_: object) -> str:
     return ""

@@ -19,6 +19,7 @@ from clusterproof.checker.render.phrases import (
     ChangeCells,
     change_cells,
     ending,
+    final_parts,
     headline_parts,
     loop_steps,
     mark,
@@ -207,10 +208,11 @@ def _state_label(trace: Trace, index: int) -> str:
 def _state_rows(trace: Trace, index: int) -> tuple[list[str], list[str]]:
     """The parts of a state's heading, and its rows."""
     if index == 0:
-        return ["0", "initial"], [_row(font(escaped(part), INK, 11)) for part in _limited(trace.initial)]
+        parts = trace.initial if trace.is_whole else _limited(trace.initial)
+        return ["0", "initial"], [_row(font(escaped(part), INK, 11)) for part in parts]
     step = trace.steps[index - 1]
     cells = [change_cells(change) for change in step.changes]
-    shown = cells if len(cells) <= MAX_ROWS else cells[: MAX_ROWS - 1]
+    shown = cells if trace.is_whole or len(cells) <= MAX_ROWS else cells[: MAX_ROWS - 1]
     rows = [_change_row(cell) for cell in shown]
     if len(shown) < len(cells):
         rows.append(_row(font(f"and {len(cells) - len(shown)} more changes", GREY, 10)))
@@ -255,7 +257,8 @@ def _add_ending(graph: graphviz.Digraph, trace: Trace) -> None:
 
 def _why_rows(trace: Trace) -> list[str]:
     rows = []
-    for heading, lines in reasons(trace, brief=True):
+    final = [("end", final_parts(trace))] if final_parts(trace) else []
+    for heading, lines in (*final, *reasons(trace, brief=True)):
         rows.append(_row(f"<B>{font(heading, AMBER, 12)}</B>"))
         rows += [_row(font(escaped(line.strip()), INK, 11)) for line in lines]
     return rows + [_row(font(escaped(starved_text(one)), INK, 11)) for one in trace.starved]

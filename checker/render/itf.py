@@ -84,6 +84,7 @@ def from_json(data: Any) -> Trace:
         states_seen=meta.count("states_seen"),
         shortest=meta.flag("shortest"),
         initial=meta.texts("initial"),
+        final=meta.texts("final") if "final" in meta else (),
         steps=tuple(_step_from_json(state.inner(META), index) for index, state in enumerate(states) if index),
         states=tuple(_state_from_json(state, names) for state in states) if meta.flag("full_states") else (),
         loop_from=loop_from,
@@ -184,6 +185,7 @@ def _meta_to_json(trace: Trace) -> dict[str, Any]:
         "states_seen": trace.states_seen,
         "shortest": trace.shortest,
         "initial": list(trace.initial),
+        **({"final": list(trace.final)} if trace.final else {}),
         "full_states": bool(trace.states),
         "stutters": trace.stutters,
         "starved": [

@@ -9,6 +9,7 @@ from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.render.phrases import (
     change_cells,
     ending,
+    final_parts,
     is_api_object,
     length_text,
     loop_steps,
@@ -101,20 +102,19 @@ def sequence_diagram(trace: Trace, api_lane: str = API_SERVER) -> str:
         diagram.lane(api_lane)
     diagram.note_over_all([title(trace), *trace.initial])
     repeated = loop_steps(trace)
-    for number, step in enumerate(trace.steps, start=1):
+    for number in range(1, len(trace.steps) + 1):
         if number in repeated[:1]:
             diagram.begin_loop("forever")
         if network:
             _add_row(diagram, network, network.rows[number])
         else:
-            _add_step(diagram, number, step, mark(trace) if number == len(trace.steps) else "", api_lane)
+            _add_step(diagram, trace, number, api_lane)
     if repeated:
         diagram.close()
     if network:
         _add_arrows(diagram, network, None)
-    last = [ending(trace), *map(starved_text, trace.starved), *why_lines(trace)]
-    if any(last):
-        diagram.note_over_all([line for line in last if line])
+    if last := _last_lines(trace):
+        diagram.note_over_all(last)
     return str(diagram)
 
 
@@ -143,10 +143,11 @@ def _add_arrows(diagram: SequenceDiagram, network: Diagram, ended: int | None) -
             diagram.message(each.sender, each.to, [arrow_text(each), *[since] * bool(each.field)], line + head)
 
 
-def _add_step(diagram: SequenceDiagram, number: int, step: TraceStep, marked: str, api_lane: str) -> None:
+def _add_step(diagram: SequenceDiagram, trace: Trace, number: int, api_lane: str) -> None:
+    step, marked = trace.steps[number - 1], mark(trace) if number == len(trace.steps) else ""
     lines = [f"{number} {time_text(step.at_seconds)} {_action(step)}".replace("  ", " ")]
     changes = [str(change_cells(change)) for change in step.changes]
-    lines += _shortened(changes)
+    lines += changes if trace.is_whole else _shortened(changes)
     if marked:
         lines.append(marked)
     if step.fault:
@@ -169,6 +170,12 @@ def _shortened(lines: Sequence[str]) -> list[str]:
     if len(lines) <= MAX_LINES:
         return [*lines]
     return [*lines[: MAX_LINES - 1], f"and {len(lines) - MAX_LINES + 1} more changes"]
+
+
+def _last_lines(trace: Trace) -> list[str]:
+    """The last state, what follows it, and the explanation."""
+    final = [part if number else f"end: {part}" for number, part in enumerate(final_parts(trace))]
+    return [*filter(None, [*final, ending(trace), *map(starved_text, trace.starved), *why_lines(trace)])]
 
 
 def why_lines(trace: Trace) -> list[str]:
@@ -200,8 +207,7 @@ def trace_markdown(trace: Trace) -> str:
     """Write a trace as Markdown: a sequence diagram if it is readable, else a table, and the explanation."""
     if len(trace.steps) <= MAX_MESSAGES:
         return f"```mermaid\n{sequence_diagram(trace)}```\n"
-    last = [ending(trace), *map(starved_text, trace.starved), *why_lines(trace)]
-    after = "".join(f"- {markdown(line)}\n" for line in last if line)
+    after = "".join(f"- {markdown(line)}\n" for line in _last_lines(trace))
     head = f"**{markdown(title(trace))}**, {length_text(trace)}"
     return f"{head}\n\n{step_table(trace)}\n{after}"
 

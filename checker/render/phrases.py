@@ -120,6 +120,11 @@ def ending(trace: Trace) -> str:
     return NOTHING_MORE if stuck and trace.kind not in {*SAFETY_KINDS, *WITNESS_KINDS, RUN_KIND} else ""
 
 
+def final_parts(trace: Trace) -> list[str]:
+    """The fields of the last state; none if it is the initial one, or if the system summarizes its states."""
+    return [*map(printable, trace.final)] if trace.steps else []
+
+
 def starved_text(starved: Starved) -> str:
     """A fair action that the loop never takes."""
     where = f"{starved.enabled_in} of {counted(starved.loop_states, 'state')} of the loop"

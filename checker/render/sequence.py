@@ -51,10 +51,12 @@ def diagram_of(trace: Trace) -> Diagram:
     """The diagram of a trace that has messages. Lanes come in the order in which they first act."""
     networks = {message.field for message in trace.messages}
     ended = {message.ended for message in trace.messages}
-    rows = [Row(number=0, lane="", text="start")]
+    rows = [
+        Row(number=0, lane="", text="start", changes=tuple(map(printable, trace.initial)) if trace.is_whole else ())
+    ]
     for number, step in enumerate(trace.steps, start=1):
         changes = [str(change_cells(each)) for each in step.changes if each.object_name not in networks]
-        if len(changes) > MAX_CHANGES:
+        if len(changes) > MAX_CHANGES and not trace.is_whole:
             changes[MAX_CHANGES - 1 :] = [f"and {len(changes) - MAX_CHANGES + 1} more changes"]
         text = step_text(step)
         if number in ended:  # the arrow shows which message was chosen

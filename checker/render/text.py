@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from textwrap import wrap
 
 from attrs import evolve
@@ -12,6 +12,7 @@ from clusterproof.checker.render.phrases import (
     ChangeCells,
     change_cells,
     ending,
+    final_parts,
     headline_parts,
     loop_steps,
     mark,
@@ -53,22 +54,35 @@ class Columns:
         return f"{cells.object_name:<{self.object_width}} {cells.path}" if cells.path else cells.object_name
 
 
-def trace_text(trace: Trace, replay_command: str, width: int = 120) -> str:
+Printed = dict[tuple[str, ...], str]
+"""The steps that a report has printed so far, each with the name of its property."""
+
+
+def trace_text(trace: Trace, replay_command: str, width: int = 120, printed: Printed | None = None) -> str:
     """Write a trace as text with lines up to `width`, except for the command that replays it.
 
     replay_command: the command that runs the trace again. It stays on one line so that it can be copied. Empty if there
     is none.
     """
-    columns = _measure(trace, max(width, MIN_WIDTH))
-    lines = [*_wrapped("   ".join(headline_parts(trace)), columns.width, "", " " * 8)]
-    lines += _step_lines(trace, columns)
-    lines += _ending_lines(trace, columns)
-    lines += _reason_lines(trace, columns.width)
+    width = max(width, MIN_WIDTH)
+    lines = [*_wrapped("   ".join(headline_parts(trace)), width, "", " " * 8)]
+    lines += execution_lines(trace, width, {} if printed is None else printed)
+    lines += _reason_lines(trace, width)
     if scope_text(trace):
-        lines += _wrapped(scope_text(trace), columns.width, f"  {'scope':<{HEADING_WIDTH}}", " " * (HEADING_WIDTH + 2))
+        lines += _wrapped(scope_text(trace), width, f"  {'scope':<{HEADING_WIDTH}}", " " * (HEADING_WIDTH + 2))
     if replay_command:
         lines.append(f"  {'replay':<{HEADING_WIDTH}}{printable(replay_command)}")
     return "\n".join(line.rstrip() for line in lines) + "\n"
+
+
+def execution_lines(trace: Trace, width: int, printed: Printed) -> list[str]:
+    """The first state, every step with its changes, the last state, and what follows. Equal ones are printed once."""
+    columns = _measure(trace, max(width, MIN_WIDTH))
+    lines = (*_step_lines(trace, columns), *_ending_lines(trace, columns))
+    if trace.steps and lines in printed:
+        return _wrapped(f"the same as for {printed[lines]}", columns.width, f"  {'steps':<{HEADING_WIDTH}}", " " * 12)
+    printed[lines] = printable(f"{trace.property_name} [{trace.object_name}]".removesuffix(" []"))
+    return [*lines]
 
 
 def _measure(trace: Trace, width: int) -> Columns:
@@ -101,7 +115,8 @@ def _changes(trace: Trace) -> list[Change]:
 def _step_lines(trace: Trace, columns: Columns) -> Iterator[str]:
     broken_by = len(trace.steps)
     start = f"  {0:>{columns.number_width}}"
-    initial = [ChangeCells(printable(", ".join(trace.initial)), "", "")] if trace.initial else []
+    parts = [*map(printable, trace.initial)]
+    initial = _state_cells(parts if trace.is_whole else [", ".join(parts)], columns)
     yield from _line(start, "initial", initial, mark(trace) if broken_by == 0 else "", columns)
     repeated = loop_steps(trace)
     for number, step in enumerate(trace.steps, start=1):
@@ -111,6 +126,20 @@ def _step_lines(trace: Trace, columns: Columns) -> Iterator[str]:
         start = f"{edge} {number:>{columns.number_width}}{GAP}{time_text(step.at_seconds)}"
         cells = [change_cells(change) for change in step.changes]
         yield from _line(start, step_text(step), cells, mark(trace) if number == broken_by else "", columns)
+    if final := final_parts(trace):
+        yield from _line(" ", "end", _state_cells(final, columns), "", columns)
+
+
+def _state_cells(parts: Sequence[str], columns: Columns) -> list[ChangeCells]:
+    """The parts of a state, as many on each line as fit. A part with several values has a line of its own."""
+    lines: list[list[str]] = []
+    for part in filter(None, parts):
+        is_simple = lines and ", " not in lines[-1][0] and ", " not in part
+        if is_simple and len(", ".join([*lines[-1], part])) <= columns.width - columns.change_at:
+            lines[-1].append(part)
+        else:
+            lines.append([part])
+    return [ChangeCells(", ".join(line), "", "") for line in lines]
 
 
 def _line(start: str, text: str, changes: list[ChangeCells], marked: str, columns: Columns) -> Iterator[str]:

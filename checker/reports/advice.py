@@ -16,7 +16,7 @@ from clusterproof.checker.reports.evidence_files import Evidence
 from clusterproof.checker.reports.words import MANAGED, command_of, file_command
 from clusterproof.checker.results.reasons import Growth, parts_of
 from clusterproof.checker.results.result import NO_MACHINE_CODE, CheckResult
-from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import series
@@ -68,7 +68,8 @@ def _with_traces(
         if evidence.traces:
             path = next(iter(evidence.traces.values()))
             target = subject.request.target
-            yield file_command("replay", path, target), "see every step"
+            is_shown = all(trace.is_whole for trace in result.traces)
+            yield file_command("replay", path, target), "run the trace again" if is_shown else "see every step"
             yield file_command("graph", path, target), "draw the trace"
         else:
             yield command_of(asked, command, "--out", "traces"), "save the traces and pictures"
@@ -122,10 +123,12 @@ def _steps(subject: Subject, asked: Request, result: CheckResult, evidence: Evid
         stops = set()
     if subject.is_cluster and undecided and stops != {StoppedBy.REFUTATION}:  # else an outage is known already
         yield from _with_a_drill(subject, asked)
-    if StoppedBy.SECONDS in stops:
+    if any(FIRST_REFUTATION in parts_of(one.reason) for one in result.properties):
+        yield command_of(asked), "check the rest, without --stop-at-first"
+    elif StoppedBy.SECONDS in stops:
         longer = attrs.evolve(asked, bounds={**asked.bounds, "seconds": 3600.0})
         yield command_of(longer), "search for up to an hour"
-    elif StoppedBy.REFUTATION in stops:
+    elif StoppedBy.REFUTATION in stops and undecided:
         longer = attrs.evolve(asked, bounds={**asked.bounds, "seconds": DEFAULT_SECONDS})
         yield command_of(longer), "search ten minutes for the other answers"
     elif at_the_start not in {None, StoppedBy.OTHER} or stops & {

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.phrases import change_cells, ending, reasons, step_text, time_text
+from clusterproof.checker.render.text import Printed, execution_lines
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace
@@ -18,7 +19,7 @@ from clusterproof.wording import counted, listed
 COLUMN = 12
 MAX_OBJECTS = 4
 MAX_LINES = 22
-"""How many lines the findings may take on the first screen."""
+"""How many lines the findings of a cluster or an operator may take on the first screen."""
 MAX_STEPS = 6
 MAX_LOG_LINES = 16
 """The limit if every step has a line of its own. It is larger, because a log with gaps explains little."""
@@ -49,6 +50,16 @@ class Finding:
             yield from _row(terminal, heading, _limited([*map(printable, _merged_changes(changes))], MAX_CHANGES))
         if with_steps:
             yield from _row(terminal, "steps", _steps(first, terminal.width - COLUMN))
+
+    def whole_lines(self, terminal: Terminal, printed: Printed) -> Iterator[str]:
+        """The headline, all reasons, and the first trace with nothing left out."""
+        first = self.traces[0]
+        yield from headline(terminal, Verdict.REFUTED, self.property_name, self.objects)
+        for heading, lines in reasons(first):
+            yield from _row(terminal, heading, lines)
+        if len(self.objects) > 1:
+            yield from _row(terminal, "shown", [f"the steps for {printable(first.object_name)}; -v shows the others"])
+        yield from execution_lines(first, terminal.width, printed)
 
 
 def _merged_changes(changes: Iterable[str]) -> Iterator[str]:
@@ -91,9 +102,12 @@ def findings(properties: Iterable[PropertyResult]) -> list[Finding]:
 
 
 def finding_sections(found: Sequence[Finding], terminal: Terminal) -> Iterator[list[str]]:
-    """The findings that fit on the first screen, the first one with its steps. The rest are only named."""
-    space = MAX_LINES
+    """Each finding with its whole trace. Of summarized ones, those that fit on a screen, and the first one's steps."""
+    space, printed = MAX_LINES, Printed()
     for number, finding in enumerate(found):
+        if finding.traces and finding.traces[0].is_whole:
+            yield [*finding.whole_lines(terminal, printed)]
+            continue
         lines = [*finding.lines(terminal, with_steps=number == 0)]
         if number and len(lines) + 1 > space:
             names = listed(dict.fromkeys(one.property_name for one in found[number:]), MAX_OBJECTS)

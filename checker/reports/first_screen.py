@@ -18,7 +18,7 @@ from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.result import PropertyResult
-from clusterproof.checker.results.stop_reason import ALL_DECIDED, BoundReached
+from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION, BoundReached
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.wording import counted, listed
 
@@ -75,6 +75,10 @@ def _undetermined(outcome: ReportData) -> Iterator[list[str]]:
         if names and PROVES_NOTHING not in parts_of(reason):
             groups.append((reason, names))
     for reason, names in groups[:MAX_GROUPS]:
+        if parts_of(reason) == (FIRST_REFUTATION,):
+            text = f"{listed(names, MAX_NAMES)}: --stop-at-first ended the search"
+            yield outcome.terminal.row("not checked", printable(text), COLUMN + 2)
+            continue
         stopped = "the search stopped at " if isinstance(next(iter(parts_of(reason)), ""), BoundReached) else ""
         yield _with_reason(outcome, Verdict.UNDETERMINED, listed(names, MAX_NAMES), f"{stopped}{reason}")
     if rest := [name for _, names in groups[MAX_GROUPS:] for name in names]:
@@ -95,6 +99,8 @@ def _others(outcome: ReportData) -> Iterator[str]:
     if outcome.result.coverage is not None:
         unbroken = properties(len(verdicts) - len(failed), "other" if failed else "")
         text = f"{unbroken}: the random search found no counterexample, which proves nothing."
+        if outcome.cut.endswith(FIRST_REFUTATION):
+            text = f"{unbroken}: not checked, because --stop-at-first ended the search."
         yield from outcome.terminal.row("", text, 0) if len(verdicts) > len(failed) else ()
     elif proved and len(proved) == len(verdicts):
         yield from headline(outcome.terminal, Verdict.PROVED, f"{properties(len(proved))}: {', '.join(proved)}", [])

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from typing import Any
 
 from clusterproof.checker.render.html.document import Facts, Frame, Story
@@ -14,6 +15,7 @@ from clusterproof.checker.results.trace import Trace, TraceStep
 from clusterproof.checker.search.replay.differences import HIDDEN
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.replay.whole_run import run_of
+from clusterproof.checker.search.replay.whole_states import Serials, serial_names
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import System
 
@@ -25,7 +27,7 @@ States = Sequence[Mapping[str, Any]]
 def trace_story(trace: Trace, replay: str, whole: Compiled) -> Story:
     """The story of a trace. replay: the command that replays it. whole: its system."""
     pictures = _pictures(trace, whole)
-    states = pictures or visible_fields(trace.states, whole)
+    states = pictures or visible_fields(trace.states, whole, _serials(trace, whole))
     start = 0 if any(step.at_seconds is not None for step in trace.steps) else None
     frames = [Frame(text=BEFORE, doc="" if pictures else "; ".join(trace.initial), seconds=start, state=states[0])]
     frames += [frame_of(step, state) for step, state in zip(trace.steps, states[1:], strict=True)]
@@ -79,10 +81,25 @@ def is_cluster(system: System[Any]) -> bool:
     return isinstance(system.initial_states[0], Cluster)
 
 
-def visible_fields(states: States, whole: Compiled) -> States:
-    """The states without internal fields of the checker, such as the faults that are left."""
-    hidden = {slot.path for slot in whole.schema.slots if slot.role in HIDDEN}
-    return [{path: value for path, value in state.items() if path not in hidden} for state in states]
+def visible_fields(states: States, whole: Compiled, serials: Sequence[Serials]) -> States:
+    """The states without internal fields, such as the faults that are left, and with the names of serial numbers."""
+    slots = whole.schema.slots
+    named = [{slots[slot].path: name for slot, name in each.items()} for each in serials]
+    hidden = {slot.path for slot in slots if slot.role in HIDDEN}.difference(*named)
+    return [
+        {path: names.get(path, value) for path, value in state.items() if path not in hidden}
+        for state, names in zip(states, named, strict=True)
+    ]
+
+
+def _serials(trace: Trace, whole: Compiled) -> list[Serials]:
+    """The names of the serial numbers in each state of a trace; none for steps of a log that do not replay."""
+    if trace.is_whole and whole.schema.serial_slots:
+        with suppress(ReplayError):
+            run = run_of(whole, trace.run)
+            names = serial_names(whole, run.steps, run.rows)
+            return [names[number] for number in run.shown]
+    return [{} for _ in trace.states]
 
 
 def _pictures(trace: Trace, whole: Compiled) -> States | None:

@@ -140,6 +140,8 @@ class Trace:
     shortest: bool = True
     initial: tuple[str, ...] = ()
     """The parts of a line that describes the initial state."""
+    final: tuple[str, ...] = ()
+    """The same for the last state; empty if the system summarizes its states, as a cluster does."""
     steps: tuple[TraceStep, ...] = ()
     states: tuple[Mapping[str, Any], ...] = ()
     """The initial state and the state after each step, as {slot path: value}."""
@@ -152,6 +154,11 @@ class Trace:
     messages: tuple[Message, ...] = ()
     run: Mapping[str, Any] = Factory(dict)
     """The JSON from which `replay` builds the system again: target, files, scope and so on."""
+
+    @property
+    def is_whole(self) -> bool:
+        """Whether the trace has every field of its first and last state, and reports may leave out none of it."""
+        return bool(self.final)
 
     @property
     def faults(self) -> int:

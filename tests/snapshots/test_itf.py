@@ -70,6 +70,7 @@ FIELDS[Trace] = {
     "states_seen": count,
     "shortest": st.booleans(),
     "initial": texts,
+    "final": texts,
     "steps": tuples_of(TraceStep),
     "states": st.just(()),
     "loop_from": st.none(),

@@ -55,7 +55,7 @@ def test_witnesses_know_since_when():
     trace = only_trace(box(at_most_one_thing))
 
     assert trace.why.witnesses == (Witness(text="n0", since_step=1), Witness(text="n1", since_step=2))
-    assert trace.steps[0].changes == (Change(object_name="things/n0", path="", before=None, after=""),)
+    assert trace.steps[0].changes == (Change(object_name="things/n0", path="", before=None, after="(old false)"),)
 
 
 def test_a_step_property_blames_what_the_step_changed():

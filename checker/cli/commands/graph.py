@@ -19,6 +19,7 @@ from clusterproof.checker.render.picture import write_graph
 from clusterproof.checker.running.reexecution import reexecute
 from clusterproof.checker.search.replay.differences import Differences
 from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.replay.whole_states import serial_names, state_parts
 from clusterproof.checker.search.shared.answers import plain
 from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.data_classes import define
@@ -113,9 +114,12 @@ def explored(subject: Subject, max_depth: int | None = None) -> StateSpace:
     depths = [0] * len(rows)
     always = [each for each in subject.system.properties if each.kind == "always"]
     invariants = [instance for each in always for instance in compiled.property_instances(each)]
+    (first,) = serial_names(compiled, (), rows[:1])
+    start = ["the start"] if subject.system.narration.summarizes else [*state_parts(compiled, rows[0], first)]
     for number, row in enumerate(rows):  # it grows during the iteration
-        changed = [change_cells(change) for change in differences.between(rows[0], row)]
-        space.nodes.append([str(cells) for cells in changed] or ["as at the start" if number else "the start"])
+        (serials,) = serial_names(compiled, (), [row])  # without a way to the state, the names show only their order
+        changed = [change_cells(change) for change in differences.between(rows[0], row, (first, serials))]
+        space.nodes.append([str(cells) for cells in changed] or (["as at the start"] if number else start))
         if any(not compiled.judge(instance, row).holds for instance in invariants):
             space.bad.append(number)
         if max_depth is not None and depths[number] >= max_depth:

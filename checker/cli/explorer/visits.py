@@ -15,6 +15,7 @@ from clusterproof.checker.search.replay.building import seconds_of, trace_step
 from clusterproof.checker.search.replay.differences import Differences, state_values
 from clusterproof.checker.search.replay.narrated import narrated, with_line
 from clusterproof.checker.search.replay.whole_run import Run
+from clusterproof.checker.search.replay.whole_states import Serials, serial_names
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.memo import Memo, remember
 from clusterproof.data_classes import define
@@ -84,28 +85,34 @@ class Visits:
         """A frame for each state along the choices."""
         visits = self.along(choices)
         if any(visit.frame is None for visit in visits):
-            states = self._states(visits)
+            path = path_of(visits)
+            serials = serial_names(self.compiled, path.steps, path.rows)
+            states = self._states(visits, serials)
             seconds = 0 if self.compiled.system.timing == "timed" and self.compiled.timer_slots else None
             for number, visit in enumerate(visits):
                 step = visit.step
                 if seconds is not None and step is not None and step.instance is self.compiled.clock:
                     seconds += seconds_of((step.instance, step.label))
-                visit.frame = visit.frame or self._frame(visits, number, states[number], seconds)
+                visit.frame = visit.frame or self._frame(visits, serials, number, states[number], seconds)
         return [visit.frame for visit in visits if visit.frame is not None]
 
-    def _frame(self, visits: Sequence[Visit], number: int, state: Any, seconds: int | None) -> Frame:
+    def _frame(
+        self, visits: Sequence[Visit], serials: Sequence[Serials], number: int, state: Any, seconds: int | None
+    ) -> Frame:
         visit = visits[number]
         if visit.step is None:
             return Frame(text=BEFORE, seconds=seconds, state=state)
-        changes = self._differences.between(visits[number - 1].row, visit.row)
+        changes = self._differences.between(visits[number - 1].row, visit.row, (serials[number - 1], serials[number]))
         stepped = visit.step.instance, visit.step.label
         said = narrated(self.compiled, visits[number - 1].row, stepped)
         return frame_of(with_line(trace_step(stepped, changes, seconds), said), state)
 
-    def _states(self, visits: Sequence[Visit]) -> list[Any]:
+    def _states(self, visits: Sequence[Visit], serials: Sequence[Serials]) -> list[Any]:
         """The picture of a cluster, or the fields of any other system. A picture that is cached is None."""
         if not self._is_cluster:
-            return [*visible_fields([state_values(self.compiled, visit.row) for visit in visits], self.compiled)]
+            return [
+                *visible_fields([state_values(self.compiled, visit.row) for visit in visits], self.compiled, serials)
+            ]
         from clusterproof.models.kubernetes.explain.picture import picture
 
         path = path_of(visits)

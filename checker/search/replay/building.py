@@ -16,6 +16,7 @@ from clusterproof.checker.search.replay.differences import Differences, objects_
 from clusterproof.checker.search.replay.messages import follow_messages
 from clusterproof.checker.search.replay.narrated import arrows_of, narrated, with_line
 from clusterproof.checker.search.replay.replay import replay_steps
+from clusterproof.checker.search.replay.whole_states import Serials, serial_names, state_parts
 from clusterproof.checker.search.shared.answers import Counterexample, has_clock, plain
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
@@ -65,6 +66,7 @@ class _TraceBuilder:
     compiled: Compiled
     found: Counterexample
     differences: Differences = field(init=False)
+    serials: list[Serials] = field(init=False)
     shown: list[int] = field(init=False)
     """The numbers of the steps that the trace shows, from 1."""
     loop: list[int] = field(init=False)
@@ -74,6 +76,7 @@ class _TraceBuilder:
         self.differences = Differences(self.compiled)
         found = self.found
         last = len(found.path.steps)
+        self.serials = serial_names(self.compiled, found.path.steps, found.path.rows)
         self.shown = shown_steps(self.compiled, found.path.steps, found.loop_from)
         self.loop = [*range(found.loop_from, last)] if found.loop_from is not None else [last]
 
@@ -97,8 +100,8 @@ class _TraceBuilder:
             timing=compiled.system.timing,
             states_seen=states_seen,
             shortest=not liveness,
-            initial=tuple(compiled.system.narration.describe(compiled.schema.state(rows[0])))
-            or objects_present(compiled, rows[0]),
+            initial=self._initial(),
+            final=() if compiled.system.narration.summarizes else state_parts(compiled, rows[-1], self.serials[-1]),
             steps=tuple(map(with_line, steps, narrations)),
             messages=(*messages, *arrows_of(narrations)),
             states=tuple(state_values(compiled, rows[number]) for number in (0, *self.shown)),
@@ -119,6 +122,12 @@ class _TraceBuilder:
             },
         )
 
+    def _initial(self) -> tuple[str, ...]:
+        compiled, row = self.compiled, self.found.path.rows[0]
+        if not compiled.system.narration.summarizes:
+            return state_parts(compiled, row, self.serials[0])
+        return tuple(compiled.system.narration.describe(compiled.schema.state(row))) or objects_present(compiled, row)
+
     def _promised(self, number: int) -> Instance | FairnessGroup:
         """The instance or the group with a number."""
         return next(each for each in self.compiled.promised if each.number == number)
@@ -136,7 +145,8 @@ class _TraceBuilder:
             if seconds is not None and step_name[0] is self.compiled.clock:
                 seconds += seconds_of(step_name)
             if number in self.shown:
-                changes = self.differences.between(path.rows[number - 1], path.rows[number])
+                serials = self.serials[number - 1], self.serials[number]
+                changes = self.differences.between(path.rows[number - 1], path.rows[number], serials)
                 steps.append(trace_step(step_name, changes, seconds))
         return steps
 
@@ -231,6 +241,12 @@ class _TraceBuilder:
         )
         state = self.compiled.schema.state(self.found.path.rows[self.loop[0]])
         narration, instance = self.compiled.system.narration, self.found.instance
+        weak = (self._promised(one.label) for one in self.found.starved if one.fairness and not narration.summarizes)
+        notes += (
+            f"{one} is only weakly fair; strong fairness would rule out this loop"
+            for one in weak
+            if one is not self.compiled.clock
+        )
         notes += narration.explain(state, why.says)
         broken = BrokenClaim(property_name=instance.prop.name, says=why.says, about=(*instance.arguments, *blamed))
         diagnosis = narration.diagnose(state, broken)

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from functools import partial
 from typing import Any
 
-from attrs import field
+from attrs import evolve, field
 
 from clusterproof.checker.results.trace import Change
+from clusterproof.checker.search.replay.whole_states import Serials, part_text, value_text
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import text_of
@@ -16,7 +18,7 @@ from clusterproof.runtime.shapes import Shape
 from clusterproof.system import ChangedField
 
 HIDDEN = frozenset({"budget", "deadline", "serial", "held serial"})
-"""The checker's own slots, which are not part of the user's system."""
+"""The slots whose values mean nothing to users: the checker's own, and the ranks of serial numbers."""
 
 Shown = Mapping[str, Mapping[str, str]]
 
@@ -45,40 +47,53 @@ class Differences:
                 self._entry_of[child.slot] = child
             self._index(child, *(((*names, key), ids) if shape.kind == "object" else (names, (*ids, key))))
 
-    def between(self, before: str, after: str) -> tuple[Change, ...]:
-        """The changes of one step. An object that appeared or disappeared is one change, whatever it contains."""
-        show, state = self.compiled.system.narration.show, self.compiled.schema.state
-        changes = _shown_changes(show(state(before)), show(state(after))) if show else self._changes(before, after)
-        tidied = self.compiled.system.narration.tidy([*changes])
+    def between(self, before: str, after: str, serials: tuple[Serials, Serials] = ({}, {})) -> tuple[Change, ...]:
+        """The changes of one step. An object that appeared or disappeared is one change, whatever it contains.
+
+        serials: the names of the serial numbers in both rows.
+        """
+        narration, state = self.compiled.system.narration, self.compiled.schema.state
+        if narration.show:
+            changes = _shown_changes(narration.show(state(before)), narration.show(state(after)))
+        else:
+            changes = self._changes(before, after, *serials)
+        tidied = narration.tidy([*changes])
         return tuple(Change(object_name=n, path=path, before=old, after=new) for n, path, old, new in tidied)
 
-    def _changes(self, before: str, after: str) -> Iterator[ChangedField]:
+    def _changes(self, before: str, after: str, old: Serials, new: Serials) -> Iterator[ChangedField]:
         schema = self.compiled.schema
         covered: set[int] = set()
-        for number in differing_slots(before, after):
+        renamed = {number for number in {*old, *new} if old.get(number) != new.get(number)}
+        for number in sorted({*differing_slots(before, after), *renamed}):
             slot = schema.slots[number]
-            if number in covered or slot.role in HIDDEN:
+            if number in covered or (slot.role in HIDDEN and number not in renamed):
                 continue
             if slot.role == "presence":
                 covered.update(below.slot for below in self._entry_of[number].walk())
             then, now = schema.value_at(before, number), schema.value_at(after, number)
             names, ids = self._way_to.get(number, ((), ()))
-            for change in self._of_slot(number, then, now):
+            for change in self._of_slot(number, old.get(number, then), new.get(number, now), after, new):
                 yield ChangedField(
                     change.object_name, change.path, change.before, change.after, names, ids, (then, now)
                 )
 
-    def _of_slot(self, number: int, then: Any, now: Any) -> Iterator[Change]:
-        role = self.compiled.schema.slots[number].role
-        if role == "timer":
+    def _of_slot(self, number: int, then: Any, now: Any, after: str, serials: Serials) -> Iterator[Change]:
+        compiled = self.compiled
+        role, is_whole = compiled.schema.slots[number].role, not compiled.system.narration.summarizes
+        if role == "timer" and not is_whole:
             yield from self._timer(number, then, now)
+        elif role == "presence" and now and is_whole:
+            came = self._came_or_went(number, came=True)
+            fields = part_text(compiled, self._entry_of[number], after, serials)
+            yield evolve(came, after=f"{came.after} {fields}".lstrip())
         elif role in ("presence", "member"):
             yield self._came_or_went(number, came=bool(now))
         elif isinstance(then, frozenset) and isinstance(now, frozenset):
             yield from (self._named(number, None, text_of(new)) for new in now - then)
             yield from (self._named(number, text_of(gone), None) for gone in then - now)
         else:
-            yield self._named(number, _text(then), _text(now))
+            text = partial(value_text, compiled) if is_whole else text_of
+            yield self._named(number, *("" if value is None else text(value) for value in (then, now)))
 
     def _named(self, number: int, before: str | None, after: str | None) -> Change:
         slot = self.compiled.schema.slots[number]
@@ -119,10 +134,6 @@ def _shown_changes(before: Shown, after: Shown) -> Iterator[ChangedField]:
         for path in {**old, **new}:
             if old.get(path) != new.get(path):
                 yield ChangedField(name, path, old.get(path, ""), new.get(path, ""))
-
-
-def _text(value: Any) -> str:
-    return "" if value is None else text_of(value)
 
 
 def state_values(compiled: Compiled, row: str) -> dict[str, Any]:
