@@ -33,7 +33,7 @@ class Colocation:
 
     def option(self, action: Action[Any], arguments: tuple[Any, ...], options: Sequence[Any]) -> Any:
         """Pick the option of a choice. A rollout first stops the old pod next to the new ones, to free that place."""
-        if action is scheduler.bind:
+        if action is scheduler.bind and all(n in self._position for n in options):  # it also chooses volumes
             p = arguments[0]
             owner, staying = self._state.pods[p].owner, self._staying(p)
             joins = bool(staying) and not self._state.scope.template(p, owner).spec.listens
