@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 import shutil
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import closing
 from fnmatch import fnmatchcase
 from functools import partial
@@ -61,7 +61,7 @@ def read_declared(declaration: Declaration, settings: Settings) -> Deployed:
         failed = (each for each in roots if each in tree.parents and (each.unit.kind == FILES or not each.resources))
         return deployed_of(
             tree,
-            reader.plain.warnings(),
+            [*reader.plain.warnings(), *_idle_patterns(declaration, tree.matched)],
             declaration=declaration,
             environment=declaration.environment,
             environments=declaration.environments,
@@ -70,11 +70,22 @@ def read_declared(declaration: Declaration, settings: Settings) -> Deployed:
         )
 
 
+def _idle_patterns(declaration: Declaration, matched: Collection[str]) -> Iterator[str]:
+    """A warning for each pattern that excludes nothing. A path that exists may belong to another environment."""
+    file = declaration.file
+    for pattern, line in declaration.excluded.items():
+        if pattern not in matched and not os.path.lexists(file.parent / pattern):
+            advice = "write a path relative to this file, or Kind/name"
+            yield f"{file}:{line}: exclude: {pattern} matches nothing that was read; {advice}."
+
+
 @define(eq=False)
 class _DeclaredTree(UnitTree):
     """Accepts every unit, without the objects that the user excludes."""
 
-    excluded: Sequence[str] = ()
+    excluded: Collection[str] = ()
+    matched: set[str] = Factory(set)
+    """The patterns that have excluded something."""
 
     def add(self, new: Rendered, parent: Rendered | None = None) -> None:
         """Accept a unit."""
@@ -93,7 +104,9 @@ class _DeclaredTree(UnitTree):
         return bool(self.excluded) and (self._matches(*names) or self.excludes(Path(resource.file).resolve()))
 
     def _matches(self, *names: str) -> bool:
-        return any(fnmatchcase(name, each.removeprefix("./").rstrip("/")) for each in self.excluded for name in names)
+        found = {e for e in self.excluded for name in names if fnmatchcase(name, e.removeprefix("./").rstrip("/"))}
+        self.matched |= found
+        return bool(found)
 
 
 @define(eq=False)

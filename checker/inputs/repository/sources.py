@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from clusterproof.data_classes import frozen
@@ -37,8 +37,8 @@ class Declaration:
 
     file: Path
     sources: Sequence[DeclaredSource]
-    excluded: Sequence[str] = ()
-    """The patterns for files and objects that are not deployed."""
+    excluded: Mapping[str, int]
+    """The patterns for files and objects that are not deployed, each with the line of its `exclude`."""
     environment: str = ""
     environments: Sequence[str] = ()
     """The names of all environments in the file."""

@@ -50,7 +50,7 @@ if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.isolation.border import Border
 
 OWN_FILES = ("clusterproof.yaml", "clusterproof.yml")
-"""The names of the check file that speaks for its folder."""
+"""The names of the check file that speaks for its folder. It is never a manifest."""
 
 
 def read_check_file(path: Path, environment: str = "") -> Request | None:
@@ -71,7 +71,8 @@ def read_check_file(path: Path, environment: str = "") -> Request | None:
     if path.name in OWN_FILES:
         border.inside(path, str(path))
     documents = parse_documents(read_text(path), str(path), unique_keys=True)
-    if any(isinstance(node, MapNode) and {"apiVersion", "kind"} & set(node.entries) for node in documents):
+    has_kind = any(isinstance(node, MapNode) and {"apiVersion", "kind"} & set(node.entries) for node in documents)
+    if has_kind and path.name not in OWN_FILES:
         return None
     if len(documents) > 1:
         message = "a check file is one document; remove the others"
@@ -102,7 +103,7 @@ def _with_environment(reader: _Reader, wanted: str) -> Request:
     declaration = Declaration(
         file=Path(top.document.file),
         sources=[*read_sources(top), *sources.get(chosen, ())],
-        excluded=[text for each in levels for text in one_or_more(each, "exclude")],
+        excluded={text: each.line_of("exclude") for each in levels for text in one_or_more(each, "exclude")},
         environment=chosen,
         environments=[*parts],
     )

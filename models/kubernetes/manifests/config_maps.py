@@ -6,9 +6,12 @@ pkg/apis/core/validation/validation.go (ValidateConfigMap)
 
 from __future__ import annotations
 
+from itertools import filterfalse
+
 from clusterproof.models.kubernetes.api import ConfigMap
 from clusterproof.models.kubernetes.api.other import Secret
 from clusterproof.models.kubernetes.api.yaml_nodes import MapNode
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.names import DATA_KEY
@@ -45,4 +48,7 @@ def _keys(top: Fields, name: str) -> frozenset[str]:
     entry = top.node.entries.get(name)
     if top.has(name) and entry is not None and not isinstance(entry.node, MapNode):
         top.fail(name, "must be a mapping of keys to values")  # the usual message would print a secret
-    return frozenset(DATA_KEY.check(top, name, key) for key in top.fields_or_empty(name).node.entries)
+    entries = top.fields_or_empty(name).node.entries
+    for key in filterfalse(DATA_KEY, entries):  # it is not quoted, because KEY=VALUE is a common mistake
+        raise ManifestError(top.document.file, entries[key].line, name, f"has a name that is not {DATA_KEY.advice}")
+    return frozenset(entries)

@@ -50,6 +50,7 @@ from clusterproof.models.kubernetes.manifests.files import read_text, resolved
 from clusterproof.models.kubernetes.manifests.filled_keys import with_filled_keys
 from clusterproof.models.kubernetes.manifests.kinds import ModelledObject, Readers, read_object
 from clusterproof.models.kubernetes.manifests.lists import flatten, in_namespace
+from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY, read_policy
 from clusterproof.models.kubernetes.manifests.operator_kinds.generation import GeneratedObjects, generate_objects
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
 from clusterproof.models.kubernetes.manifests.priorities import with_priorities
@@ -243,6 +244,8 @@ class _Loader:
             setters=resource.setters,
             is_stored=is_stored,
         )
+        if written.key[:2] == NETWORK_POLICY:
+            read_policy(written)  # raises for an invalid one
         return top, read, written
 
     def _refuse(self, error: ManifestError, kind: str, name: str, file: str) -> None:

@@ -3,28 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from contextlib import suppress
 
 from clusterproof.models.kubernetes.api import LabelSelector
 from clusterproof.models.kubernetes.api.network_policies import NetworkPolicy, PolicyPeer, PolicyPort, PolicyRule
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.document import Document
-from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.probes import read_port
 from clusterproof.models.kubernetes.manifests.selectors import read_label_selector
 
 NETWORK_POLICY = ("networking.k8s.io", "NetworkPolicy")
 
 
 def network_policies(written: Iterable[WrittenObject]) -> Iterator[NetworkPolicy]:
-    """The policies among some objects. A malformed one is left out, because the API server refuses it."""
-    for each in written:
-        if each.key[:2] == NETWORK_POLICY:
-            with suppress(ManifestError):
-                yield _policy(each)
+    """The policies among some objects that were loaded."""
+    return (read_policy(each) for each in written if each.key[:2] == NETWORK_POLICY)
 
 
-def _policy(written: WrittenObject) -> NetworkPolicy:
+def read_policy(written: WrittenObject) -> NetworkPolicy:
+    """A policy. Raises ManifestError if the API server refuses it."""
     spec = Fields.of(written.node, "", Document(written.source.file)).fields_or_empty("spec")
     ingress = tuple(_rule(each, "from") for each in spec.items("ingress"))
     egress = tuple(_rule(each, "to") for each in spec.items("egress"))
@@ -56,8 +53,9 @@ def _peer(peer: Fields) -> PolicyPeer:
 
 
 def _port(item: Fields) -> PolicyPort:
-    port = item.integer_or_text("port")
-    if isinstance(port, str) and port.isdecimal():
-        item.fail("port", "write a number without quotes, or the name of a container port")
+    port = read_port(item, "port")
+    if item.has("endPort") and not isinstance(port, int):
+        item.fail("endPort", "needs a number as port; write one, or remove endPort")
+    last = item.integer("endPort", None, minimum=port if isinstance(port, int) else 1, maximum=65535)
     protocol = item.choice("protocol", ("TCP", "UDP", "SCTP"), "TCP")
-    return PolicyPort(protocol=protocol, port=port, end_port=item.integer("endPort", None))
+    return PolicyPort(protocol=protocol, port=port, end_port=last)

@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.yaml_nodes import ScalarNode
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.kinds import READERS
+from clusterproof.models.kubernetes.manifests.names import DATA_KEY
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves, with_scalars
 
 MASK = "***"
@@ -159,4 +160,7 @@ def _is_secret(resource: Resource) -> bool:
 
 
 def _only_keys(data: Any) -> Any:
-    return dict.fromkeys(cast("dict[str, Any]", data), MASK) if isinstance(data, dict) else data and MASK
+    """An invalid key may contain a value. Its mask is invalid, too."""
+    if not isinstance(data, dict):
+        return data and MASK
+    return {key if DATA_KEY(str(key)) else MASK: MASK for key in cast("dict[object, Any]", data)}

@@ -59,13 +59,31 @@ def verdict(rule: str, *documents: str) -> str:
         ("ingress: [{from: [{namespaceSelector: {matchLabels: {unknown: label}}}]}]", "question", "question"),
         ("podSelector: {matchExpressions: [{key: pod-template-hash, operator: DoesNotExist}]}", "open", "open"),
         (f"ingress: [{{from: [{{{NAMESPACE % 'edge'}, {HASH}}}]}}]", "question", "question"),
-        ("ingress: nonsense", "open", "open"),
     ],
 )
 def test_the_way_from_the_proxy(spec: str, with_proxy: str, without_proxy: str) -> None:
     """A proxy that is not in the manifests is certainly blocked only if every possible one is."""
     assert verdict("blocked-address", WEB, INGRESS, policy(spec), PROXY) == with_proxy
     assert verdict("blocked-address", WEB, INGRESS, policy(spec)) == without_proxy
+
+
+@pytest.mark.parametrize(
+    ("ports", "field"),
+    [
+        ("nonsense", ""),
+        ("[{port: '80'}]", "[0].port"),
+        ("[{port: 0}]", "[0].port"),
+        ("[{port: 9, endPort: 8}]", "[0].endPort"),
+        ("[{port: http, endPort: 8}]", "[0].endPort"),
+    ],
+)
+def test_an_invalid_policy_is_refused(ports: str, field: str) -> None:
+    """It is named with its field, like any object that the API server refuses, and blocks nothing."""
+    plan = planned(WEB, INGRESS, policy(f"ingress: [{{ports: {ports}}}]"))
+    (refused,) = plan.facts.manifests.omitted
+
+    assert (refused.name, refused.reason.name, bool(plan.cluster.dead)) == ("rules", "REFUSED", False)
+    assert f"spec.ingress[0].ports{field}: " in refused.detail
 
 
 def test_a_policy_of_a_plugin_may_allow_more() -> None:

@@ -86,6 +86,25 @@ def test_what_argo_deploys_can_be_excluded(drill, pods):
     assert "chart root/chart: is below a folder of plain files" in drill("-v")[1]
 
 
+def test_a_pattern_that_excludes_nothing_is_named(drill):
+    """Patterns that overlap, and a path of another environment, are not."""
+    write({"k8s/a.yaml": workload("a"), "k8s/b.yaml": workload("b"), "staging/c.yaml": workload("c")})
+    write({OWN: "sources: [k8s]\nexclude: [k8s/b.*, '*/b.yaml', staging/c.yaml, deployment/a]"})
+    text = drill("-v")[1]
+
+    assert text.count("matches nothing") == 1
+    assert f"{OWN}:2: exclude: deployment/a matches nothing" in text
+
+
+@pytest.mark.parametrize("key", ["kind", "apiVersion"])
+def test_the_file_is_never_a_manifest(drill, key):
+    """The key of a manifest is refused like any other, instead of drilling the built-in example."""
+    write({"k8s/a.yaml": workload("a"), OWN: f"sources: [k8s]\n{key}: a"})
+    code, text = drill()
+
+    assert (code, f"{OWN}:2: {key}: a check file has no such key" in text) == (2, True)
+
+
 def test_a_command_needs_consent(drill, pods):
     """Without the option, the command is printed and the run fails, whatever a key says."""
     text = "sources:\n- web.yaml\n- command: touch ran; sed s/NAME/cart/ cart.in\n"

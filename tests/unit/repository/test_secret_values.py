@@ -92,6 +92,15 @@ def test_no_error_shows_a_value(capsys, files, said):
     assert_masked(text)
 
 
+def test_a_value_in_an_invalid_key_is_not_shown(capsys):
+    """KEY=VALUE in a mapping is one key, which neither the reports nor the traces have."""
+    write({"a.yaml": secret(**{f"PIN={MARKER}": None}), "db.yaml": workload("db")})
+    text = outputs(capsys, "drill", "-f", ".", "--event", "container-crash", "-v", *FILES, "--out", "../out")
+
+    assert "stringData: has a name that is not a key" in " ".join(text.split())
+    assert_masked(text)
+
+
 def test_a_host_from_a_secret_gets_a_stand_in(capsys):
     """The route is drilled under another name."""
     paths = [{"path": "/", "pathType": "Prefix", "backend": {"service": {"name": "web", "port": {"number": 8080}}}}]
