@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from typing import Any
 
 import pytest
@@ -23,6 +24,11 @@ CLAIM = "accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}"
 RBAC = "apiVersion: rbac.authorization.k8s.io/v1, roleRef: {kind: ClusterRole, name: a}"
 ROLES = ["roleRef.name: b", "roleRef.apiGroup: rbac.authorization.k8s.io", "subjects: [{kind: User, name: u}]"]
 JOB = "template: {spec: {restartPolicy: Never, containers: [{name: c, image: 'i:1'}]}}"
+SOURCE = "{kind: PersistentVolumeClaim, name: a}"
+VOLUME = "kind: PersistentVolume, spec: {accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, %s}"
+TERMS = "{nodeSelectorTerms: [{matchExpressions: [{key: a, operator: Exists}]}]}"
+SECRET = "{name: a, namespace: a}"
+VERSION = "served: true, schema: {openAPIV3Schema: {type: object}}"
 UPDATES = {
     f"kind: Deployment, {WORKLOAD}": [*SELECTORS, "spec.strategy.type: Recreate"],
     f"kind: DaemonSet, {WORKLOAD}": SELECTORS,
@@ -42,6 +48,34 @@ UPDATES = {
         "spec.volumeClaimTemplates.0.spec.resources.requests.storage: 2048Mi",
         "spec.volumeClaimTemplates.0.spec.volumeMode: Filesystem",
         "spec.volumeClaimTemplates.0.metadata.labels.a: b",
+        "spec.volumeClaimTemplates.0.metadata.labels.a: ''",
+        "spec.volumeClaimTemplates.0.spec.volumeName: ''",
+        "spec.volumeClaimTemplates.0.spec.storageClassName: ''",
+        "spec.serviceName: ''",
+    ],
+    f"kind: StatefulSet, {WORKLOAD[:-1]}, serviceName: s, updateStrategy: {{type: RollingUpdate}}}}": [
+        "spec.updateStrategy.type: OnDelete",
+        "spec.serviceName: DROP",
+    ],
+    f"kind: StatefulSet, {WORKLOAD[:-1]}, updateStrategy: {{rollingUpdate: {{partition: 1}}}}}}": [
+        "spec.updateStrategy: {type: OnDelete}"
+    ],
+    f"kind: Job, apiVersion: batch/v1, spec: {{completions: 1, {JOB}}}": [
+        "spec.completions: DROP",
+        "spec.parallelism: 2",
+    ],
+    f"kind: Job, apiVersion: batch/v1, spec: {{completions: 1, parallelism: 1, {JOB}}}": [
+        "spec.completions: DROP",
+        f"spec: {{{JOB}}}",
+    ],
+    f"kind: Job, apiVersion: batch/v1, spec: {{suspend: true, {JOB}}}": [
+        "spec.template.spec.containers.0.image: 'i:2'",
+        "spec.template.spec.containers.0.args: [a]",
+        "spec.template.spec.nodeSelector.a: b",
+        "spec.template.spec.tolerations: [{operator: Exists}]",
+        f"spec.template.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution: {TERMS}",
+        "spec.template.metadata.labels.a: b",
+        "spec.suspend: false",
     ],
     f"kind: Job, apiVersion: batch/v1, spec: {{{JOB}}}": [
         "spec.template.spec.containers.0.image: 'i:2'",
@@ -64,15 +98,31 @@ UPDATES = {
     ],
     "kind: Service, spec: {ports: [{port: 80}]}": [
         "spec.clusterIP: None",
+        "spec.clusterIP: ''",
+        "spec.type: ''",
         "spec.type: NodePort",
         "spec.selector.a: b",
         "spec.ports.0.port: 81",
     ],
-    "kind: Service, spec: {clusterIP: None, ports: [{port: 80}]}": ["spec: {type: NodePort, ports: [{port: 80}]}"],
+    "kind: Service, spec: {clusterIP: None, ports: [{port: 80}]}": [
+        "spec: {type: NodePort, ports: [{port: 80}]}",
+        "spec.clusterIP: DROP",
+        "spec.clusterIP: ''",
+    ],
+    "kind: Service, spec: {type: LoadBalancer, loadBalancerClass: a.io/b, ports: [{port: 80}]}": [
+        "spec.loadBalancerClass: DROP",
+        "spec: {ports: [{port: 80}]}",
+    ],
     "kind: Service, spec: {type: LoadBalancer, ports: [{port: 80}]}": ["spec.loadBalancerClass: example.com/a"],
     "kind: ConfigMap, data: {a: b}": ["data.a: c", "immutable: true"],
-    "kind: ConfigMap, immutable: true, data: {a: b}": ["data.a: c", "immutable: false", "metadata.labels.a: b"],
-    "kind: Secret, stringData: {a: b}": ["stringData.a: c", "type: example.com/a", "type: Opaque"],
+    "kind: ConfigMap, immutable: true, data: {a: b}": [
+        "data.a: c",
+        "data.b: ''",
+        "immutable: false",
+        "immutable: DROP",
+        "metadata.labels.a: b",
+    ],
+    "kind: Secret, stringData: {a: b}": ["stringData.a: c", "type: example.com/a", "type: Opaque", "type: ''"],
     "kind: Secret, immutable: true, stringData: {a: b}": ["stringData.a: c", "data.a: Yg=="],
     f"kind: PersistentVolumeClaim, spec: {{storageClassName: grows, {CLAIM}}}": [
         "spec.resources.requests.storage: 3Gi",
@@ -80,11 +130,63 @@ UPDATES = {
         "spec.accessModes: [ReadWriteMany]",
         "spec.storageClassName: fixed",
         "spec.volumeMode: Block",
+        "spec.storageClassName: DROP",
+        "spec.volumeName: a",
+        "spec.volumeName: ''",
+        "spec.resources.limits.storage: 9Gi",
+        f"spec.dataSource: {SOURCE}",
+        f"spec.dataSourceRef: {SOURCE}",
+        "spec.volumeAttributesClassName: a",
+    ],
+    f"kind: PersistentVolumeClaim, spec: {{volumeName: a, {CLAIM}}}": [
+        "spec.storageClassName: fixed",
+        "spec.volumeName: b",
+        "spec.volumeName: DROP",
+    ],
+    f"kind: PersistentVolumeClaim, spec: {{storageClassName: '', {CLAIM}}}": [
+        "spec.storageClassName: fixed",
+        "spec.storageClassName: DROP",
+    ],
+    f"kind: PersistentVolumeClaim, spec: {{dataSource: {SOURCE}, {CLAIM}}}": [
+        "spec.dataSource.name: b",
+        "spec.dataSource: DROP",
+        f"spec.dataSourceRef: {SOURCE}",
+        f"spec: {{dataSourceRef: {SOURCE}, {CLAIM}}}",
+    ],
+    f"kind: PersistentVolumeClaim, spec: {{dataSourceRef: {SOURCE}, {CLAIM}}}": [
+        "spec.dataSourceRef.name: b",
+        "spec.dataSourceRef: DROP",
+    ],
+    VOLUME % "csi: {driver: a.io, volumeHandle: a}": [
+        "spec.csi.readOnly: false",
+        "spec.csi.readOnly: true",
+        "spec.csi.fsType: ''",
+        "spec.csi.volumeAttributes.a: ''",
+        f"spec.csi.controllerExpandSecretRef: {SECRET}",
+        f"spec.csi.nodeStageSecretRef: {SECRET}",
+    ],
+    VOLUME % f"csi: {{driver: a.io, volumeHandle: a, controllerExpandSecretRef: {SECRET}}}": [
+        "spec.csi.controllerExpandSecretRef.name: b",
+        "spec.csi.controllerExpandSecretRef: DROP",
+    ],
+    "kind: ResourceQuota, spec: {hard: {pods: 1}, scopes: [BestEffort, Terminating]}": [
+        "spec.scopes: [Terminating, BestEffort]",
+        "spec.scopes: DROP",
+    ],
+    "kind: CustomResourceDefinition, apiVersion: apiextensions.k8s.io/v1, metadata: {name: NAME.updates.example.com}, "
+    "spec: {group: updates.example.com, scope: Namespaced, names: {plural: NAME, kind: KNAME}, "
+    f"versions: [{{name: v1, storage: true, {VERSION}}}, {{name: v2, storage: false, {VERSION}}}]}}": [
+        "spec.scope: Cluster",
+        "spec.names.kind: Other",
+        "spec.versions.1.name: v3",
+        "spec.versions.0.name: v3",
+        f"spec.versions: [{{name: v1, storage: false, {VERSION}}}, {{name: v2, storage: true, {VERSION}}}]",
     ],
     f"kind: PersistentVolumeClaim, spec: {{storageClassName: fixed, {CLAIM}}}": [
         "spec.resources.requests.storage: 3Gi"
     ],
-    "kind: PersistentVolume, spec: {accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, hostPath: {path: /a}}": [
+    VOLUME % "hostPath: {path: /a}": [
+        "spec.hostPath.type: ''",
         "spec.hostPath.path: /b",
         "spec.capacity.storage: 2Gi",
     ],
@@ -99,16 +201,21 @@ UPDATES = {
     "kind: CSIDriver, apiVersion: storage.k8s.io/v1, spec: {}": [
         "spec.volumeLifecycleModes: [Ephemeral]",
         "spec.volumeLifecycleModes: [Persistent]",
+        "spec.attachRequired: false",
+        "spec.attachRequired: true",
+        "spec.podInfoOnMount: true",
     ],
     "kind: StorageClass, apiVersion: storage.k8s.io/v1, provisioner: a.io/b": [
         "provisioner: a.io/c",
         "parameters.a: b",
+        "parameters.a: ''",
+        "mountOptions: [a]",
         "reclaimPolicy: Retain",
         "volumeBindingMode: WaitForFirstConsumer",
         "allowVolumeExpansion: true",
     ],
 }
-"""An object, and fields to set in it, each in an update of its own."""
+"""An object, and fields to set in it, each in an update of its own. DROP removes the field."""
 CLASS = {"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "provisioner": "a.io/b"}
 CLASSES = [
     {**CLASS, "metadata": {"name": "fixed"}},
@@ -118,7 +225,7 @@ CLASSES = [
 
 def pair(name: str, text: str, edit: str) -> tuple[Any, Any]:
     """Return an object before and after an edit."""
-    whole = f"{{metadata: {{name: {name}, namespace: {NAMESPACE}}}, {text}}}"
+    whole = f"{{metadata: {{name: {name}, namespace: {NAMESPACE}}}, {text.replace('NAME', name)}}}"
     old, new = ({"apiVersion": "v1", **yaml.safe_load(whole)} for _ in range(2))
     ((path, value),) = yaml.safe_load(edit).items()
     *parents, last = path.split(".")
@@ -126,6 +233,8 @@ def pair(name: str, text: str, edit: str) -> tuple[Any, Any]:
     for each in parents:
         place = place[int(each)] if each.isdecimal() else place.setdefault(each, {})
     place[last] = value
+    if value == "DROP":
+        del place[last]
     return old, new
 
 
@@ -150,15 +259,39 @@ def test_the_same_updates_are_refused(api_server: ControlPlane) -> None:
         "apply", "--validate=false", "-o", "name", "-f", "-", text=as_list(new), check=False
     ).stdout.split()
     api_server.kubectl("delete", "--wait=false", "-f", "-", text=as_list(old))
-    refused = {edits[name] for name in edits.keys() - {each.partition("/")[2] for each in applied}}
+    refused = {edits[name] for name in edits.keys() - {re.split("[./]", each.partition("/")[2])[0] for each in applied}}
     version = json.loads(api_server.kubectl("version", "-o", "json").stdout)["serverVersion"]
     after = load_document_texts([("new", as_list(new))])
 
     def predicted(text: str) -> set[tuple[str, str]]:
         found = refused_updates(load_document_texts([("old", text)]), after, f"1.{version['minor']}")
-        return {edits[each.new.metadata.name] for each in found}
+        return {edits[each.new.metadata.name.partition(".")[0]] for each in found}
 
-    assert predicted(as_list(old)) == refused
-    # A dump is read without its EndpointSlices, and does not say whether a manifest wrote the rolling update.
-    assert predicted(stored) == refused - {e for e in refused if "EndpointSlice" in e[0] or "OnDelete" in e[1]}
+    assert not [*(predicted(as_list(old)) ^ refused)]
+    # A dump is read without its EndpointSlices, does not say which fields a manifest wrote, and may omit empty values.
+    unknown = {e for e in refused if any(each in "".join(e) for each in ("EndpointSlice", "OnDelete", "DROP"))}
+    unknown |= {e for e in refused if e[1] == "spec.csi.volumeAttributes.a: ''"}
+    assert not [*(predicted(stored) - refused), *(refused - unknown - predicted(stored))]
     assert {kind for _, kind in IMMUTABLE_FIELDS} <= {each["kind"] for each in old}
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "is_refused"),
+    [
+        ("default", "{}", "{type: Recreate}", True),
+        ("typed", "{type: RollingUpdate}", "{type: Recreate}", True),
+        ("none", "{}", "{type: Recreate, rollingUpdate: null}", True),
+        ("half", "{rollingUpdate: {maxSurge: 1}}", "{type: Recreate}", False),
+        ("whole", "{rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}", "{type: Recreate}", False),
+    ],
+)
+def test_recreate_applied_on_the_server(
+    api_server: ControlPlane, name: str, old: str, new: str, is_refused: bool
+) -> None:
+    """Server-side apply removes the settings of a rolling update only if a manifest has written some."""
+    head = f"kind: Deployment, metadata: {{name: recreate-{name}}}, {WORKLOAD[:-1]}"
+    texts = [json.dumps(yaml.safe_load(f"{{{head}, strategy: {each}}}}}")) for each in ("{}", old, new)]
+    done = [api_server.kubectl("apply", "--server-side", "-f", "-", text=each, check=False) for each in texts]
+    api_server.kubectl("delete", "--wait=false", "-f", "-", text=texts[0])
+
+    assert [each.returncode for each in done] == [0, 0, int(is_refused)]

@@ -77,6 +77,12 @@ class Delivery:
         return not (self.is_hook or is_left or self._marks.get(f"{FLUX}reconcile") == "disabled")
 
     @property
+    def may_apply_on_server(self) -> bool:
+        """Whether the tool may use server-side apply, as Flux does, and Helm since version 4."""
+        is_own = self.tool in ("helm", "flux", "flux-helm") or "ServerSideApply=true" in self._options
+        return is_own and self.is_updated and not (self.is_forced or self.written.made_by)
+
+    @property
     def wave(self) -> int:
         """Its sync wave in Argo CD. A wave is applied when the earlier ones of its unit are healthy."""
         text = self._marks.get(f"{ARGO}sync-wave", "").strip()

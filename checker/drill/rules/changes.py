@@ -17,7 +17,7 @@ from clusterproof.models.kubernetes.api import Manifests, StatefulSet
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, plain
 from clusterproof.models.kubernetes.manifests.routes import routes
-from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate
+from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, keeps_rolling_update
 from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, workloads_of
 
 _RELOADERS = ("reloader.stakater.com/", "wave.pusher.com/")
@@ -30,7 +30,7 @@ def _on_field(update: RefusedUpdate, written: WrittenObject, case: str = "") -> 
         Ref(PART, update.path),
         source=written.place(update.path),
         case=case,
-        origin=Basis.ASSUMED if case == "job" else Basis.READ,
+        origin=Basis.ASSUMED if case in ("job", "recreate") else Basis.READ,
         instead=update.instead,
     )
 
@@ -47,11 +47,14 @@ def may_be_gone(job: Delivery) -> bool:
         "": "The API server refuses the update of {0:kind}, because {1} cannot be changed.",
         "instead": "The API server refuses the update of {0:kind}, because {1} cannot be changed like this.",
         "job": "{0:Is|Are} {0:kind} deleted before each release? Otherwise the API server refuses the change of {1}.",
+        "recreate": "{0:Is|Are} {0:kind} applied on the server, as by Helm 4 and Flux? Then the default rollingUpdate "
+        "stays, and the API server refuses Recreate as {1}.",
     },
     {
         "": "Keep the old value, or delete the object and create it again.",
         "instead": "Write {instead}.",
         "job": "[[If not, write {instead}.]]",
+        "recreate": "[[If so, write rollingUpdate with a maxSurge first, and Recreate in a later release.]]",
     },
 )
 def refused_update(facts: Facts) -> Iterator[Note]:
@@ -64,6 +67,11 @@ def refused_update(facts: Facts) -> Iterator[Note]:
             and may_be_gone(facts.change.old.objects[Ref.to(each.old)])
         )
         yield _on_field(each, each.new, "job" if is_open else "instead" if each.instead else "")
+    for ref in facts.change.updated if facts.change else ():
+        assert facts.change is not None
+        old, new = facts.change.old.objects[ref].written, facts.change.new.objects[ref]
+        if new.may_apply_on_server and keeps_rolling_update(old, new.written):
+            yield _on_field(RefusedUpdate(old, new.written, "spec.strategy.type"), new.written, "recreate")
 
 
 _NO_START = "Running pods go on, but no new pod can start."

@@ -14,6 +14,12 @@ from clusterproof.models.kubernetes.manifests.yaml_tree import OTHERS, Parts, pa
 DEFINITION = "CustomResourceDefinition"
 
 _METADATA: Parts = {"managedFields": False, OTHERS: True}
+_DEFINITION: Parts = {
+    "versions": {"name": True, "storage": True, OTHERS: False},
+    "names": True,
+    "scope": True,
+    OTHERS: False,
+}
 _NODE: Mapping[str, Parts] = {"spec": True, "status": {"images": False, OTHERS: True}}
 
 
@@ -31,7 +37,7 @@ def _needed(before: Mapping[str, Entry], field: str) -> Parts:
     known = MapNode(before, line=0, size=0, height=0)
     kind = text_at(known, "kind")
     if kind == DEFINITION:
-        return False
+        return field == "spec" and _DEFINITION
     if kind == "Node":
         return _NODE.get(field, True)
     if is_made_by_owner(known):

@@ -14,13 +14,32 @@ from attrs import field
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.quantity import parse_quantity
 from clusterproof.models.kubernetes.api.versions import Difference, has
-from clusterproof.models.kubernetes.api.written import WrittenObject, is_part_of
+from clusterproof.models.kubernetes.api.written import NO_DEFAULTS, Defaults, WrittenObject, at, is_part_of, items_of
 from clusterproof.models.kubernetes.manifests.storage import VOLUME_SOURCES
 
 MUTABLE_SELECTORS = ("apps/v1beta1", "extensions/v1beta1")
 """The API versions in which a Deployment's selector could still be changed."""
 
 CLAIM_DEFAULTS = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "volumeMode": "Filesystem", "phase": "Pending"}
+
+_DATA_SOURCES = ("spec.dataSource", "spec.dataSourceRef")
+_POINTERS = ("attachRequired", "revisionHistoryLimit", "storageClassName")
+_TEXT_MAPS = (
+    "annotations", "binaryData", "data", "labels", "matchLabels", "parameters", "stringData", "volumeAttributes",
+)  # fmt: skip
+
+
+def _without_zeros(value: object, name: str) -> object:
+    """A field's value as Go compares it: "", 0 and false are like no value, except in pointers and in maps."""
+    if name in (*_POINTERS, *_TEXT_MAPS):
+        return value
+    if isinstance(value, dict):
+        return {key: kept for key in value if (kept := _without_zeros(value[key], key)) is not None} or None
+    return [_without_zeros(each, name) for each in value] if isinstance(value, list) else value or None
+
+
+def _value(written: WrittenObject, path: str, defaults: Defaults = NO_DEFAULTS) -> object:
+    return _without_zeros(written.value(path, defaults), path.rpartition(".")[2])
 
 
 def is_selector_update_allowed(old: object, new: object, api_version: str = "apps/v1") -> bool:
@@ -52,7 +71,8 @@ class ImmutableField:
         """Whether the API server of this Kubernetes version refuses an update because of this field."""
         if self.mutable_where is not None and has(version, self.mutable_where):
             return False
-        before, after = (written.value(self.path, self.defaults) or self.default for written in (old, new))
+        values = (_value(written, self.path, self.defaults) for written in (old, new))
+        before, after = (self.default if each is None else each for each in values)
         return before != after and not self.unless(old, new)
 
 
@@ -79,14 +99,32 @@ def _secret_data(secret: WrittenObject) -> dict[str, object]:
     return {**(data if isinstance(data, dict) else {}), **encoded}
 
 
-def _is_omitted(path: str) -> Callable[[WrittenObject, WrittenObject], bool]:
-    """A test that allows a change if either manifest omits the field, whose assigned value is unknown here."""
-    return lambda old, new: old.value(path) is None or new.value(path) is None
+def _is_set_once(path: str) -> Callable[[WrittenObject, WrittenObject], bool]:
+    """A test that allows a first value. A stored one stays if it is omitted, but a tool removes one that it wrote."""
+    return lambda old, new: _value(old, path) is None or (old.is_stored and new.value(path) is None)
 
 
-def _lacks_defaults(path: str) -> Callable[[WrittenObject, WrittenObject], bool]:
-    """A test that allows a manifest to omit nested fields that the API server may have added to a stored object."""
-    return lambda old, new: old.is_stored and is_part_of(new.value(path), old.value(path))
+def _leaves_health_port(old: WrittenObject, new: WrittenObject) -> bool:
+    """Whether a manifest omits the port, which the API server assigns and keeps."""
+    return not all(each.value("spec.healthCheckNodePort") for each in (old, new))
+
+
+def _has_same_source(old: WrittenObject, new: WrittenObject) -> bool:
+    """Whether a claim keeps the source of its data. The API server fills each of the two fields from the other."""
+    before, after = ([*filter(None, (_value(each, path) for path in _DATA_SOURCES))] for each in (old, new))
+    return all(each in before for each in after) if after else old.is_stored or len(before) == 1
+
+
+def _has_same_storage(path: str) -> Callable[[WrittenObject, WrittenObject], bool]:
+    """A test that allows a volume to omit what the API server may have added, and to get a first Secret for growing."""
+
+    def test(old: WrittenObject, new: WrittenObject) -> bool:
+        before, after = _value(old, path), _value(new, path)
+        if isinstance(after, dict) and at(before, "controllerExpandSecretRef") is None:
+            after.pop("controllerExpandSecretRef", None)
+        return is_part_of(after, before) if old.is_stored else before == after
+
+    return test
 
 
 def _cluster_ip_may_change(old: WrittenObject, new: WrittenObject) -> bool:
@@ -95,14 +133,14 @@ def _cluster_ip_may_change(old: WrittenObject, new: WrittenObject) -> bool:
     Source: pkg/registry/core/service/storage/storage.go (patchAllocatedValues), ValidateServiceClusterIPsRelatedFields
     """
     without_address = "ExternalName" in (old.value("spec.type"), new.value("spec.type"))
-    return without_address or new.value("spec.clusterIP") is None
+    return without_address or not new.value("spec.clusterIP")
 
 
 def _type_may_change(old: WrittenObject, new: WrittenObject) -> bool:
     """Whether a Service may change its type. A headless one stays headless, so it cannot become a NodePort or
     LoadBalancer.
     """
-    is_headless = old.value("spec.clusterIP") == "None" and new.value("spec.clusterIP") is None
+    is_headless = old.value("spec.clusterIP") == "None" and not new.value("spec.clusterIP")
     return not is_headless or new.value("spec.type") not in ("NodePort", "LoadBalancer")
 
 
@@ -128,10 +166,21 @@ def requested_storage(claim: WrittenObject) -> Fraction | None:
 def _loses_rolling_update(old: WrittenObject, new: WrittenObject) -> bool:
     """Whether kubectl removes the settings of a rolling update, which it does if a manifest contained them.
 
+    The API server adds them only if no type is written.
     Source: https://github.com/kubernetes/kubernetes/issues/100151
     """
-    path = "spec.updateStrategy.rollingUpdate"
-    return new.value("spec.updateStrategy.type") != "OnDelete" or old.has(path) or new.has(path)
+    path, kind = "spec.updateStrategy.rollingUpdate", "spec.updateStrategy.type"
+    return new.value(kind) != "OnDelete" or bool(old.value(kind)) or old.has(path) or new.has(path)
+
+
+def _has_same_scopes(old: WrittenObject, new: WrittenObject) -> bool:
+    return {*items_of(old.value("spec.scopes"))} == {*items_of(new.value("spec.scopes"))}
+
+
+def _keeps_stored_version(old: WrittenObject, new: WrittenObject) -> bool:
+    """Whether a CustomResourceDefinition still lists the version in which its objects are stored."""
+    names = [at(each, "name") for each in items_of(new.value("spec.versions"))]
+    return all(at(each, "name") in names for each in items_of(old.value("spec.versions")) if at(each, "storage"))
 
 
 def _is_no_load_balancer(old: WrittenObject, new: WrittenObject) -> bool:
@@ -144,20 +193,21 @@ _ROLE = ImmutableField("roleRef", defaults={"apiGroup": "rbac.authorization.k8s.
 IMMUTABLE_FIELDS: Mapping[tuple[str, str], tuple[ImmutableField, ...]] = {
     ("", "ConfigMap"): tuple(ImmutableField(name, None, _is_mutable) for name in ("immutable", "data", "binaryData")),
     ("", "PersistentVolume"): (
-        *(ImmutableField(f"spec.{source}", None, _lacks_defaults(f"spec.{source}")) for source in VOLUME_SOURCES),
+        *(ImmutableField(f"spec.{source}", None, _has_same_storage(f"spec.{source}")) for source in VOLUME_SOURCES),
         ImmutableField("spec.volumeMode", "Filesystem"),
         ImmutableField("spec.nodeAffinity", None, lambda old, _: old.value("spec.nodeAffinity") is None),
     ),
     ("", "PersistentVolumeClaim"): (
         ImmutableField("spec.accessModes"),
-        ImmutableField("spec.dataSource"),
+        *(ImmutableField(path, None, _has_same_source) for path in _DATA_SOURCES),
+        ImmutableField("spec.resources.limits"),
         ImmutableField("spec.resources.requests", None, _is_no_smaller, instead="at least as much storage"),
         ImmutableField("spec.selector"),
-        ImmutableField("spec.storageClassName", None, _is_omitted("spec.storageClassName")),
+        ImmutableField("spec.storageClassName", None, _is_set_once("spec.storageClassName")),
         ImmutableField("spec.volumeMode", "Filesystem"),
-        ImmutableField("spec.volumeName", None, _is_omitted("spec.volumeName")),
+        ImmutableField("spec.volumeName", None, _is_set_once("spec.volumeName")),
     ),
-    ("", "ResourceQuota"): (ImmutableField("spec.scopes"),),
+    ("", "ResourceQuota"): (ImmutableField("spec.scopes", None, _has_same_scopes),),
     ("", "Secret"): (
         ImmutableField("type", "Opaque"),
         ImmutableField("immutable", None, _is_mutable),
@@ -169,7 +219,12 @@ IMMUTABLE_FIELDS: Mapping[tuple[str, str], tuple[ImmutableField, ...]] = {
         ImmutableField("spec.type", "ClusterIP", _type_may_change, instead="type ClusterIP, or another name"),
         ImmutableField("spec.ipFamilies", None, _has_same_family),
         ImmutableField("spec.loadBalancerClass", None, _is_no_load_balancer),
-        ImmutableField("spec.healthCheckNodePort", None, _is_omitted("spec.healthCheckNodePort")),
+        ImmutableField("spec.healthCheckNodePort", None, _leaves_health_port),
+    ),
+    ("apiextensions.k8s.io", "CustomResourceDefinition"): (
+        ImmutableField("spec.scope"),
+        ImmutableField("spec.names.kind"),
+        ImmutableField("spec.versions", None, _keeps_stored_version, instead="the stored version, too"),
     ),
     ("apps", "DaemonSet"): (_SELECTOR,),
     ("apps", "Deployment"): (_SELECTOR,),
@@ -194,7 +249,10 @@ IMMUTABLE_FIELDS: Mapping[tuple[str, str], tuple[ImmutableField, ...]] = {
         ImmutableField("value", 0),
         ImmutableField("preemptionPolicy", "PreemptLowerPriority"),
     ),
-    ("storage.k8s.io", "CSIDriver"): (ImmutableField("spec.volumeLifecycleModes", ["Persistent"]),),
+    ("storage.k8s.io", "CSIDriver"): (
+        ImmutableField("spec.attachRequired", default=True),
+        ImmutableField("spec.volumeLifecycleModes", ["Persistent"]),
+    ),
     ("storage.k8s.io", "StorageClass"): (
         ImmutableField("provisioner"),
         ImmutableField("parameters"),

@@ -6,9 +6,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from operator import attrgetter
 from typing import Any
 
+from attrs import evolve
+
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
-from clusterproof.models.kubernetes.api.written import WrittenObject, is_part_of
+from clusterproof.models.kubernetes.api.written import POD_DEFAULTS, WrittenObject, is_part_of
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.immutable_fields import IMMUTABLE_FIELDS, requested_storage
 
@@ -22,6 +24,8 @@ _JOB = {
     "template": "template",
 }
 """The constant fields of a Job. Elastic Indexed Jobs, and new templates of suspended ones, are also refused here."""
+_MUTABLE_WHILE_SUSPENDED = ("nodeAffinity", "nodeSelector", "resources", "schedulingGates", "tolerations")
+"""Resources may change only behind a feature gate, which is assumed to be on."""
 
 IMMUTABLE_IN_MODEL: Mapping[str, tuple[str, Mapping[str, str]]] = {
     "CronJob": (
@@ -62,17 +66,41 @@ def refused_updates(before: Manifests, after: Manifests, version: str) -> Iterat
             yield from (RefusedUpdate(old, new, path, "another name for the Job") for path in paths)
 
 
+def keeps_rolling_update(old: WrittenObject, new: WrittenObject) -> bool:
+    """Whether server-side apply fails for a Deployment that changes to Recreate: it removes only what it has written.
+
+    A stored object does not say who wrote its rolling update.
+    """
+    before, after = (each.value("spec.strategy.type") == "Recreate" for each in (old, new))
+    is_default = old.is_stored or not old.value("spec.strategy.rollingUpdate")
+    return new.key[:2] == ("apps", "Deployment") and after and not before and is_default
+
+
 def _fixed_in_job(old: WrittenObject, new: WrittenObject, was_read: Any, as_read: Any) -> Iterator[str]:
     """The changed fields of a Job that may not change. Source: pkg/apis/batch/validation (ValidateJobSpecUpdate)"""
     is_elastic = as_read.indexed and as_read.completions == as_read.parallelism
+    if old.value("spec.completions") and not (old.is_stored or old.has("spec.parallelism")):
+        as_read = evolve(as_read, completions=new.value("spec.completions"))  # parallelism stays, so it gets no default
     for path in _changed("Job", was_read, as_read):
-        # Parts of a suspended Job's template may change, and which ones depends on the version.
-        may_change = (path == "spec.completions" and is_elastic) or (path == "spec.template" and was_read.suspend)
+        is_moved = path == "spec.template" and was_read.suspend and _runs_the_same(old, new)
+        may_change = (path == "spec.completions" and is_elastic) or is_moved
         is_default = (
             is_part_of(new.value(path), old.value(path)) if old.is_stored else not (old.has(path) or new.has(path))
         )
         if not (may_change or is_default):
             yield path
+
+
+def _runs_the_same(old: WrittenObject, new: WrittenObject) -> bool:
+    """Whether two Jobs' pods differ only in where they run and in their resources, as a suspended Job's may."""
+
+    def fixed(value: object) -> object:
+        if isinstance(value, dict):
+            return {name: fixed(each) for name, each in value.items() if name not in _MUTABLE_WHILE_SUSPENDED}
+        return [*map(fixed, value)] if isinstance(value, list) else value
+
+    before, after = (fixed(each.value("spec.template.spec", POD_DEFAULTS)) for each in (old, new))
+    return is_part_of(after, before) and (old.is_stored or is_part_of(before, after))
 
 
 def refuse_changed_fields(applied: Sequence[Manifests], version: str) -> None:

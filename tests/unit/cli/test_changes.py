@@ -389,3 +389,22 @@ def test_the_reach_changes_no_finding(db: list[Any]) -> None:
     assert (short.untouched, whole.untouched) == (1, 0)
     assert {*map(str, findings(short.result.answers))} == {*map(str, findings(whole.result.answers))} != set()
     assert cells[0] == {each for each in cells[1] if each[0] != "Service/other"}
+
+
+@pytest.mark.parametrize(
+    ("marks", "before", "is_asked"),
+    [
+        (FLUX, {}, True),
+        ({OPTIONS: "ServerSideApply=true"}, {}, True),
+        ({}, {}, False),
+        (FLUX, {"rollingUpdate": {"maxSurge": 1}}, False),
+    ],
+)
+def test_recreate_may_be_refused_on_the_server(
+    change: Callable[..., Any], marks: dict[str, str], before: Any, is_asked: bool
+) -> None:
+    """It is a question, and only if the old manifest has left the rolling update to the API server."""
+    old, new = (marked(workload(strategy=each), marks) for each in (before, {"type": "Recreate"}))
+    ran, _ = change([old, SERVICE], [new, SERVICE])
+
+    assert (ran.code, "applied on the server" in ran.out) == (0, is_asked)

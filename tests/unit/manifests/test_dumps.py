@@ -31,7 +31,7 @@ def test_parts_that_nothing_reads_are_left_out():
             "status": {"phase": "Running"},
         },
         {"kind": "Pod", "metadata": {"name": "bare"}, "spec": {"containers": [{"name": "a"}]}},
-        {"kind": "CustomResourceDefinition", "metadata": {"name": "things"}},
+        {"kind": "CustomResourceDefinition", "metadata": {"name": "things"}, "spec": {"versions": [{"name": "v1"}]}},
         {"kind": "Node", "status": {"allocatable": {"pods": 5}}},
     ]
 
