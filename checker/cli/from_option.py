@@ -6,7 +6,7 @@ import argparse
 import os
 import shutil
 import tempfile
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from contextlib import chdir, contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -32,6 +32,7 @@ class Earlier:
     options: argparse.Namespace | None
     """The options that read it; None if the input did not exist then."""
     is_revision: bool = False
+    is_path: bool = False
 
 
 def add_from_option(parser: argparse._ActionsContainer) -> None:
@@ -61,16 +62,43 @@ def for_new_version(options: argparse.Namespace) -> argparse.Namespace:
 @contextmanager
 def earlier_version(options: argparse.Namespace, request: Request) -> Generator[Earlier]:
     """Make the earlier version readable inside the block, which may run in another directory. Raises UsageError."""
+    from clusterproof.checker.inputs.repository.isolation.border import repository_of
+    from clusterproof.checker.inputs.repository.revisions import Repository
+
     name: str = options.earlier
     alone = _with(options, target="", filename=[], kustomize=[], nodes="", cluster="", workers=None, zones=None)
     if name == CLUSTER:  # the nodes of the new version count, so none are read
         yield Earlier("the cluster", _with(alone, live=True, workers="1", values=[], environment=""))
     elif name == STANDARD_INPUT or os.path.exists(name):  # noqa: PTH110 (never raises)
+        if root := repository_of(Path.cwd()):
+            Repository(root).refuse_ambiguous(name)
         is_folder = Path(name).is_dir()
-        yield Earlier(name, _with(alone, filename=[name], **({} if is_folder else {"values": [], "environment": ""})))
+        fields = {} if is_folder else {"values": [], "environment": ""}
+        yield Earlier(name, _with(alone, filename=[name], **fields), is_path=True)
     else:
         with _revision(_with(options, nodes="", cluster=""), request) as found:
             yield found
+
+
+def in_environment_of(
+    new: Request, options: argparse.Namespace, read: Callable[[argparse.Namespace], Request]
+) -> Request | None:
+    """The request for the old version, in the environment of the new one; None if that environment is new.
+
+    Each version has its own default. If the old default is gone, it is taken to be renamed.
+    """
+    from clusterproof.checker.inputs.repository.environments import named
+
+    old = read(options)
+    ours, theirs = (next((e for e in side.rendered.values() if e.environment), None) for side in (new, old))
+    if ours is None or theirs is None or ours.environment == theirs.environment:
+        return old
+    if ours.environment in theirs.environments:
+        return read(_with(options, environment=ours.environment))
+    if theirs.environment in ours.environments:
+        return None
+    same = named(ours.environment, [*theirs.environments])
+    return read(_with(options, environment=same)) if same else old
 
 
 @contextmanager
@@ -79,6 +107,9 @@ def _revision(options: argparse.Namespace, request: Request) -> Generator[Earlie
     from clusterproof.checker.inputs.repository.isolation.processes import interrupted_by_signals
 
     repository = _repository(options.earlier, request)
+    if options.earlier == "HEAD" and repository.is_unborn():
+        yield Earlier(options.earlier, None, is_revision=True)
+        return
     commit = repository.commit(options.earlier)
     stage(f"reading {options.earlier}")
     with interrupted_by_signals(), tempfile.TemporaryDirectory(prefix="clusterproof-") as scratch:

@@ -14,7 +14,7 @@ from pathlib import Path
 import attrs
 
 from clusterproof.checker.cli.cores_option import cores_of
-from clusterproof.checker.cli.from_option import earlier_version, for_new_version
+from clusterproof.checker.cli.from_option import earlier_version, for_new_version, in_environment_of
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
 from clusterproof.checker.drill.change.judging import since_baseline
@@ -100,8 +100,8 @@ def _planned(options: argparse.Namespace, request: Request) -> DrillPlan | Chang
         return planned_drill(request)
     new, here = new_side(request), Path.cwd()
     with earlier_version(options, request) as earlier:
-        requested = None if earlier.options is None else partial(_request, earlier.options)
-        read = partial(old_side, new, requested, may_fail=earlier.is_revision)
+        requested = earlier.options and partial(in_environment_of, request, earlier.options, _request)
+        read = partial(old_side, new, requested, may_fail=earlier.is_revision, is_path=earlier.is_path)
         old = in_namespace_of(read(), new)
         with chdir(here):
             new = in_namespace_of(new, old)

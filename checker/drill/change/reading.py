@@ -42,19 +42,28 @@ def new_side(request: Request) -> Side:
     return Side(request, drilled_inputs(request, may_be_empty=True))
 
 
-def old_side(new: Side, requested: Callable[[], Request] | None, *, may_fail: bool) -> Side:
-    """The old version, with the settings of the new one. requested: None if it is empty.
+def old_side(new: Side, requested: Callable[[], Request | None] | None, *, may_fail: bool, is_path: bool) -> Side:
+    """The old version, with the settings of the new one. requested: is or gives None if it did not exist.
 
     may_fail: whether a version that cannot be read counts as unknown, so that the new one is still drilled.
+    is_path: whether the user has named its file or folder, which then must have objects.
     """
-    if requested is None:
-        return _without_objects(new)
     try:
-        return _read(new.request, requested())
+        request = requested() if requested else None
+        old = _read(new.request, request) if request else _without_objects(new)
     except (UsageError, ManifestError) as error:
         if not may_fail:
             raise
         return _without_objects(new, Omission(kind="revision", name="", reason=Reason.FAILED, detail=str(error)))
+    if is_path and request and _is_empty(old.inputs):  # as a failed kubectl or helm leaves it
+        whole = attrs.evolve(old.request, namespace="")
+        if _is_empty(drilled_inputs(whole, may_be_empty=True)):
+            raise UsageError(f"--from {request.manifests[0]} has no objects; if nothing is deployed, leave out --from")
+    return old
+
+
+def _is_empty(inputs: Inputs) -> bool:
+    return not (inputs.applied[0].written or inputs.applied[0].omitted)
 
 
 def in_namespace_of(side: Side, other: Side) -> Side:

@@ -6,11 +6,10 @@ import re
 from contextlib import suppress
 from pathlib import Path
 
+from clusterproof.checker.inputs.repository.isolation.border import remotes_of
 from clusterproof.checker.inputs.repository.units import NotRenderedError
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.models.kubernetes.api.omissions import Reason
-
-_URL = re.compile(r"^\s*url\s*=\s*(\S+)", re.MULTILINE)
 
 
 def checkout(workspace: Workspace, url: str, revision: str, path: str, *, needs_path: bool = False) -> Path:
@@ -53,13 +52,13 @@ def folder_in(workspace: Workspace, root: Path, path: str) -> Path:
 
 def _own_names(workspace: Workspace) -> set[str]:
     """The names of the user's repository in lower case, from its remotes or else from its folder."""
-    return {*map(_name, _remotes(workspace.root))} or {workspace.root.name.lower()}
+    return {*map(_name, remotes_of(workspace.root))} or {workspace.root.name.lower()}
 
 
 def _local_root(workspace: Workspace, url: str, path: str) -> Path | None:
     """The local root, if a remote has the URL's name, or if there are no remotes and the path exists."""
     is_own = _name(url) in _own_names(workspace)
-    if url and not is_own and (_remotes(workspace.root) or not path.strip("./")):
+    if url and not is_own and (remotes_of(workspace.root) or not path.strip("./")):
         return None
     folder = workspace.folder if workspace.folder.is_dir() else workspace.folder.parent
     roots = (workspace.root, folder, *folder.parents) if path.strip("./") else (workspace.root,)
@@ -67,13 +66,6 @@ def _local_root(workspace: Workspace, url: str, path: str) -> Path | None:
     with suppress(OSError, ValueError):
         return next((each for each in near if (each / path.lstrip("/")).exists()), workspace.root if is_own else None)
     return None
-
-
-def _remotes(root: Path) -> list[str]:
-    try:
-        return _URL.findall((root / ".git" / "config").read_text(errors="replace"))
-    except OSError:
-        return []
 
 
 def _name(url: str) -> str:

@@ -17,7 +17,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from clusterproof.checker.inputs.repository.isolation.border import GIT, Border
+from clusterproof.checker.inputs.repository.isolation.border import GIT, Border, remotes_of
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.data_classes import frozen
 
@@ -26,6 +26,7 @@ MAX_FILE_BYTES, MAX_BYTES = 2**26, 2**32
 SECONDS = 600
 
 _LINK, _SUBMODULE, _PROGRAM = "120000", "160000", "100755"
+_DEEPEN = "run git fetch --unshallow"
 _OFFLINE = {"GIT_NO_LAZY_FETCH": "1", "GIT_ALLOW_PROTOCOL": "none", "GIT_OPTIONAL_LOCKS": "0"}
 _OTHER_REPOSITORY = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE")
 """A git hook has these set, and they would override the folder."""
@@ -33,12 +34,13 @@ _OTHER_REPOSITORY = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE")
 
 @frozen
 class _Entry:
-    """A line of `git ls-tree`."""
+    """A file of a commit."""
 
     mode: str
     id: str
-    size: int
     path: Path
+    is_unchanged: bool
+    """Whether the index has the same content."""
 
 
 @frozen
@@ -50,25 +52,56 @@ class Repository:
     def commit(self, revision: str) -> str:
         """The commit to compare with. Raises UsageError with the command that fetches a missing one.
 
-        If the revision and HEAD have diverged, it is their common ancestor. Otherwise the newer commits of the base
-        branch would look as if the change took them back.
+        If HEAD has left the revision or is a branch that lags behind it, this is their common ancestor. Otherwise the
+        newer commits of the base branch would look as if the change took them back. A newer tag or commit stands for
+        itself, so that a rollback can be drilled.
         """
-        found = self._answer("rev-parse", "--verify", "--end-of-options", f"{revision}^{{commit}}")
+        found = self.resolve(revision)
         if not found:
             self._git("rev-parse", "--git-dir")  # raises if git refuses the whole repository
             raise UsageError(f"--from {revision}: there is no such file, folder or revision; {self._fetch(revision)}")
         common = self._answer("merge-base", found, "HEAD")
-        return common if common and common != self._answer("rev-parse", "HEAD") else found
+        if not common and self._is_shallow() and f"\nparent {found}\n" not in self._answer("cat-file", "-p", "HEAD"):
+            raise UsageError(f"--from {revision}: this shallow clone does not show where HEAD left it; {_DEEPEN}")
+        branches = (self._full_name(each).startswith(("refs/heads/", "refs/remotes/")) for each in (revision, "HEAD"))
+        is_rollback = common == self.resolve("HEAD") and not all(branches)
+        return common if common and not is_rollback else found
+
+    def resolve(self, revision: str) -> str:
+        """The id of a revision's commit; empty if there is none."""
+        return self._answer("rev-parse", "--verify", "--end-of-options", f"{revision}^{{commit}}")
+
+    def is_unborn(self) -> bool:
+        """Whether the first commit of this branch is still to come."""
+        return not self.resolve("HEAD") and bool(self._answer("symbolic-ref", "HEAD"))
+
+    def _full_name(self, revision: str) -> str:
+        """Such as refs/heads/main; empty for a commit's id."""
+        return self._answer("rev-parse", "--verify", "--symbolic-full-name", "--end-of-options", revision)
+
+    def _is_shallow(self) -> bool:
+        return self._answer("rev-parse", "--is-shallow-repository") == "true"
 
     def _fetch(self, revision: str) -> str:
         if re.search(r"[~^]", revision):
-            is_shallow = self._answer("rev-parse", "--is-shallow-repository") == "true"
-            return "this clone is shallow, so run git fetch --unshallow" if is_shallow else "see git log"
+            return f"this clone is shallow, so {_DEEPEN}" if self._is_shallow() else "see git log"
+        fetch = "fetch it with git fetch" + " --unshallow" * self._is_shallow()
         remote, _, branch = revision.partition("/")
         if branch and remote in self._answer("remote").split():
-            return f"fetch it with {shlex.join(['git', 'fetch', remote, f'{branch}:refs/remotes/{revision}'])}"
+            return f"{fetch} {shlex.join([remote, f'{branch}:refs/remotes/{revision}'])}"
         is_id = re.fullmatch(r"[0-9a-f]{40,64}", revision)
-        return f"fetch it with git fetch origin {shlex.quote(revision if is_id else f'{revision}:{revision}')}"
+        return f"{fetch} origin {shlex.quote(revision if is_id else f'{revision}:{revision}')}"
+
+    def refuse_ambiguous(self, name: str) -> None:
+        """Raise UsageError if a committed path hides a revision, because a pull request could so choose its own base.
+
+        A local branch or tag may have had a folder of its name all along.
+        """
+        commit, path = self.resolve(name), str(Path(name).absolute())
+        if commit and self._answer("ls-files", "--", path):
+            is_local = self._full_name(name) in (f"refs/heads/{name}", f"refs/tags/{name}")
+            if not (is_local and self._answer("ls-tree", commit, "--", path)):
+                raise UsageError(f"--from {name} is a committed path and a revision; write ./{name} or {commit[:10]}")
 
     def ignores(self, path: Path) -> bool:
         """Whether git ignores a file, so that no revision has it."""
@@ -81,7 +114,7 @@ class Repository:
             self._write(commit, folder, links)
             self._add_subcharts(folder)
             (folder / GIT).mkdir(parents=True)
-            (folder / GIT / "config").write_text(self._remotes())
+            (folder / GIT / "config").write_text("".join(f"url = {each}\n" for each in remotes_of(self.root)))
         except OSError as error:
             raise UsageError(
                 f"--from: cannot copy {commit[:10]} to {tempfile.gettempdir()}: {error.strerror}"
@@ -130,52 +163,71 @@ class Repository:
                     (chart / "charts").mkdir(exist_ok=True)
                     shutil.copyfile(archive, chart / "charts" / archive.name)
 
-    def _remotes(self) -> str:
-        """The lines with which Flux and Argo CD objects are recognised to name this repository."""
-        with suppress(OSError):
-            lines = (self.root / GIT / "config").read_text(errors="replace").splitlines(keepends=True)
-            return "".join(each for each in lines if re.match(r"\s*url\s*=", each))
-        return ""
-
     def _write(self, commit: str, folder: Path, links: dict[Path, str]) -> None:
         entries = self._entries(commit)
-        files = [each for each in entries if each.mode != _SUBMODULE and each.size <= MAX_FILE_BYTES]
-        if sum(each.size for each in files) > MAX_BYTES:
+        sizes = self._sizes(commit, [each.id for each in entries if each.mode != _SUBMODULE])
+        files = [each for each in entries if each.mode != _SUBMODULE and sizes[each.id] <= MAX_FILE_BYTES]
+        if sum(sizes[each.id] for each in files) > MAX_BYTES:
             raise UsageError(f"--from: {commit[:10]} has more than {MAX_BYTES >> 30} GiB; name a copy of the folder")
         with tempfile.TemporaryFile() as contents:
             self._git("cat-file", "--batch", lines=[each.id for each in files], into=contents.fileno())
             contents.seek(0)
             for each in files:
                 contents.readline()
-                content, path = contents.read(each.size + 1)[:-1], folder / each.path
+                content, path = contents.read(sizes[each.id] + 1)[:-1], folder / each.path
                 path.parent.mkdir(parents=True, exist_ok=True)
                 if each.mode == _LINK:
                     links[path] = os.fsdecode(content)
                 else:
-                    path.write_bytes(content)
+                    path.write_bytes(self._as_checked_out(each, content))
                     path.chmod(0o700 if each.mode == _PROGRAM else 0o600)
         for each in (each for each in entries if each.mode == _SUBMODULE):
             inner = self.root / each.path
             if Border(self.root).holds(inner) and (inner / GIT).exists():
                 Repository(inner)._write(each.id, folder / each.path, links)  # noqa: SLF001 (the same class)
 
+    def _as_checked_out(self, entry: _Entry, content: bytes) -> bytes:
+        """The content with the line ends that git has given it in the work tree, as it does on Windows."""
+        file = self.root / entry.path
+        with suppress(OSError):
+            is_longer = entry.is_unchanged and len(content) < file.lstat().st_size <= 2 * len(content)
+            if is_longer and file.is_file() and Border(self.root).holds(file):
+                converted = content.replace(b"\n", b"\r\n")
+                return converted if file.read_bytes() == converted else content
+        return content
+
     def _entries(self, commit: str) -> list[_Entry]:
-        """The files of a commit, except those whose names git itself would not check out."""
+        """The files of a commit, except those that git would not check out here, for their names or as it is sparse."""
+        index = {Path(name): words for words, name in self._listing("ls-files", "-t", "--stage")}
+        absent = {path for path, words in index.items() if words[0] == "S" and not os.path.lexists(self.root / path)}
+        if absent and self._answer("config", "--bool", "core.sparseCheckoutCone") == "true":  # it omits whole folders
+            present = {folder for path in index.keys() - absent for folder in path.parents}
+            absent |= {folder for path in absent for folder in path.parents[:-1]} - present
         found = []
-        for line in filter(None, self._git("ls-tree", "-r", "-l", "-z", "--full-tree", commit).split("\0")):
-            head, _, name = line.partition("\t")
-            mode, _, object_id, size = head.split()
-            if mode != _SUBMODULE and not size.isdecimal():
-                raise UsageError(f"--from: this clone lacks files of {commit[:10]}; clone it without --filter")
+        for (mode, _, object_id), name in self._listing("ls-tree", "-r", "--full-tree", commit):
             path = Path(name)
-            if not path.anchor and {"..", GIT}.isdisjoint(map(str.casefold, path.parts)):
-                found.append(_Entry(mode, object_id, int(size) if size.isdecimal() else 0, path))
+            is_allowed = not path.anchor and {"..", GIT}.isdisjoint(map(str.casefold, path.parts))
+            if is_allowed and not (absent and absent & {path, *path.parents}):
+                found.append(_Entry(mode, object_id, path, is_unchanged=object_id in index.get(path, ())))
         return found
 
-    def _answer(self, *words: str) -> str:
+    def _listing(self, command: str, *words: str) -> list[tuple[list[str], str]]:
+        """The words before the name, and the name, of each file that a command lists."""
+        lines = (each.partition("\t") for each in self._git(command, "-z", *words).split("\0") if each)
+        return [(head.split(), name) for head, _, name in lines]
+
+    def _sizes(self, commit: str, ids: Sequence[str]) -> dict[str, int]:
+        """The size of each file, by its id. Raises UsageError if a partial clone has not downloaded one."""
+        sizes = self._answer("cat-file", "--batch-check=%(objectsize)", lines=ids).split()
+        if len(sizes) != len(ids):
+            fetch = f"git diff --shortstat {commit[:10]}"
+            raise UsageError(f"--from: this clone lacks files of {commit[:10]}; {fetch} downloads them")
+        return dict(zip(ids, map(int, sizes), strict=True))
+
+    def _answer(self, *words: str, lines: Sequence[str] = ()) -> str:
         """The output of a question that git may answer by failing; empty if it does."""
         try:
-            return self._git(*words).strip()
+            return self._git(*words, lines=lines).strip()
         except UsageError:
             return ""
 

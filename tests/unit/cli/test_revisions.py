@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import shutil
 import subprocess
 from collections.abc import Callable
@@ -9,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support.kubernetes.builder import as_text, service, thing
+from support.kubernetes.builder import as_text, claim, service, thing
 from support.kubernetes.changes import workload
 
 from clusterproof.checker.inputs.repository.revisions import Repository
@@ -165,3 +166,160 @@ def test_a_revision_that_cannot_be_read_gives_no_answer(root: Path, command: Cal
     ran = command("drill", "-f", "k8s/web.yaml", "--from", "HEAD~", *QUICK)
 
     assert (ran.code, "HEAD~ cannot be read" in ran.out) == (3, True)
+
+
+MOVED = as_text(workload(selector={"part": "web"}), service("web", {"part": "web"}))
+
+
+@pytest.fixture
+def compared(command: Callable[..., Any]) -> Callable[..., Any]:
+    """Return a function that gives the exit code and the changed objects, or else the error."""
+
+    def run(revision: str, path: str = "k8s") -> tuple[int, Any]:
+        ran = command("drill", "-f", path, "--from", revision, "--json", "-", *QUICK)
+        change = json.loads(ran.out)["change"] if ran.out else None
+        return ran.code, ran.err if change is None else [*change["added"], *change["updated"], *change["deleted"]]
+
+    return run
+
+
+def clone(root: Path, monkeypatch: pytest.MonkeyPatch, *options: str) -> None:
+    """Change to a clone of the repository."""
+    git("config", "uploadpack.allowFilter", "true")
+    git("clone", "-q", *options, f"file://{root}", str(root.parent / "clone"))
+    monkeypatch.chdir(root.parent / "clone")
+
+
+def test_a_shallow_clone_is_not_blamed(
+    root: Path, compared: Callable[..., Any], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Without the common ancestor there is no answer, and the command in the error brings it."""
+    git("branch", "topic")
+    commit({"k8s/web.yaml": MOVED})
+    git("checkout", "-q", "topic")
+    commit({"README": "text"})
+    clone(root, monkeypatch, "--depth", "1", "-b", "topic")
+    assert "git fetch --unshallow origin main:refs/remotes/origin/main" in compared("origin/main")[1]
+    git("fetch", "-q", "origin", "main:refs/remotes/origin/main")
+    assert "run git fetch --unshallow" in compared("origin/main")[1]
+    git("fetch", "-q", "--unshallow")
+    assert compared("origin/main") == (0, [])
+
+
+def test_a_shallow_clone_knows_its_parents(
+    root: Path, compared: Callable[..., Any], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The base of a pull request is a parent of its merge commit, so no history is needed."""
+    git("checkout", "-qb", "topic")
+    commit({"k8s/more.yaml": as_text(thing("ConfigMap", "more"))})
+    clone(root, monkeypatch, "--depth", "1", "--no-single-branch", "-b", "topic")
+
+    assert compared("origin/main") == (0, ["ConfigMap/more"])
+
+
+def test_a_branch_that_lags_is_no_rollback(root: Path, compared: Callable[..., Any]) -> None:
+    """A newer tag is compared as it is, and so is a branch if an old commit is checked out."""
+    git("branch", "topic")
+    commit({"k8s/more.yaml": as_text(thing("ConfigMap", "more"))})
+    git("tag", "v2")
+    git("checkout", "-q", "topic")
+    assert [compared(each)[1] for each in ("main", "v2")] == [[], ["ConfigMap/more"]]
+    git("checkout", "-q", "--detach")
+    assert compared("main")[1] == ["ConfigMap/more"]
+
+
+@pytest.mark.parametrize("options", [(), ("--filter=blob:none",)])
+def test_a_sparse_checkout(
+    root: Path, compared: Callable[..., Any], monkeypatch: pytest.MonkeyPatch, options: tuple[str, ...]
+) -> None:
+    """What it omits is not deleted, also if it has moved; what a commit deletes inside it is."""
+    commit({f"{folder}/{name}.yaml": as_text(claim(name)) for folder, name in (("k8s", "a"), ("db", "b"), ("db", "c"))})
+    git("mv", "db/b.yaml", "db/moved.yaml")
+    git("rm", "-q", "k8s/a.yaml")
+    commit({})
+    clone(root, monkeypatch, "--sparse", *options)
+    git("sparse-checkout", "set", "k8s")
+    assert compared("HEAD", ".") == (0, [])
+    if options:
+        git(*compared("HEAD~", ".")[1].partition("; git ")[2].split()[:3])
+    assert compared("HEAD~", ".") == (0, ["PersistentVolumeClaim/a"])
+
+
+def test_line_ends_of_windows_are_no_change(root: Path, here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The copy has the line ends that git has given the work tree, but not those that a commit has changed."""
+    commit({"same.txt": "a\nb\n", "other.txt": "a\nb\n"})
+    commit({"other.txt": "a\r\nb\r\n"})
+    clone(root, monkeypatch, "-c", "core.autocrlf=true")
+    Repository(Path.cwd()).copy("HEAD~", here / "copy")
+
+    assert [(here / "copy" / each).read_bytes() for each in ("same.txt", "other.txt")] == [b"a\r\nb\r\n", b"a\nb\n"]
+
+
+def test_a_further_work_tree_has_the_remotes(
+    root: Path, compared: Callable[..., Any], command: Callable[..., Any], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The Application of another repository is not read from local files, in either version."""
+    source = {"repoURL": "https://example.com/other.git", "path": "k8s"}
+    commit(
+        {
+            "apps/a.yaml": as_text(
+                thing("Application", "a", "argoproj.io/v1alpha1", spec={"source": source}), workload("own")
+            )
+        }
+    )
+    git("remote", "add", "origin", "https://example.com/shop.git")
+    git("worktree", "add", "-q", "../second")
+    monkeypatch.chdir("../second")
+
+    assert "--fetch" in command("drill", "-f", "apps", "--list-units").out
+    assert compared("HEAD", "apps") == (0, [])
+
+
+@pytest.mark.parametrize("name", ["origin/main", "main", "HEAD"])
+def test_a_committed_folder_does_not_replace_the_base(root: Path, compared: Callable[..., Any], name: str) -> None:
+    """The user's own folder does, and so does one that is written as a path."""
+    git("update-ref", "refs/remotes/origin/main", "HEAD")
+    git("checkout", "-qb", "topic")
+    Path("k8s/web.yaml").write_text(MOVED)
+    shutil.copytree("k8s", name)
+    assert compared(name) == (0, [])
+    commit({})
+    assert f"write ./{name} or" in compared(name)[1]
+    assert compared(f"./{name}") == (0, [])
+
+
+def test_head_is_empty_before_the_first_commit(root: Path, compared: Callable[..., Any]) -> None:
+    """The pre-commit hook works from the start."""
+    git("checkout", "-q", "--orphan", "first")
+
+    assert sorted(compared("HEAD")[1]) == ["ConfigMap/env", "Deployment/web", "Service/web"]
+
+
+@pytest.mark.parametrize("text", ["", "# nothing\n---\n", "{apiVersion: v1, kind: List, items: []}"])
+@pytest.mark.parametrize("name", ["../old", "../old/all.yaml"])
+def test_a_named_version_without_objects(root: Path, compared: Callable[..., Any], name: str, text: str) -> None:
+    """It is what a failed export leaves, so it is refused."""
+    Path("../old").mkdir()
+    Path("../old/all.yaml").write_text(text)
+    code, said = compared(name)
+
+    assert (code, f"--from {name} has no objects" in said) == (2, True)
+
+
+@pytest.mark.parametrize(
+    ("environments", "changed"),
+    [
+        ("{staging: {sources: [b]}, production: {sources: [a]}}", []),
+        ("{dev: {sources: [b]}, production: {sources: [a]}}", ["ConfigMap/b"]),
+        ("{europe: {sources: [a]}, staging: {sources: [b]}}", []),
+    ],
+)
+def test_both_versions_are_of_one_environment(
+    root: Path, compared: Callable[..., Any], environments: str, changed: list[str]
+) -> None:
+    """The default may become another environment or a new one, and it may be renamed."""
+    commit({f"{each}/all.yaml": as_text(thing("ConfigMap", each)) for each in "ab"})
+    commit({"clusterproof.yaml": "environments: {production: {sources: [a]}, staging: {sources: [b]}}"})
+    commit({"clusterproof.yaml": f"environments: {environments}"})
+
+    assert compared("HEAD~", ".") == (0, changed)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 from contextlib import suppress
 from pathlib import Path
@@ -23,6 +24,18 @@ class OutsideError(ManifestError):
 def repository_of(folder: Path) -> Path | None:
     """The root of the git repository that has a folder, if there is one."""
     return next((each for each in (folder, *folder.parents) if (each / GIT).exists()), None)
+
+
+def remotes_of(root: Path) -> list[str]:
+    """The URLs of a repository's remotes. Git is not asked: it may be missing, or refuse another user's folder."""
+    folder = root / GIT
+    with suppress(OSError, ValueError):
+        if folder.is_file():  # a submodule, or a further work tree
+            folder = root / folder.read_text().removeprefix("gitdir:").strip()
+        if (folder / "commondir").is_file():
+            folder /= (folder / "commondir").read_text().strip()
+        return re.findall(r"(?m)^\s*url\s*=\s*(\S+)", (folder / "config").read_text(errors="replace"))
+    return []
 
 
 def refuse_links_out(typed: Path) -> None:
