@@ -131,7 +131,7 @@ class SystemStateMachine(RuleBasedStateMachine):
     def is_no_deadlock(self) -> None:
         """Check that more than faults can happen, if deadlocks are forbidden."""
         __tracebackhide__ = True
-        if self.compiled.system.deadlock == "forbidden" and self._steps().is_deadlock(self.row):
+        if self.compiled.system.deadlock == "forbidden" and self.compiled.is_deadlock(self.row, self._steps()):
             self._fail(PropertyInstance(prop=NO_DEADLOCK), NO_DEADLOCK_CLAIM)
 
     @precondition(lambda self: not self.possible())

@@ -89,6 +89,8 @@ class Action(_Named, Generic[P]):
     """Whether the step waits until no other urgent step is possible."""
     weight: float = 1
     """The relative frequency of the step in random runs. An exhaustive search ignores it."""
+    place: str = field(default="", init=False)
+    """For a step of a process, the line of its label, such as "lock.py:23". Traces show it."""
     has_result: bool = field(init=False)
     """Whether the function is annotated to return something."""
 
@@ -189,6 +191,8 @@ class Component(_Named):
     """The default of `within_seconds` for its actions."""
     writes: Iterable[str] | None = field(default=None, kw_only=True)
     """The default of `writes` for its actions and faults."""
+    ids: tuple[Any, ...] | None = field(default=None, init=False)
+    """The ids of the lanes of a process. Other components have a lane for every id of the type `each`."""
     actions: list[Action[Any]] = field(default=Factory(list), init=False)
 
     def __attrs_post_init__(self) -> None:

@@ -20,6 +20,8 @@ from clusterproof.containers import Map, SetOf, Table
 from clusterproof.errors import SpecError
 from clusterproof.fairness import strong, weak
 from clusterproof.narrated_steps import Arrow, narrate
+from clusterproof.processes.labels import label
+from clusterproof.processes.process import process
 from clusterproof.state_class import evolve, field, state
 from clusterproof.system import Bounds, System
 from clusterproof.values import HeldSerial, Serial, Timer, fresh
@@ -51,8 +53,10 @@ __all__ = [
     "evolve",
     "field",
     "fresh",
+    "label",
     "leads_to",
     "narrate",
+    "process",
     "reachable",
     "require",
     "require_change",

@@ -71,6 +71,9 @@ class _Behaviour:
     _after: dict[str, dict[str, frozenset[int]]] = field(init=False, factory=dict)
 
     def __attrs_post_init__(self) -> None:
+        if self.abstract.has_processes:
+            message = f"{self.name}: an abstract system has no processes, because a mapping cannot give their labels.\n"
+            raise SpecError(message + "  write its steps as actions")
         limited = any(times is not unbounded and times != 0 for times in self.abstract.budgets.values())
         self.compiled = Compiled(self.abstract)
         roles = {slot.role for slot in self.compiled.schema.slots}

@@ -12,6 +12,7 @@ from clusterproof.components import Action, Budget, Component
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import SpecError
 from clusterproof.fairness import Promise
+from clusterproof.processes.states import processes_in, with_processes
 from clusterproof.system_mistakes import listed_domains, refuse_mistakes
 
 S = TypeVar("S")
@@ -167,7 +168,7 @@ class System(Generic[S]):
     timing: Timing = field(default="timed", kw_only=True)
     """"timed" has a virtual clock. With "untimed", a running timer may fire at any time while its cause lasts."""
     deadlock: Deadlock = field(default="allowed", kw_only=True)
-    """With "forbidden", a state in which only faults can happen is a violation. Otherwise a run may end there."""
+    """With "forbidden", a state in which only faults can happen is a violation, unless all processes are done."""
     bounds: Bounds = field(default=Factory(Bounds), kw_only=True)
     symmetric: Sequence[Any] = field(default=(), kw_only=True)
     """The id types whose ids are interchangeable, for symmetry reduction. Functions must not compare their order."""
@@ -214,7 +215,16 @@ class System(Generic[S]):
         states: tuple[S, ...] = tuple(initial) if several else (initial,)
         if not states:
             raise SpecError("System(initial=[]): there is no initial state.\n  give at least one")
-        return states
+        return with_processes(states, self.components)
+
+    @property
+    def has_processes(self) -> bool:
+        """Whether some component is a `@process`."""
+        return bool(processes_in(self.components))
+
+    def may_end(self, state: S) -> bool:
+        """Whether it is no deadlock if nothing can happen in a state: there are processes, and all are done."""
+        return self.has_processes and all(each.is_done(state) for each in processes_in(self.components))
 
     @property
     def functions(self) -> list[Callable[..., Any]]:

@@ -80,7 +80,7 @@ def constant_conditions(
     """
     compiled, probe, functions = Compiled(system), _Probe(), user_functions(system.functions)
     compiled.evaluator.purity.is_needed = False
-    codes = {each: code for each in functions if (code := instrumented(each, _Watch(probe.conditions, each), probe))}
+    codes = {each: code for each in functions if (code := instrumented(each, _Watch(probe, each), probe))}
     options = Options(bounds=Bounds(states=MAX_STATES), max_calls=MAX_CALLS, until=until)
     is_complete = False
     with running(codes), suppress(SpecError):  # the probe may use a value in a way that the language refuses
@@ -183,6 +183,8 @@ class _Probe:
 
     def __init__(self) -> None:
         self.conditions: list[Condition] = []
+        self.numbers: dict[tuple[object, ...], int] = {}
+        """The index of each condition, by its place and its text."""
 
     def value(self, number: int, value: Any) -> Any:
         """Note the result of a comparison."""
@@ -232,8 +234,9 @@ def _is_plain(value: Any) -> bool:
 class _Watch(ast.NodeTransformer):
     """Passes the comparisons of a function to the probe, and the expressions that it tests for truth."""
 
-    def __init__(self, conditions: list[Condition], function: FunctionType) -> None:
-        self.conditions, self.file = conditions, Path(function.__code__.co_filename).name
+    def __init__(self, probe: _Probe, function: FunctionType) -> None:
+        self.conditions, self.numbers = probe.conditions, probe.numbers
+        self.path, self.file = function.__code__.co_filename, Path(function.__code__.co_filename).name
         self.tested, self.demanded = set[ast.AST](), set[ast.AST]()
         nodes = list(ast.walk(definition(function) or ast.Pass()))
         local = {each.id for each in nodes if isinstance(each, ast.Name) and isinstance(each.ctx, ast.Store)}
@@ -246,6 +249,8 @@ class _Watch(ast.NodeTransformer):
             return self._match(node)
         is_compound = isinstance(node, ast.BoolOp) or isinstance(getattr(node, "op", None), ast.Not)
         if not isinstance(node, ast.expr) or is_compound or not (isinstance(node, ast.Compare) or node in self.tested):
+            return self.generic_visit(node)
+        if node.end_col_offset == 0:  # the user has not written it: `@process` has
             return self.generic_visit(node)
         number = self._number(node, ast.parse(f"({ast.unparse(node)})", mode="eval").body)
         self.generic_visit(node)
@@ -260,8 +265,11 @@ class _Watch(ast.NodeTransformer):
 
     def _number(self, node: Any, shown: ast.expr) -> ast.Constant:
         is_setting = all(each.id in self.outer for each in ast.walk(shown) if isinstance(each, ast.Name))
-        self.conditions.append(Condition(f"{self.file}:{node.lineno}", shown, node in self.demanded, is_setting))
-        return ast.Constant(len(self.conditions) - 1)
+        key = self.path, node.lineno, node.col_offset, ast.dump(shown)
+        if key not in self.numbers:  # the steps of a process share parts of its source
+            self.numbers[key] = len(self.conditions)
+            self.conditions.append(Condition(f"{self.file}:{node.lineno}", shown, node in self.demanded, is_setting))
+        return ast.Constant(self.numbers[key])
 
     def _match(self, node: ast.Match) -> ast.AST:
         """A `match` statement compares its subject with the constants of its cases."""

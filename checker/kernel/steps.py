@@ -88,7 +88,10 @@ class Semantics:
 
     def arguments(self, function: Action[Any] | Property[Any]) -> list[tuple[Any, ...]]:
         """Every combination of values for the parameters after the state."""
-        return list(itertools.product(*map(self._domain, function.parameters.values())))
+        hints = list(function.parameters.values())
+        if isinstance(function, Action) and function.component.ids is not None:
+            return list(itertools.product(function.component.ids, *map(self._domain, hints[1:])))
+        return list(itertools.product(*map(self._domain, hints)))
 
     def _domain(self, hint: Any) -> tuple[Any, ...]:
         if hint in self.system.domains:

@@ -52,7 +52,8 @@ class Verdicts:
     def deadlock(self) -> Violation | None:
         """The nearest state without a step. A fault is no way out, because it need never happen."""
         stuck = (node for node in self.paths if not node.is_open and not any(map(_makes_progress, node.edges)))
-        return next((self._at(node, "no step is possible") for node in stuck), None)
+        may_end = self.graph.semantics.system.may_end
+        return next((self._at(node, "no step is possible") for node in stuck if not node.state.copy.run(may_end)), None)
 
     def timelock(self) -> Violation | None:
         """The nearest state from which urgent steps go on forever, so that a running timer can never run out.

@@ -213,6 +213,7 @@ def _step_to_json(step: TraceStep) -> dict[str, Any]:
         ],
         "doc": step.doc,
         "source": list(step.source) if step.source else None,
+        **({"place": step.place} if step.place else {}),
         **({"process": step.process} if step.process else {}),
         **({"line": step.line} if step.line else {}),
     }
@@ -232,6 +233,7 @@ def _step_from_json(meta: Reader, index: int) -> TraceStep:
         changes=tuple(_change_from_json(item) for item in meta.inners("changes")),
         doc=meta.text("doc"),
         source=meta.optional_source("source"),
+        place=meta.text("place") if "place" in meta else "",
         process=meta.text("process") if "process" in meta else "",
         line=meta.text("line") if "line" in meta else "",
     )

@@ -85,9 +85,8 @@ def step_text(step: TraceStep) -> str:
     """The step as its own line, or `lane.action(arguments) -> choices`; for a step of the clock, its duration."""
     if step.component == "clock":
         return f"{step.choices.removeprefix('+')} pass"
-    if step.line:
-        return printable(f"FAULT {step.line}" if step.fault else step.line)
-    return printable(str(step))
+    text = (f"FAULT {step.line}" if step.fault else step.line) if step.line else str(step)
+    return printable(f"{text} at {step.place}" if step.place else text)
 
 
 def time_text(at_seconds: int | None) -> str:

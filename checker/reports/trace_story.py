@@ -64,7 +64,7 @@ def frame_of(step: TraceStep, state: Mapping[str, Any]) -> Frame:
         call = f"{call} → {step.choices}"
     cells = [change_cells(change) for change in step.changes]
     return Frame(
-        text=call,
+        text=f"{call} at {step.place}" if step.place else call,
         doc=TIME_PASSES if step.component == "clock" else step.doc,
         who="" if step.fault or step.line or step.component == "clock" else step.lane,
         seconds=step.at_seconds,

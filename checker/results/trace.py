@@ -58,6 +58,8 @@ class TraceStep:
     doc: str = ""
     source: tuple[str, int] | None = None
     """The file and line of the action's function."""
+    place: str = ""
+    """For a step of a `@process`, the line of its label, such as "lock.py:23"."""
     process: str = ""
     """Its lane in a sequence diagram."""
     line: str = ""

@@ -141,7 +141,8 @@ class Compiled:
             name = getattr(component.each, "__name__", component.each)
             message = f"{action}: component {component.name!r} has a lane per {name}.\n"
             raise SpecError(message + f"  write def {action.name}(state, x: {name}, ...): the lane comes first")
-        domains = [self.domain(hint, f"{action}({name})") for name, hint in parameters.items()]
+        domains = [] if component.ids is None else [component.ids]
+        domains += [self.domain(hint, f"{action}({name})") for name, hint in list(parameters.items())[len(domains) :]]
         made: list[Instance] = []
         for arguments in itertools.product(*domains):
             lane = f"{component.name}[{text_of(arguments[0])}]" if component.each is not None else component.name
@@ -308,6 +309,14 @@ class Compiled:
             if later is not None:
                 steps.append(Step(self.clock, later[0], later[1], later[1]))
         return Steps(steps, stuttering, exhausted)
+
+    def may_end(self, row: str) -> bool:
+        """Whether a run may end in a row, although deadlocks are forbidden."""
+        return self.system.has_processes and self.system.may_end(self.schema.state(row))
+
+    def is_deadlock(self, row: str, steps: Steps) -> bool:
+        """Whether a row with these steps has no way out, and needs one."""
+        return steps.is_stuck(row) and not self.may_end(row)
 
     def _by_priority(self, enabled: Iterable[tuple[Instance, Evaluation]]) -> Iterable[tuple[Instance, Evaluation]]:
         """Sort the enabled instances by `priority`."""

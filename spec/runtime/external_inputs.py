@@ -23,6 +23,7 @@ from types import FunctionType, MethodType, ModuleType
 from typing import Any, TypeVar
 
 from clusterproof.data_classes import frozen
+from clusterproof.runtime.rewriting import source_of
 from clusterproof.state_class import is_state_class
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -167,7 +168,7 @@ def is_nondeterministic(value: Any) -> bool:
 def _tree(function: FunctionType) -> ast.AST:
     """The syntax tree of a function; an empty one without source."""
     try:
-        return ast.parse(textwrap.dedent(inspect.getsource(function)))
+        return ast.parse(textwrap.dedent(source_of(function)))
     except (OSError, TypeError, SyntaxError, ValueError):
         return ast.Module([], [])
 

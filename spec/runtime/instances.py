@@ -112,7 +112,7 @@ class Steps:
     beyond: bool = False
     """Whether the row violates the state constraint, so that its steps were not computed."""
 
-    def is_deadlock(self, row: str) -> bool:
+    def is_stuck(self, row: str) -> bool:
         """Whether their row has no way out. A fault is none, because it need never happen."""
         return not (self.exhausted or self.beyond) and all(
             step.row == row or step.instance.fault for step in self.steps

@@ -17,7 +17,7 @@ from clusterproof.runtime.declared_types import alternatives
 from clusterproof.runtime.records import hints_of_fields, is_named_tuple, types_in
 from clusterproof.state_class import is_state_class
 
-_FUNCTIONS = (ast.FunctionDef, ast.Lambda)
+_FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.Lambda)
 
 
 def is_optional(caller: FrameType, state_class: Any) -> bool:

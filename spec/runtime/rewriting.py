@@ -50,10 +50,19 @@ class Rewriter:
         return compiled_like(self.change().visit(copy.deepcopy(tree)), function)
 
 
-def compiled_like(tree: ast.FunctionDef, function: FunctionType) -> CodeType:
-    """Compile a definition, with the closure variables of an existing function."""
+def function_like(tree: ast.FunctionDef, function: FunctionType, names: Mapping[str, Any]) -> FunctionType:
+    """A new function with the globals and closure of an existing one, and further names. `definition` knows it."""
+    code = compiled_like(tree, function, tuple(names))
+    cells = dict(zip(function.__code__.co_freevars, function.__closure__ or (), strict=True))
+    cells |= {name: CellType(value) for name, value in names.items()}
+    _definitions[code.co_filename, code] = _generated[code] = tree
+    return FunctionType(code, function.__globals__, None, None, tuple(cells[name] for name in code.co_freevars))
+
+
+def compiled_like(tree: ast.FunctionDef, function: FunctionType, further: tuple[str, ...] = ()) -> CodeType:
+    """Compile a definition, with the closure variables of an existing function, and further ones."""
     tree.decorator_list = []
-    variables = function.__code__.co_freevars
+    variables = function.__code__.co_freevars + further
     own_name = "pass" if tree.name in variables else f"global {tree.name}"  # or a recursion would need a closure
     around = ast.parse(f"def around({', '.join(variables)}): {own_name}")
     around.body[0].body.append(tree)  # type: ignore[attr-defined]
@@ -119,6 +128,13 @@ def _is_of(value: Any, module: str) -> bool:
 
 
 _definitions: dict[tuple[str, CodeType], ast.FunctionDef | None] = {}
+_generated: dict[CodeType, ast.FunctionDef] = {}
+
+
+def source_of(function: FunctionType) -> str:
+    """Like `inspect.getsource`, but also for the results of `function_like`, which are in no file."""
+    tree = _generated.get(function.__code__)
+    return inspect.getsource(function) if tree is None else ast.unparse(tree)
 
 
 def definition(function: FunctionType) -> ast.FunctionDef | None:
@@ -129,14 +145,20 @@ def definition(function: FunctionType) -> ast.FunctionDef | None:
     return _definitions[key]
 
 
-def _definition(function: FunctionType) -> ast.FunctionDef | None:
+def parsed(function: FunctionType) -> ast.stmt | None:
+    """The statement in the file where a function begins; None if its source is unknown."""
     try:
         lines, number = inspect.getsourcelines(function.__code__)
         indented = lines[0][0].isspace()  # lines and columns stay as in the file
         tree: Any = ast.parse("\n" * (number - 1 - indented) + "if True:\n" * indented + "".join(lines))
     except (OSError, TypeError, SyntaxError, ValueError):
         return None
-    first = tree.body[0].body[0] if indented else tree.body[0]
+    first: ast.stmt = tree.body[0].body[0] if indented else tree.body[0]
+    return first
+
+
+def _definition(function: FunctionType) -> ast.FunctionDef | None:
+    first = parsed(function)
     if not isinstance(first, ast.FunctionDef) or "__class__" in function.__code__.co_freevars:
         return None
     return first if _are_alike(compiled_like(copy.deepcopy(first), function), function.__code__) else None

@@ -76,6 +76,9 @@ def _object_view(node: Node) -> Any:
         if self is other:
             return True
         if other.__class__ is not cls:
+            if other.__class__ is cls.__base__ and other.__class__.__name__ == cls.__name__:  # as `System` extends it
+                message = f"the state also holds its processes, so it never equals a {cls.__name__}(...).\n"
+                raise SpecError(message + "  compare its fields")
             refuse_comparison(self, other, f"compare one of its fields, or compare it with another {cls.__name__}")
             return False
         pairs = ((key(getattr(self, name)), key(getattr(other, name))) for name, key in compared.items())

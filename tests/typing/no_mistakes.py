@@ -28,7 +28,9 @@ from clusterproof import (
     evolve,
     field,
     fresh,
+    label,
     leads_to,
+    process,
     reachable,
     require,
     state,
@@ -285,3 +287,28 @@ posted = System(
     constraint=few,
 )
 refined = implements(posted, System(Post()), lambda s: evolve(s, last=None))
+
+
+@process(ids=[NodeId("a"), NodeId("b")], fair=weak)
+async def reader(s: Post, me: NodeId) -> None:
+    """Processes with ids."""
+    await label("look", fair=None)
+    known: int = len(s.seen)
+    await label("wait", within_seconds=3)
+    require(len(s.seen) > known and starter.at(s) == "done" and reader.at(s, me) == "wait")
+
+
+@process
+async def starter(s: Post) -> None:
+    """One process."""
+    await label("start")
+    s.last = None
+
+
+@reader.fault
+def forget(s: Post, me: NodeId) -> None:
+    """A restart."""
+    reader.restart(s, me, at="look")
+
+
+sequential = System(Post(), components=[reader, starter], budgets={forget: 1, reader.steps["look"]: 2})

@@ -17,7 +17,9 @@ from clusterproof import (
     always,
     choose,
     claim,
+    label,
     leads_to,
+    process,
     require,
     state,
     step,
@@ -129,3 +131,23 @@ System(start, components=[scheduler], budgets={"bind": 1})  # mistake: a name fo
 System(start, components=[bind])  # mistake: an action for a component
 System(start, properties=[about_another])  # mistake: a property of another state
 System(start, timing="slow")  # mistake: no such timing
+
+
+@process(ids=[NodeId("n")])
+async def drainer(c: Cluster, n: NodeId) -> None:
+    """A process."""
+    await label("look")
+    room: int = c.room[n]
+    label("write")  # mistake: no await
+    c.room[n] = room - 1
+
+
+@process(ids=[PodId("p")])  # mistake: pods for nodes
+async def cordoner(c: Cluster, n: NodeId) -> None:
+    """A process with the wrong ids."""
+    await label("cordon")
+    c.room[n] = 0
+
+
+drainer.at(start)  # mistake: which node?
+drainer.restart(start, PodId("p"))  # mistake: a pod for a node

@@ -89,7 +89,8 @@ def _step_text(step: Step) -> str:
     text = str(instance)
     if instance.fault:
         text = f"FAULT {plain(instance.name)}({', '.join(map(text_of, instance.arguments))})"
-    return f"{text} -> {step.label}" if step.label else text
+    text = f"{text} -> {step.label}" if step.label else text
+    return f"{text} at {instance.action.place}" if instance.action and instance.action.place else text
 
 
 @define

@@ -77,7 +77,7 @@ class Session:
             "number": number,
             "kind": kind,
             "action": f"{step.label.removeprefix('+')} pass" if clock else shown.action,
-            "doc": shown.doc,
+            "doc": shown.doc or shown.place,
             "who": "" if clock or shown.fault else shown.component,
             "arguments": [text_of(each) for each in step.instance.arguments],
             "label": "" if clock else step.label,

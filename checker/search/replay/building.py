@@ -286,6 +286,7 @@ def trace_step(step_name: StepName, changes: tuple[Change, ...] = (), seconds: i
         changes=changes,
         doc=action.doc if action else "",
         source=(place_of(code.co_filename), code.co_firstlineno) if code else None,
+        place=action.place if action else "",
     )
 
 

@@ -17,7 +17,7 @@ def require_violation(compiled: Compiled, found: Counterexample) -> None:
     """Raise ReplayError if the execution violates nothing (for `reachable`: is no witness)."""
     prop, rows = found.instance.prop, found.path.rows
     if prop is NO_DEADLOCK:
-        if not compiled.steps(rows[-1]).is_deadlock(rows[-1]):
+        if not compiled.is_deadlock(rows[-1], compiled.steps(rows[-1])):
             raise ReplayError("the last state has steps: it is no longer a deadlock")
     elif prop.kind in LIVENESS:
         _require_bad_loop(compiled, found)

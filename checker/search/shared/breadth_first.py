@@ -245,7 +245,7 @@ class Search:
         self.stuttering += stuttering
         if found.exhausted:
             self.exhausted |= dict.fromkeys(found.exhausted)
-        elif found.is_deadlock(row):
+        elif self.compiled.is_deadlock(row, found):
             self.observer.on_deadlock(self, state)
         if self.graph is not None:
             self.graph.expand(state, edges + self._bound_hits(row, found.exhausted))

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import contextlib
-import inspect
 import re
 from collections.abc import Callable, Iterable
 from types import CodeType, FunctionType
 from typing import Any
+
+from clusterproof.runtime.rewriting import source_of
 
 
 def marks_named_by(functions: Iterable[Callable[..., Any]]) -> list[str]:
@@ -24,7 +25,7 @@ def marks_named_by(functions: Iterable[Callable[..., Any]]) -> list[str]:
         if not _mentions(function.__code__, "cover"):
             continue  # reading the source is slow
         with contextlib.suppress(OSError, TypeError):
-            source = inspect.getsource(function)
+            source = source_of(function)
             marks |= dict.fromkeys(re.findall(r"""\bcover\(\s*["']([^"']+)["']\s*\)""", source))
     return sorted(marks)
 

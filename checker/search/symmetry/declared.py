@@ -13,8 +13,9 @@ from collections.abc import Iterable, Sequence
 from itertools import takewhile
 from typing import Any
 
-from clusterproof.checker.search.symmetry.renaming import Renamer, Renaming
+from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.errors import SpecError
+from clusterproof.processes.states import processes_in
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, text_of
 
@@ -88,7 +89,7 @@ def check_renaming(renamer: Renamer, row: str) -> None:
     for instance in (*compiled.instances, compiled.clock):
         expected = {renamer.row(reached) for reached in steps.get(instance, ())}
         if expected != renamed.get(renamer.instance(instance), set()):
-            raise SpecError(asymmetry_message(f"{instance}", renamer.renaming))
+            raise SpecError(asymmetry_message(f"{instance}", renamer))
 
 
 def _steps_by_instance(compiled: Compiled, row: str) -> dict[Instance, set[str]]:
@@ -98,11 +99,14 @@ def _steps_by_instance(compiled: Compiled, row: str) -> dict[Instance, set[str]]
     return found
 
 
-def asymmetry_message(who: str, renaming: Renaming) -> str:
+def asymmetry_message(who: str, renamer: Renamer) -> str:
     """The error message for a function that distinguishes ids which are declared symmetric."""
+    renaming, processes = renamer.renaming, processes_in(renamer.compiled.system.components)
     names = ", ".join(getattr(hint, "__name__", str(hint)) for hint in renaming)
     swapped = ", ".join(f"{text_of(a)} -> {text_of(b)}" for to in renaming.values() for a, b in to.items() if a != b)
     message = (
         f"{who} treats ids differently that are declared symmetric ({names}): renaming {swapped} changes its result.\n"
     )
+    if loops := [line for each in processes for hint in renaming for line in each.loops_over(hint)]:
+        message += f"  a `for` takes them in a fixed order ({', '.join(loops)}); choose(...) from those that are left\n"
     return message + f"  do not compare or sort ids, or remove the type from System(symmetric=[{names}])"

@@ -153,7 +153,7 @@ class WalkContext:
 
     def is_stuck(self, row: str) -> bool:
         """Whether only faults are possible, and not even a step that needs an id from an exhausted pool."""
-        return self.compiled.steps(row).is_deadlock(row)
+        return self.compiled.is_deadlock(row, self.compiled.steps(row))
 
     def deadlocks(self, row: str) -> list[Violation]:
         """Record and return the violation of `deadlock="forbidden"` in a row, unless one is known."""

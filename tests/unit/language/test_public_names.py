@@ -11,7 +11,7 @@ import pytest
 
 import clusterproof
 
-PUBLIC_NAMES_MAX = 36
+PUBLIC_NAMES_MAX = 38
 Definition = ast.ClassDef | ast.FunctionDef
 
 
@@ -32,12 +32,13 @@ def modules() -> dict[str, ast.Module]:
     names = [
         info.name for info in pkgutil.iter_modules(clusterproof.__path__) if not info.ispkg and info.name[0] != "_"
     ]
+    names += ["processes.labels", "processes.process"]
     loaded = {name: importlib.import_module(f"clusterproof.{name}") for name in names}
     return {name: ast.parse(inspect.getsource(module)) for name, module in loaded.items()}
 
 
 def test_there_are_few_public_names():
-    """There are at most 36 public names, which are sorted, exist, and are listed once."""
+    """There are at most 38 public names, which are sorted, exist, and are listed once."""
     names = clusterproof.__all__
 
     assert len(names) <= PUBLIC_NAMES_MAX

@@ -214,7 +214,7 @@ class SymmetryCheck:
         if not failing:
             return
         if not pooled:
-            raise SpecError(asymmetry_message(name, failing[0][1].renaming))
+            raise SpecError(asymmetry_message(name, failing[0][1]))
         names = " and ".join(sorted(f"{name_of(hint)}s" for hint in pooled))
         raise SymmetryLost(frozenset(pooled), f"{name} treats {names} of one pool differently")
 

@@ -170,7 +170,7 @@ class LearnedSearch(SearchData):
     def _next_level(self, sizes: list[int]) -> None:
         """Make the new states the frontier. If writing them to files fails, they are counted but dropped."""
         new, origins = self.output.new, np.zeros((0, 2), np.uint32)
-        self.monitor.report_deadlock(self.marks[-1], self.trail.first[-1])
+        self.monitor.report_deadlock(self.level, self.marks[-1], self.trail.first[-1])
         self.output.flush_edges()
         if new > sum(sizes):
             sizes.append(new - sum(sizes))  # for an incomplete level

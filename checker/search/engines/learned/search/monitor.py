@@ -153,13 +153,14 @@ class TreeMonitor:
                 if made.holds is wanted and finding.kind not in LIVENESS:
                     self._report(finding, made.says, location)
 
-    def report_deadlock(self, marks: NDArray[np.uint8], first: int) -> None:
+    def report_deadlock(self, rows: NDArray[Any], marks: NDArray[np.uint8], first: int) -> None:
         """Report the first state of a level without a step, if deadlocks are forbidden."""
         for finding in self.learner.findings:
             if finding.instance.prop is NO_DEADLOCK:
-                stuck = np.flatnonzero(marks == kernel.ROW_DONE | kernel.FAULTS_DONE)
-                if len(stuck):
-                    self._report(finding, NO_DEADLOCK_CLAIM, self._location(first + int(stuck[0])))
+                for stuck in np.flatnonzero(marks == kernel.ROW_DONE | kernel.FAULTS_DONE):
+                    if not self.learner.compiled.may_end(*self.learner.columns.rows(rows[stuck : stuck + 1])):
+                        self._report(finding, NO_DEADLOCK_CLAIM, self._location(first + int(stuck)))
+                        break
 
     # ---------------------------------------------------------------- steps
     def step_trees(self, parts: int) -> StepTrees | None:

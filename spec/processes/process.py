@@ -1,0 +1,169 @@
+"""`@process`, and the component that it makes."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Coroutine, Iterable
+from types import SimpleNamespace
+from typing import Any, Generic, TypeVar, TypeVarTuple, cast, overload
+
+from clusterproof.components import Action, Component
+from clusterproof.containers import Map
+from clusterproof.errors import SpecError
+from clusterproof.fairness import Fairness
+from clusterproof.processes.labels import DONE
+from clusterproof.processes.source import Source
+from clusterproof.processes.steps import StepWriter
+from clusterproof.processes.variables import Variables
+from clusterproof.runtime.ordered_sets import has_no_order
+from clusterproof.runtime.recorder import Disabled
+from clusterproof.runtime.rewriting import definition, outer_names
+from clusterproof.runtime.source_lines import at, line_of
+from clusterproof.runtime.user_code import user_functions
+
+S = TypeVar("S")
+Id = TypeVar("Id")
+Me = TypeVarTuple("Me")
+Run = Coroutine[Any, Any, None]
+
+
+class Process(Component, Generic[S, *Me]):
+    """A component with one action for each label. `@process` creates one, and it may get faults as usual."""
+
+    def __init__(self, function: Any, ids: Iterable[Any] | None, options: dict[str, Any]) -> None:
+        source = self._source = Source(function)
+        super().__init__(source.name, each=next(iter(list(source.parameters.values())[1:]), None))
+        self.ids = _listed(ids, source)
+        variables = Variables(source)
+        writer = StepWriter(source, variables)
+        self._live, self._record = variables.live, variables.record_class()
+        self.loops_over = variables.loops_over
+        self._first = self._first_records(writer.beginning())
+        self.steps: dict[str, Action[...]] = {}
+        """The action of each label, for `budgets`, `weak(...)` and `outcomes`."""
+        for name, call in source.labels.items():
+            given = source.options_of(name)
+            inherited = {"fair": options["fair"]} if given.keys() & {"urgent", "within_seconds"} else options
+            try:
+                self.steps[name] = self.action(**{**inherited, **given})(writer.step(name))
+            except SpecError as error:
+                raise SpecError(f"{error}{at(source.line_of(call))}") from None
+            self.steps[name].place = source.line_of(call)
+
+    def at(self, state: S, /, *me: *Me) -> str:
+        """The label at which a process stands, whose step comes next; or "done"."""
+        records = self._records(state, me)
+        return cast("str", (records[me[0]] if me else records).at)
+
+    def restart(self, state: S, /, *me: *Me, at: str = "") -> None:
+        """In a fault or an action: the process forgets its variables, and begins again or goes on at a label."""
+        records = self._records(state, me)
+        if at and at not in self._live:
+            raise SpecError(f"{self.name} has no label {at!r}.\n  write one of {', '.join((*self.steps, DONE))}")
+        if at and self._live[at]:
+            message = f"{self.name} cannot restart at {at!r}, where it needs {', '.join(sorted(self._live[at]))}.\n"
+            raise SpecError(message + "  write an earlier label, or keep what survives in the state")
+        self.at(state, *me)  # refuses an unknown id
+        record = self._record(at=at) if at else self._first[me]
+        if me:
+            records[me[0]] = record
+        else:
+            setattr(state, self.name, record)
+
+    def is_done(self, state: S, /) -> bool:
+        """Whether the process has ended, for all its ids."""
+        return all(self.at(state, *me) == DONE for me in self._first)
+
+    def state_field(self) -> tuple[Any, Any]:
+        """The type and the first value of the field that `System` adds to the state, under the name of the process."""
+        self._refuse_own_restart()
+        if self.ids is None:
+            return self._record, self._first[()]
+        return Map[self.each, self._record], Map({me: self._first[me,] for me in self.ids})  # type: ignore[name-defined]
+
+    def _records(self, state: Any, me: tuple[Any, ...]) -> Any:
+        if len(me) != (self.ids is not None):
+            has, call = ("no ids", "s") if self.ids is None else ("ids", "s, me")
+            raise SpecError(f"the process {self.name} has {has}.\n  write at({call}) and restart({call})")
+        if not hasattr(state, self.name):
+            message = f"this state has no process {self.name}.\n"
+            raise SpecError(message + f"  write components=[..., {self.name}]; in a test, use system.initial_states")
+        return getattr(state, self.name)
+
+    def _first_records(self, begin: Callable[..., None]) -> dict[tuple[Any, ...], Any]:
+        """Run the code before the first label for each id. It may only set variables."""
+        found = {}
+        for me in [()] if self.ids is None else [(each,) for each in self.ids]:
+            record = SimpleNamespace()
+            try:
+                begin(SimpleNamespace(**{self.name: dict.fromkeys(me, record) or record}), *me)
+            except (SpecError, Disabled) as error:
+                message = f"{self.name}: before the first label, a process only gives its variables fixed values.\n"
+                raise SpecError(f'{message}  write await label("start") above it{at(line_of(error))}') from None
+            found[me] = self._record(**vars(record))
+        return found
+
+    def _refuse_own_restart(self) -> None:
+        """A step ends by storing its label and its variables, which would undo a restart."""
+        for function in user_functions(each.function for each in self.steps.values()):
+            for node in ast.walk(definition(function) or ast.Pass()):
+                match node:
+                    case ast.Attribute(ast.Name(name), "restart") if outer_names(function).get(name) is self:
+                        instead = "a loop with `continue`, or the restart in a fault or in another component"
+                        self._source.refuse(node, "a process cannot restart itself or its other ids", instead)
+
+
+def _listed(ids: Iterable[Any] | None, source: Source) -> tuple[Any, ...] | None:
+    if (ids is None) != (len(source.parameters) == 1):
+        instead = "@process(ids=[...]) and (s: YourState, me: YourId), or neither"
+        source.refuse(source.tree, "a process takes an id if, and only if, it has ids", instead)
+    if ids is None:
+        return None
+    given: object = ids
+    if isinstance(given, str) or not isinstance(given, Iterable) or has_no_order(given):
+        source.refuse(source.tree, "ids are several values in a fixed order", "a list or a range")
+    if len(set(listed := tuple(ids))) < len(listed):
+        source.refuse(source.tree, "an id occurs twice", "each id once")
+    return listed
+
+
+@overload
+def process(function: Callable[[S], Run], /) -> Process[S]: ...
+@overload
+def process(
+    *, fair: Fairness | None = None, urgent: bool = True, within_seconds: int | None = None
+) -> Callable[[Callable[[S], Run]], Process[S]]: ...
+@overload
+def process(
+    *, ids: Iterable[Id], fair: Fairness | None = None, urgent: bool = True, within_seconds: int | None = None
+) -> Callable[[Callable[[S, Id], Run]], Process[S, Id]]: ...
+def process(
+    function: Any = None,
+    /,
+    *,
+    ids: Iterable[Any] | None = None,
+    fair: Fairness | None = None,
+    urgent: bool = True,
+    within_seconds: int | None = None,
+) -> Any:
+    """Make a component of an `async def`. The code from one label to the next is one atomic step.
+
+        @process(ids=clients, fair=weak)
+        async def client(s: Bank, me: Client) -> None:
+            await label("read")
+            seen: int = s.balance
+            await label("write")
+            s.balance = seen + 1
+
+    Args:
+        function: the `async def`, if there are no options.
+        ids: there is one process for each. Without ids there is one, and the function takes only the state.
+        fair: `weak` or `strong`, for each step. Without fairness, the process may stop at any label.
+        urgent: whether the clock waits while a step is enabled.
+        within_seconds: lets time pass while a step is enabled, but at most this much.
+    """
+
+    def make(given: Any) -> Any:
+        return Process(given, ids, {"fair": fair, "urgent": urgent, "within_seconds": within_seconds})
+
+    return make if function is None else make(function)

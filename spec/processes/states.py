@@ -1,0 +1,50 @@
+"""Adds the labels and the variables of processes to the states of a system."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import lru_cache
+from typing import Any, TypeVar, cast
+
+import attrs
+
+from clusterproof.components import Component
+from clusterproof.errors import SpecError
+from clusterproof.processes.process import Process
+from clusterproof.state_class import is_state_class, state
+
+S = TypeVar("S")
+
+_PROCESSES = "__clusterproof_processes__"
+
+
+def processes_in(components: Iterable[Component]) -> tuple[Process[Any], ...]:
+    """The components that are processes."""
+    return tuple(each for each in components if isinstance(each, Process))
+
+
+def with_processes(states: tuple[S, ...], components: Iterable[Component]) -> tuple[S, ...]:
+    """The states with a field for each process, unless they have it already. Their class is then a subclass."""
+    processes = processes_in(components)
+    return tuple(_extended(each, processes) for each in states) if processes else states
+
+
+def _extended(value: S, processes: tuple[Process[Any], ...]) -> S:
+    cls: Any = type(value)
+    missing = tuple(each for each in processes if each not in getattr(cls, _PROCESSES, ()))
+    if not missing or not is_state_class(cls):  # the schema explains the second case
+        return value
+    return cast("S", _subclass(cls, missing)(**{each.name: getattr(value, each.name) for each in attrs.fields(cls)}))
+
+
+@lru_cache(maxsize=1024)
+def _subclass(base: type, processes: tuple[Process[Any], ...]) -> Any:
+    hints: dict[str, Any] = {}
+    members: dict[str, Any] = {"__annotations__": hints, "__module__": base.__module__, "__doc__": base.__doc__}
+    for each in processes:
+        if hasattr(base, each.name) or each.name.startswith("_"):
+            message = f"the process {each.name} needs a field of this name, which {base.__name__} cannot get.\n"
+            raise SpecError(message + "  give the process a name that no field has, without _ in front")
+        hints[each.name], members[each.name] = each.state_field()
+    members[_PROCESSES] = (*getattr(base, _PROCESSES, ()), *processes)
+    return state(type(base.__name__, (base,), members))

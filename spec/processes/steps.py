@@ -1,0 +1,125 @@
+"""Writes the function of each step: the code from a label to the next ones."""
+
+from __future__ import annotations
+
+import ast
+import copy
+from types import FunctionType
+from typing import Any
+
+from clusterproof.action_functions import require
+from clusterproof.processes.labels import DONE
+from clusterproof.processes.live_variables import Names, assigned_in
+from clusterproof.processes.source import Source
+from clusterproof.processes.syntax import Block, blocks_of, generated, is_default, is_endless, jumps, label_of
+from clusterproof.processes.variables import Variables, fixed_items, kept_value
+from clusterproof.runtime.rewriting import function_like
+from clusterproof.values import Timer
+
+
+class StepWriter:
+    """Makes functions that take the parameters of a process, and keep its lines, globals and closure."""
+
+    def __init__(self, source: Source, variables: Variables) -> None:
+        self._source, self._variables = source, variables
+        self._state, *me = source.parameters
+        self._record = f"{self._state}.{source.name}" + "".join(f"[{each}]" for each in me)
+        self._require, self._kept, self._timer = map(source.new_name, ("require", "kept_value", "Timer"))
+
+    def beginning(self) -> FunctionType:
+        """The code before the first label. Raises SpecError if it uses the state."""
+        body = self._to_next_labels(copy.deepcopy(self._variables.body))
+        for node in (node for each in body for node in ast.walk(each)):
+            if isinstance(node, ast.Name) and node.id == self._state:
+                self._source.refuse(node, "the state is used before the first label", 'await label("start") above it')
+        return self._function("", self._source.tree, self._with_exits(body, Names(), assigned_in(body)))
+
+    def step(self, name: str) -> FunctionType:
+        """The function of the action for a label."""
+        place, live = self._source.labels[name], self._variables.live[name]
+        body = self._to_next_labels(self._after(copy.deepcopy(self._variables.body), name))
+        body = self._with_exits(body, live, assigned_in(body))
+        used = {node.id for each in body for node in ast.walk(each) if isinstance(node, ast.Name)}
+        lines = [f"{self._require}({self._record}.at == {name!r})"]
+        lines += [f"{each} = {self._record}.{each}" for each in sorted(live & used)]
+        return self._function(name, place, [*generated(place, "\n".join(lines)), *body])
+
+    def _after(self, block: Block, name: str) -> Block:
+        """The statements that run after a label, which is somewhere in the block."""
+        number, holder = next((number, each) for number, each in enumerate(block) if _holds(each, name))
+        later = block[number + 1 :]
+        if label_of(holder):
+            return later
+        inner = next(each for each in blocks_of(holder) if any(_holds(one, name) for one in each))
+        rest = _reachable(self._after(copy.deepcopy(inner), name))
+        if not (isinstance(holder, ast.While) and inner is holder.body):
+            return [*rest, *later]
+        if not jumps(rest):
+            return [*rest, holder, *later]
+        flag = self._source.new_name("resumed")  # the rest of this turn stays in the loop, for `break` and `continue`
+        start, loop = generated(holder, f"{flag} = True\nwhile {flag} or _:\n if {flag}: {flag} = False")
+        loop.body[0].body += rest
+        loop.body[0].orelse, loop.orelse, loop.test.values[1] = holder.body, holder.orelse, holder.test
+        loop.test = holder.test if is_endless(holder) else loop.test
+        return [start, loop, *later]
+
+    def _to_next_labels(self, block: Block) -> Block:
+        return _reachable([*block, *generated(self._source.body[-1], "return")])
+
+    def _with_exits(self, block: Block, live: Names, assigned: Names) -> Block:
+        """Replace each label and `return`: store what is live there, reset what has died, and end the step."""
+        made: Block = []
+        for each in block:
+            for inner in blocks_of(each):
+                inner[:] = self._with_exits(inner, live, assigned)
+            target = DONE if isinstance(each, ast.Return) else label_of(each)
+            made += generated(each, self._exit(target, live, assigned)) if target else [each]
+        return made
+
+    def _exit(self, target: str, live: Names, assigned: Names) -> str:
+        variables, values = self._variables, {"at": repr(target)}
+        for name in sorted(variables.live[target] & assigned):
+            values[name] = name if variables.is_scalar(name) else f"{self._kept}({name}, {name!r})"
+        for name in sorted(live - variables.live[target]):
+            values[name] = f"{self._timer}()" if variables.types[name] is Timer else "None"
+        return "".join(f"{self._record}.{name} = {value}\n" for name, value in values.items()) + "return"
+
+    def _function(self, name: str, place: Any, body: Block) -> FunctionType:
+        (tree,) = generated(place, f"def step({', '.join(self._source.parameters)}): pass")
+        tree.name, tree.body = self._source.new_name(f"{self._source.name}_{name}"), body
+        names = {self._require: require, self._kept: kept_value, self._timer: Timer}
+        made = function_like(tree, self._source.function, {**names, self._variables.fixed_items: fixed_items})
+        made.__name__, made.__annotations__ = name, dict(self._source.parameters)
+        return made
+
+
+def _holds(statement: ast.stmt, name: str) -> bool:
+    return any(label_of(each) == name for each in ast.walk(statement))
+
+
+def _reachable(block: Block) -> Block:
+    """The block without what comes after the end of the step. A loop that cannot repeat becomes an `if`."""
+    made: Block = []
+    for each in block:
+        for inner in blocks_of(each):
+            inner[:] = _reachable(inner)
+        if isinstance(each, ast.While) and _ends(each.body) and not jumps(each.body):
+            once = ast.copy_location(ast.If(each.test, each.body, each.orelse), each)
+            made += each.body if is_endless(each) else [once]
+        else:
+            made.append(each)
+        if _ends(made):
+            break
+    return made
+
+
+def _ends(block: Block) -> bool:
+    """Whether a block without unreachable statements never comes to its end."""
+    match last := block[-1] if block else None:
+        case ast.If(_, body, orelse):
+            return _ends(body) and _ends(orelse)
+        case ast.Match(_, cases):
+            return is_default(cases[-1]) and all(_ends(each.body) for each in cases)
+        case ast.While(_, body):
+            return is_endless(last) and not jumps(body, (ast.Break,))
+    return isinstance(last, (ast.Return, ast.Raise, ast.Break, ast.Continue)) or bool(label_of(last))
