@@ -8,13 +8,18 @@ inputs:
   args:
     description: >-
       What to run, such as "drill --environment production --fetch --strict"; "" to only install clusterproof for
-      later steps. Default: drill if clusterproof.yaml lists sources, else only install
+      later steps. Default: "drill -f ." with `compare` or a clusterproof.yaml, else only install
     default: auto
   compare:
     description: >-
-      "true" drills what a pull request changes since its base branch, and fails only on what is new.
-      The comment is the summary of the job, and the output `comment` names its file
+      "true" drills what a pull request, a merge queue or a push changes, and fails only on what is new; other events
+      drill everything. The comment is the summary of the job, and the output `comment` names its file
     default: "false"
+  fail-on:
+    description: >-
+      "breakage" fails only for what needs no fault, and "outages" also for an outage after a fault.
+      Default: as clusterproof.yaml says, else "outages"
+    default: ""
   run-commands:
     description: >-
       "true" runs the commands in clusterproof.yaml. They run whatever a pull request says,
@@ -57,17 +62,29 @@ runs:
           > "$home/path/clusterproof"
         chmod +x "$home/path/clusterproof"
         echo "$home/path" >> "$GITHUB_PATH"
-    # A shallow checkout has neither the base branch nor the commit at which the pull request left it.
-    - name: Fetch the base branch
+    # A shallow checkout has neither the base nor the commit at which the change left it.
+    - name: Fetch the base
       id: base
-      if: inputs.compare == 'true' && github.base_ref != ''
+      if: inputs.compare == 'true'
       shell: bash
+      env:
+        QUEUED_ON: ${{ github.event.merge_group.base_sha }}
+        BEFORE: ${{ github.event.before }}
       run: |
         deeper=()
         if [ "$(git rev-parse --is-shallow-repository)" = true ]; then deeper=(--unshallow); fi
-        git fetch --quiet --no-tags "${deeper[@]}" origin "$(git rev-parse HEAD)" \
-          "+refs/heads/$GITHUB_BASE_REF:refs/remotes/origin/$GITHUB_BASE_REF"
-        echo "revision=origin/$GITHUB_BASE_REF" >> "$GITHUB_OUTPUT"
+        fetch() { git fetch --quiet --no-tags "${deeper[@]}" origin "$1" "$(git rev-parse HEAD)"; }
+        if [ -n "$GITHUB_BASE_REF$QUEUED_ON" ]; then
+          fetch "${QUEUED_ON:-refs/heads/$GITHUB_BASE_REF}"
+          base=$(git merge-base FETCH_HEAD HEAD)
+        elif [ -n "${BEFORE//0/}" ] && fetch "$BEFORE"; then  # zeros for a new branch; a forced push may lose it
+          base=$BEFORE
+        else
+          echo "::notice::There is no earlier commit to compare with, so everything is drilled."
+          exit 0
+        fi
+        git diff --shortstat "$base" HEAD --  # a partial clone downloads the earlier files for this
+        echo "revision=$base" >> "$GITHUB_OUTPUT"
         echo "comment=$RUNNER_TEMP/clusterproof-comment.md" >> "$GITHUB_OUTPUT"
     # The words are split here and not by the shell, so that nothing in them is run.
     - name: Run clusterproof
@@ -75,16 +92,18 @@ runs:
       shell: bash
       env:
         ARGS: ${{ inputs.args }}
+        COMPARE: ${{ inputs.compare }}
+        FAIL_ON: ${{ inputs.fail-on }}
         RUN_COMMANDS: ${{ inputs.run-commands }}
         BASE: ${{ steps.base.outputs.revision }}
         COMMENT: ${{ steps.base.outputs.comment }}
       run: |
         if [ "$ARGS" = auto ]; then
-          ARGS=drill
-          if ! grep -qsE '^(sources|environments):' clusterproof.yaml clusterproof.yml; then
-            [ -n "$BASE" ] || exit 0
-            ARGS="drill -f ."
+          if [ "$COMPARE" != true ] && [ ! -e clusterproof.yaml ] && [ ! -e clusterproof.yml ]; then
+            echo "::notice::clusterproof is installed, and drills nothing: there is no clusterproof.yaml and no args."
+            exit 0
           fi
+          ARGS="drill -f ."
         fi
         if [ "$RUN_COMMANDS" = true ]; then ARGS="$ARGS --run-commands"; fi
         PATH="$RUNNER_TEMP/clusterproof/programs:$PATH" exec "$RUNNER_TEMP/clusterproof/bin/python" -P -c '
@@ -95,6 +114,8 @@ runs:
         except ValueError as error:
             print(f"::error::args: {error}; write them as in a shell", file=sys.stderr)
             sys.exit(2)
+        if os.environ.get("FAIL_ON"):
+            words += ["--fail-on", os.environ["FAIL_ON"]]
         if os.environ.get("BASE"):
             words += ["--from", os.environ["BASE"], "--comment", os.environ["COMMENT"]]
         sys.exit(main(words))'

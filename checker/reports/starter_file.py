@@ -47,22 +47,41 @@ drill:
 #   - "cache: worker-lost<=10m because the shop works without it"
 """
 
-_WORKFLOW = """\
-name: clusterproof
-on: pull_request
+_WORKFLOW = r"""name: clusterproof
+on:
+  pull_request:
+  merge_group:
+  push: {branches: [main, master]}
 permissions:
   contents: read
+  pull-requests: write # only to post the comment
 jobs:
   drill:
     runs-on: ubuntu-latest
     timeout-minutes: 10
     steps:
       - uses: actions/checkout@v6
-      # Replace OWNER by the account that hosts your copy of clusterproof.
       - uses: OWNER/clusterproof@main
+        id: drill
         with:
-          args: {args}
+          args: drill -f .
+          compare: true
+          fail-on: breakage # wins over clusterproof.yaml
+      # A fork may not post; the summary of the job has the same text.
+      - if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository }}
+        env:
+          GH_TOKEN: ${{ github.token }}
+          NUMBER: ${{ github.event.number }}
+          COMMENT: ${{ steps.drill.outputs.comment }}
+        run: |
+          issues="repos/$GITHUB_REPOSITORY/issues" mark='<!-- clusterproof -->'
+          body=$(echo "$mark"; cat "$COMMENT" || echo "clusterproof has no answer; see its log.")
+          own=".[] | select(.user.type == \"Bot\" and (.body | startswith(\"$mark\"))) | .id"
+          id=$(gh api --paginate "$issues/$NUMBER/comments" --jq "$own" | tail -n 1)
+          if [ -n "$id" ]; then gh api --silent -X PATCH "$issues/comments/$id" -f body="$body"
+          else gh api --silent "$issues/$NUMBER/comments" -f body="$body"; fi
 """
+"""The same text is in README.md, docs/ci.md and docs/ci/new-findings.yml."""
 
 
 def check_file_text(proposals: Sequence[Proposal], scope: Mapping[str, int]) -> str:
@@ -97,12 +116,12 @@ def _environments(proposals: Sequence[Proposal]) -> Iterator[str]:
 
 
 def workflow_text(args: str, *, has_commands: bool) -> str:
-    """A workflow for GitHub that drills each pull request."""
+    """A workflow for GitHub that drills each change."""
     consent = (
         "          # Commands run whatever a pull request says, so this allows them only for your own branches.\n"
         "          # run-commands: ${{ github.event.pull_request.head.repo.full_name == github.repository }}\n"
     )
-    return _WORKFLOW.format(args=_yaml("args", args).removeprefix("args: ")) + consent * has_commands
+    return _WORKFLOW.replace("args: drill -f .\n", f"{_yaml('args', args)}\n{consent * has_commands}")
 
 
 def _recipes(proposal: Proposal) -> Iterator[str]:

@@ -2,11 +2,18 @@ clusterproof:
   image: python:3.13
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  variables:
+    GIT_DEPTH: "0"
   script:
     - pip install --quiet git+https://github.com/OWNER/clusterproof
-    - git fetch --quiet origin "$CI_MERGE_REQUEST_DIFF_BASE_SHA"
-    - clusterproof drill -f . --from "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --comment comment.md
-  after_script:
+    # A merged result contains the newest commit of the target, which only then has a variable.
+    - base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
+    - git fetch --quiet origin "$base"
+    # In the checkout, the merge request could put a link in the place of the comment.
+    - comment=$(mktemp -d)/comment.md code=0
+    - clusterproof drill -f . --from "$base" --fail-on breakage --comment "$comment" || code=$?
     - >-
-      curl --silent --show-error --fail --header "PRIVATE-TOKEN: $COMMENT_TOKEN" --data-urlencode body@comment.md
+      curl --silent --show-error --fail --header "PRIVATE-TOKEN: $COMMENT_TOKEN" --data-urlencode "body@$comment"
       "$CI_API_V4_URL/projects/$CI_MERGE_REQUEST_PROJECT_ID/merge_requests/$CI_MERGE_REQUEST_IID/notes"
+      || echo "The comment was not posted."
+    - exit "$code"

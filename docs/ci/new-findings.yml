@@ -1,5 +1,8 @@
 name: clusterproof
-on: pull_request
+on:
+  pull_request:
+  merge_group:
+  push: {branches: [main, master]}
 permissions:
   contents: read
   pull-requests: write # only to post the comment
@@ -12,11 +15,19 @@ jobs:
       - uses: OWNER/clusterproof@main
         id: drill
         with:
+          args: drill -f .
           compare: true
-      # The pull request of a fork may not post; the summary of the job has the same text.
-      - if: ${{ !cancelled() && !github.event.pull_request.head.repo.fork }}
-        run: gh pr comment "$NUMBER" --edit-last --create-if-none --body-file "$COMMENT"
+          fail-on: breakage # wins over clusterproof.yaml
+      # A fork may not post; the summary of the job has the same text.
+      - if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository }}
         env:
           GH_TOKEN: ${{ github.token }}
           NUMBER: ${{ github.event.number }}
           COMMENT: ${{ steps.drill.outputs.comment }}
+        run: |
+          issues="repos/$GITHUB_REPOSITORY/issues" mark='<!-- clusterproof -->'
+          body=$(echo "$mark"; cat "$COMMENT" || echo "clusterproof has no answer; see its log.")
+          own=".[] | select(.user.type == \"Bot\" and (.body | startswith(\"$mark\"))) | .id"
+          id=$(gh api --paginate "$issues/$NUMBER/comments" --jq "$own" | tail -n 1)
+          if [ -n "$id" ]; then gh api --silent -X PATCH "$issues/comments/$id" -f body="$body"
+          else gh api --silent "$issues/$NUMBER/comments" -f body="$body"; fi

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import json
 import os
-import re
 import shlex
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -16,19 +17,14 @@ import yaml
 from click.testing import CliRunner
 from support.harness.checkout import Checkout
 
+from clusterproof.checker.cli import main
 from clusterproof.checker.cli.arguments import parse
-from clusterproof.models.kubernetes.manifests import load_manifests
 
 # check-jsonschema contains these schemas, so no network is needed.
 SCHEMAS = {
-    "docs/ci/clusterproof.yml": "vendor.github-workflows",
-    "docs/ci/code-scanning.yml": "vendor.github-workflows",
     "docs/ci/new-findings.yml": "vendor.github-workflows",
     "docs/ci/nightly.yml": "vendor.github-workflows",
-    "docs/ci/parts.yml": "vendor.github-workflows",
-    "docs/ci/gitlab.yml": "vendor.gitlab-ci",
     "docs/ci/gitlab-comment.yml": "vendor.gitlab-ci",
-    "docs/ci/gitlab-parts.yml": "vendor.gitlab-ci",
     "action.yml": "vendor.github-actions",
 }
 WORKFLOWS = [name for name, schema in SCHEMAS.items() if schema == "vendor.github-workflows"]
@@ -62,59 +58,31 @@ def test_a_mistake_is_seen(checkout: Checkout, tmp_path: Path, right: str, wrong
 
 
 def test_the_page_has_them_all(checkout: Checkout) -> None:
-    """docs/ci.md links to each file, or shows it in full."""
+    """docs/ci.md links to each file."""
     page = (checkout.root / "docs" / "ci.md").read_text()
-    files = sorted((checkout.root / "docs" / "ci").iterdir())
-    unlinked = [path for path in files if f"](ci/{path.name})" not in page]
 
-    assert [path.name for path in unlinked if f"```yaml file={path.name}\n{path.read_text()}```\n" not in page] == []
+    assert [path.name for path in (checkout.root / "docs" / "ci").iterdir() if f"](ci/{path.name})" not in page] == []
+
+
+def test_there_is_one_workflow(checkout: Checkout, tmp_path: Path) -> None:
+    """README, the manual and `init --workflow` have the same text."""
+    text = (checkout.root / WORKFLOWS[0]).read_text()
+    (tmp_path / "clusterproof.yaml").write_text("sources: [k8s]")
+    main(["init", str(tmp_path), "--workflow"])
+
+    assert (tmp_path / ".github/workflows/clusterproof.yml").read_text() == text
+    assert all(f"\n{text}```" in (checkout.root / page).read_text() for page in ("README.md", "docs/ci.md"))
 
 
 def test_commands_exist(checkout: Checkout) -> None:
-    """The command line accepts every command in the workflows."""
-    given = [step.get("with", {}) for name in WORKFLOWS for step in steps(checkout.root / name)]
-    found = [each["args"].replace("${{ matrix.part }}", "1/4") for each in given if "args" in each]
-
-    assert [parse(shlex.split(words)).command for words in found] == ["drill", "drill", "explore", "check", "check"]
-
-
-def test_the_options_for_the_action_exist(checkout: Checkout) -> None:
-    """The command line accepts the options that docs/ci.md proposes for `args`."""
-    line = re.search(r"^Add `--.*", (checkout.root / "docs" / "ci.md").read_text(), re.MULTILINE)[0]
-    options = parse(shlex.split(f"drill -f . {' '.join(re.findall('`(--[^`]+)`', line))}"))
-
-    assert (options.environment, options.values, options.fetch, options.strict) == (
-        "staging",
-        ["values-prod.yaml"],
-        True,
-        True,
-    )
-
-
-def test_several_machines_check_every_part(checkout: Checkout, tmp_path: Path) -> None:
-    """The jobs of GitHub, GitLab and Kubernetes check all parts, and each job another one."""
-    folder = checkout.root / "docs" / "ci"
-    github = yaml.safe_load((folder / "parts.yml").read_text())["jobs"]["check"]["strategy"]["matrix"]["part"]
-    gitlab = yaml.safe_load((folder / "gitlab-parts.yml").read_text())["clusterproof"]
-    (job,) = load_manifests([folder / "kubernetes-job.yaml"]).jobs
-    container = yaml.safe_load((folder / "kubernetes-job.yaml").read_text())["spec"]["template"]["spec"]["containers"][
-        0
+    """The command line accepts every command in the workflows, and the action has their inputs."""
+    own = [
+        step["with"] for name in WORKFLOWS for step in steps(checkout.root / name) if "OWNER" in step.get("uses", "")
     ]
-    counted_from_1 = [{"CI_NODE_INDEX": f"{n}", "CI_NODE_TOTAL": f"{gitlab['parallel']}"} for n in range(1, 5)]
-    counted_from_0 = [{"JOB_COMPLETION_INDEX": f"{n}"} for n in range(job.completions)]
+    inputs = yaml.safe_load((checkout.root / "action.yml").read_text())["inputs"]
 
-    assert github == ["1/4", "2/4", "3/4", "4/4"]
-    assert [part_in(gitlab["script"][-1], each, tmp_path) for each in counted_from_1] == github
-    assert [part_in(container["args"][0], each, tmp_path) for each in counted_from_0] == github
-
-
-def part_in(command: str, variables: dict[str, str], folder: Path) -> str:
-    """Return the part that a shell asks for with these variables; `clusterproof` only prints its arguments."""
-    (folder / "clusterproof").write_text('#!/bin/sh\nprintf "%s\\n" "$@"\n')
-    (folder / "clusterproof").chmod(0o755)
-    environment = {"PATH": f"{folder}:{os.environ['PATH']}", **variables}
-    done = subprocess.run(["sh", "-c", command], env=environment, capture_output=True, text=True, check=True)
-    return str(parse(done.stdout.splitlines()).part)
+    assert [parse(shlex.split(each["args"])).command for each in own] == ["drill", "explore", "check"]
+    assert {name for each in own for name in each} <= inputs.keys()
 
 
 def test_little_else_is_used(checkout: Checkout) -> None:
@@ -122,63 +90,140 @@ def test_little_else_is_used(checkout: Checkout) -> None:
     used = {step["uses"] for name in WORKFLOWS for step in steps(checkout.root / name) if "uses" in step}
     foreign = {each.partition("@")[0] for each in used} - USED
 
-    assert foreign == {"OWNER/clusterproof", "github/codeql-action/upload-sarif"}
+    assert foreign == {"OWNER/clusterproof"}
 
 
+def shell(script: str, folder: Path, **variables: str) -> subprocess.CompletedProcess[str]:
+    """Run a script as a runner does, with this Python as the action's, and with the programs of `stub`."""
+    stub(folder, "clusterproof/bin/python", f'exec "{sys.executable}" "$@"')
+    stub(folder, "bin/clusterproof", f'exec "{sys.executable}" -m clusterproof "$@"')
+    files = {name: str(folder / name) for name in ("GITHUB_OUTPUT", "GITHUB_STEP_SUMMARY")}
+    own = {"RUNNER_TEMP": str(folder), "PATH": f"{folder}/bin:{os.environ['PATH']}", "GITHUB_BASE_REF": "", **files}
+    words, environment = ["bash", "-e", "-o", "pipefail", "-c", script], {**os.environ, **own, **variables}
+    return subprocess.run(words, env=environment, cwd=folder, capture_output=True, text=True, check=False, timeout=300)
+
+
+def stub(folder: Path, name: str, script: str) -> None:
+    """Write a program."""
+    (folder / name).parent.mkdir(parents=True, exist_ok=True)
+    (folder / name).write_text(f"#!/bin/sh\n{script}\n")
+    (folder / name).chmod(0o755)
+
+
+def action_scripts(checkout: Checkout) -> list[str]:
+    """Return the scripts with which the action finds the base, and runs."""
+    return [each["run"] for each in yaml.safe_load((checkout.root / "action.yml").read_text())["runs"]["steps"][-2:]]
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(
-    ("args", "says"),
+    ("args", "own", "says"),
     [
-        ('drill --accept "no such event<=1s" --accept a;ls', "there is no event or property 'no such event'"),
-        ('drill --accept "', "::error::args: No closing quotation"),
-        ("auto", "it failed: consent was given"),
+        ('drill --accept "no such event<=1s" --accept a;ls', "", "there is no event or property 'no such event'"),
+        ('drill --accept "', "", "::error::args: No closing quotation"),
+        ("auto", '\ufeff"sources": [{command: echo consent was given >&2; false}]', "it failed: consent was given"),
+        ("auto", "source: [k8s]", "did you mean sources?"),
     ],
 )
-def test_the_action_runs_what_it_is_given(checkout: Checkout, tmp_path: Path, args: str, says: str) -> None:
+def test_the_action_runs_what_it_is_given(checkout: Checkout, tmp_path: Path, args: str, own: str, says: str) -> None:
     """The action splits `args` as a shell does, imports nothing from the repository, and keeps the exit code."""
-    action = yaml.safe_load((checkout.root / "action.yml").read_text())
-    programs = tmp_path / "clusterproof" / "bin"
-    programs.mkdir(parents=True)
-    (programs / "python").write_text(f'#!/bin/sh\nexec "{sys.executable}" "$@"\n')
-    (programs / "python").chmod(0o755)
     for name in ("attrs", "shlex", "yaml"):
         (tmp_path / f"{name}.py").write_text("raise SystemExit(9)")
-    environment = {**os.environ, "RUNNER_TEMP": str(tmp_path), "ARGS": args, "RUN_COMMANDS": "true"}
-    if args == "auto":
-        (tmp_path / "clusterproof.yaml").write_text("sources: [{command: echo consent was given >&2; false}]")
-    words = ["bash", "-e", "-c", action["runs"]["steps"][-1]["run"]]
-    done = subprocess.run(words, env=environment, cwd=tmp_path, capture_output=True, text=True, check=False, timeout=60)
+    if own:
+        (tmp_path / "clusterproof.yaml").write_text(own)
+    done = shell(action_scripts(checkout)[1], tmp_path, ARGS=args, RUN_COMMANDS="true")
 
     assert (done.returncode, done.stdout) == (2, "")
     assert says in done.stderr
 
 
+HISTORY = """
+    export GIT_AUTHOR_NAME=a GIT_AUTHOR_EMAIL=a@example.com GIT_COMMITTER_NAME=a GIT_COMMITTER_EMAIL=a@example.com
+    add() {
+        mkdir -p "${2:-k8s}"; echo "{apiVersion: v1, kind: ConfigMap, metadata: {name: $1}}" >> "${2:-k8s}/all-$1.yaml"
+        git add -A; git commit -qm "$1"
+    }
+    git init -qb main origin; cd origin; git config uploadpack.allowFilter true; add outside elsewhere; add first
+    git checkout -qb topic; git rm -q k8s/all-first.yaml; add mine; git checkout -q main; add later
+    git checkout -qb merged; git merge -q --no-edit topic
+    main=$(git rev-parse main) fork=$(git rev-parse main~)
+    clone() { git clone -q "$@" "file://$PWD" ../work; cd ../work; }
+"""
+"""`topic` replaces the ConfigMap `first` by `mine`, while `main` adds `later`."""
+
+
 @pytest.mark.slow
-def test_the_action_compares_a_shallow_checkout(checkout: Checkout, tmp_path: Path) -> None:
-    """The action fetches the base branch, compares with the common ancestor, and writes the comment as the summary."""
-    *_, fetch, run = yaml.safe_load((checkout.root / "action.yml").read_text())["runs"]["steps"]
-    (tmp_path / "clusterproof" / "bin").mkdir(parents=True)
-    (tmp_path / "clusterproof" / "bin" / "python").write_text(f'#!/bin/sh\nexec "{sys.executable}" "$@"\n')
-    (tmp_path / "clusterproof" / "bin" / "python").chmod(0o755)
-    script = f"""
-        commit() {{ git add -A; git -c user.name=a -c user.email=a@example.com commit -qm a; }}
-        add() {{ echo "{{apiVersion: v1, kind: ConfigMap, metadata: {{name: $1}}}}" > "$1.yaml"; commit; }}
-        git init -qb main origin; cd origin; add first
-        git checkout -qb topic; add mine; git checkout -q main; add later
-        git clone -q --depth 1 -b topic "file://$PWD" ../work; cd ../work
-        {fetch["run"]}
+@pytest.mark.parametrize(
+    ("checked_out", "event", "has_base"),
+    [
+        ("-b merged", "GITHUB_BASE_REF=main BEFORE=$fork", True),
+        ("-b topic", "GITHUB_BASE_REF=main", True),
+        ("-b merged --filter=blob:none --sparse; git sparse-checkout set k8s", "GITHUB_BASE_REF=main", True),
+        ("-b merged", "QUEUED_ON=$main", True),
+        ("-b merged", "BEFORE=$main", True),
+        ("-b merged", f"BEFORE={'0' * 40}", False),
+        ("-b merged", f"BEFORE={'1' * 40}", False),
+        ("-b merged", "BEFORE=", False),
+    ],
+)
+def test_the_action_finds_its_base(
+    checkout: Checkout, tmp_path: Path, checked_out: str, event: str, has_base: bool
+) -> None:
+    """A shallow checkout is compared with the base of its event, and without one it is drilled as a whole."""
+    fetch, run = action_scripts(checkout)
+    script = f"""{HISTORY}
+        clone --depth 1 {checked_out}; export {event}; touch "$GITHUB_OUTPUT"
+        ({fetch})
         export BASE="$(sed -n s/revision=//p "$GITHUB_OUTPUT")" COMMENT="$(sed -n s/comment=//p "$GITHUB_OUTPUT")"
-        {run["run"]}"""
-    files = {name: str(tmp_path / name) for name in ("GITHUB_OUTPUT", "GITHUB_STEP_SUMMARY")}
-    given = {"RUNNER_TEMP": str(tmp_path), "ARGS": "auto", "GITHUB_BASE_REF": "main", "GITHUB_ACTIONS": "true"}
-    subprocess.run(["bash", "-e", "-c", script], env={**os.environ, **files, **given}, cwd=tmp_path, check=True)
-    comment = (tmp_path / "clusterproof-comment.md").read_text()
+        {run}"""
+    done = shell(script, tmp_path, ARGS="auto", COMPARE="true", FAIL_ON="breakage", GITHUB_ACTIONS="true")
 
-    assert comment == "**No new finding.** Objects since origin/main: 1 added, applied by kubectl.\n"
-    assert (tmp_path / "GITHUB_STEP_SUMMARY").read_text() == comment + "\n"
+    if has_base:
+        comment = (tmp_path / "clusterproof-comment.md").read_text()
+        assert (done.returncode, "1 added, 1 deleted" in comment) == (0, True)
+        assert (tmp_path / "GITHUB_STEP_SUMMARY").read_text() == comment + "\n"
+    else:  # ConfigMaps alone are nothing to drill
+        assert (done.returncode, "everything is drilled" in done.stdout) == (2, True)
 
 
-def test_the_hook_runs_a_command_that_exists(checkout: Checkout) -> None:
+@pytest.mark.slow
+@pytest.mark.parametrize(("branch", "target"), [("topic", ""), ("merged", "$main")])
+def test_gitlab_blames_a_request_for_its_own_commits(
+    checkout: Checkout, tmp_path: Path, branch: str, target: str
+) -> None:
+    """The job posts the comment, also for a merged result, and not a committed file of that name."""
+    _, *lines = yaml.safe_load((checkout.root / "docs/ci/gitlab-comment.yml").read_text())["clusterproof"]["script"]
+    stub(
+        tmp_path, "bin/curl", 'for each; do case $each in body@*) cp "${each#body@}" "$RUNNER_TEMP/posted";; esac; done'
+    )
+    variables = f"CI_MERGE_REQUEST_DIFF_BASE_SHA=$fork CI_MERGE_REQUEST_TARGET_BRANCH_SHA={target}"
+    script = [HISTORY, f"clone -b {branch}; ln -s .git/config comment.md", variables, *lines]
+
+    assert shell("\n".join(script), tmp_path, TMPDIR=str(tmp_path)).returncode == 0
+    assert "1 added, 1 deleted" in (tmp_path / "posted").read_text()
+
+
+@pytest.mark.skipif(not shutil.which("jq"), reason="needs jq on the PATH")
+@pytest.mark.parametrize(
+    ("author", "request_"), [("Bot", "-X PATCH repos/a/b/issues/comments/1"), ("User", "repos/a/b/issues/7/comments")]
+)
+def test_the_workflow_edits_only_its_own_comment(
+    checkout: Checkout, tmp_path: Path, author: str, request_: str
+) -> None:
+    """It passes over the later comment of another workflow, and over a person's copy of its own."""
+    comments = [(1, author, "<!-- clusterproof -->\nold"), (2, "Bot", "coverage")]
+    (tmp_path / "comments").write_text(json.dumps([{"id": n, "user": {"type": t}, "body": b} for n, t, b in comments]))
+    (tmp_path / "comment.md").write_text("$(new)")
+    stub(tmp_path, "bin/gh", 'if [ "$2" = --paginate ]; then jq "$5" comments; else echo "$@"; fi')
+    script = steps(checkout.root / WORKFLOWS[0])[-1]["run"]
+    done = shell(script, tmp_path, GITHUB_REPOSITORY="a/b", NUMBER="7", COMMENT="comment.md")
+
+    assert done.stdout == f"api --silent {request_} -f body=<!-- clusterproof -->\n$(new)\n"
+
+
+def test_the_hook_compares_with_head(checkout: Checkout) -> None:
     """The pre-commit hook runs a command that exists."""
     (hook,) = yaml.safe_load((checkout.root / ".pre-commit-hooks.yaml").read_text())
+    options = parse([*shlex.split(hook["entry"])[1:], *hook["args"]])
 
-    assert parse([*shlex.split(hook["entry"])[1:], *hook["args"]]).command == "drill"
+    assert (options.command, options.earlier) == ("drill", "HEAD")

@@ -157,7 +157,7 @@ def _write_workflow(folder: Path, *, has_commands: bool) -> None:
     args = f"drill -f {shlex.quote(Path(os.path.relpath(folder, root)).as_posix())}"
     file.parent.mkdir(parents=True, exist_ok=True)
     _create(file, workflow_text(args, has_commands=has_commands))
-    print(printable(f"Wrote {file}. Replace OWNER in it."))
+    print(printable(f"Wrote {file}. Replace OWNER in it by the account that has your copy of clusterproof."))
 
 
 def _create(file: Path, text: str) -> None:
