@@ -5,7 +5,7 @@ from __future__ import annotations
 import enum
 import re
 import sys
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from typing import Any, TypeVar, cast, overload
 
 from clusterproof.errors import SpecError
@@ -13,10 +13,13 @@ from clusterproof.interpreter import INTERPRETER
 from clusterproof.runtime.optional_arguments import is_optional
 from clusterproof.runtime.ordered_sets import OrderedSet, has_no_order, ordered
 from clusterproof.runtime.recorder import FUNCTIONS_AND_ITERATORS, Disabled, current_recorder
+from clusterproof.runtime.records import everything_in
 from clusterproof.runtime.serial_numbers import SerialNumber
-from clusterproof.state_class import shown
+from clusterproof.state_class import View, is_state_class, shown
 
 T = TypeVar("T")
+
+_SORTABLE = (str, bytes, int, float, type(None), enum.Enum, tuple, frozenset, View)
 
 
 @overload
@@ -29,30 +32,38 @@ def require(condition: Any, /) -> Any:
         require(s.count < 3)
         job = require(s.jobs.get(j))
 
-    Only False and None disable the action. Earlier assignments of the action then have no effect.
+    False and None disable the action, and so does an empty collection unless the argument is declared as optional.
+    Earlier assignments of the action then have no effect.
 
     Raises:
-        SpecError: for a function that was not called, or an iterator. Also for 0, "" and empty collections, which are
+        SpecError: for a function that was not called, or an iterator. Also for 0 and "", which are
         ambiguous unless the argument is declared as optional.
     """
     if condition is True:
         return True
     if (interpreter := INTERPRETER.get()) is not None and current_recorder() is None:
-        return interpreter.require(condition)
+        is_no = _is_empty(condition) and is_optional(sys._getframe(1), interpreter.state_class) is False  # noqa: SLF001
+        return interpreter.require(False if is_no else condition)
     if condition is None or condition is False:
         raise Disabled
     if isinstance(condition, SerialNumber) or not condition:
         recorder = current_recorder()
-        if recorder is not None and is_optional(sys._getframe(1), recorder.state_class):  # noqa: SLF001  (documented)
+        optional = recorder and is_optional(sys._getframe(1), recorder.state_class)  # noqa: SLF001  (documented)
+        if optional:
             return condition
-        message = (
-            f"require({shown(condition)}) is ambiguous: only False and None mean that an action is not possible.\n"
-        )
-        raise SpecError(message + "  write the comparison, e.g. require(n > 0) or require(x is not None)")
+        if optional is False and _is_empty(condition):
+            raise Disabled
+        compared = "len(x) > 0" if isinstance(condition, Collection) else "n > 0"
+        message = f"require({shown(condition)}) is ambiguous: it may be a value, or mean 'not possible'.\n"
+        raise SpecError(message + f"  write the comparison, e.g. require({compared}) or require(x is not None)")
     if isinstance(condition, FUNCTIONS_AND_ITERATORS):
         message = f"require() was given a {type(condition).__name__}, which is always true.\n"
         raise SpecError(message + "  call it, e.g. require(c.serving()), or write require(any(...))")
     return condition
+
+
+def _is_empty(value: object) -> bool:
+    return isinstance(value, Collection) and not isinstance(value, (str, bytes)) and not value
 
 
 def require_change() -> None:
@@ -84,7 +95,7 @@ def choose(options: Iterable[T], /, *, label: str = "") -> T:
     Choices are not fair: an execution may take the same option forever. For fairness, use a parameter of the action.
 
     Args:
-        options: an iterable with a fixed order, so not a Python set. If it is empty, the action is disabled.
+        options: an iterable with a fixed order, or a set. If it is empty, the action is disabled.
         label: the name of the choice in traces, e.g. "node" gives `-> node=n1`.
     """
     recorder = current_recorder()
@@ -93,11 +104,13 @@ def choose(options: Iterable[T], /, *, label: str = "") -> T:
     if recorder is not None and recorder.fold_name:
         message = f"choose() inside {recorder.fold_name}(), which may only read the state.\n"
         raise SpecError(message + "  choose before it, or after")
-    if recorder is None or not recorder.may_write:
+    if recorder is None:
+        message = "choose() only works inside an action, or a function for the initial states.\n"
+        raise SpecError(message + "  write System(start, ...) without calling start, or give a list of states")
+    if not recorder.may_write:
         raise SpecError("choose() only works inside an action.\n  a property cannot choose")
     if has_no_order(options):
-        message = "choose() from a set: its order changes from run to run.\n"
-        raise SpecError(message + "  write choose(sorted(...)), or choose from a Map, Table, Enum or tuple")
+        options = _sorted(options)
     if not isinstance(options, Iterable):
         raise SpecError(f"choose({options!r}): give the options, e.g. choose((1, 2)) or choose(range(3))")
     options = iter(options) if hasattr(options, "_place") else options
@@ -116,6 +129,15 @@ def choose(options: Iterable[T], /, *, label: str = "") -> T:
         recorder.prints_paths = False
     recorder.labels.append(f"{label}={text}" if label else text)
     return picked
+
+
+def _sorted(options: Iterable[T]) -> Iterable[T]:
+    """The members of a set in the same order in every process, because traces and caches count the options."""
+    for part in everything_in(tuple(options)):
+        if not (isinstance(part, _SORTABLE) or is_state_class(type(part))):
+            message = f"choose() from a set: values of type {type(part).__name__} have no fixed order.\n"
+            raise SpecError(message + "  write choose(sorted(..., key=...)), or choose from a tuple")
+    return OrderedSet(options)
 
 
 def _text_of(option: object) -> str:

@@ -13,6 +13,10 @@ from typing import Any, Protocol
 class Interpreter(Protocol):
     """Runs one function of a specification."""
 
+    @property
+    def state_class(self) -> Any:
+        """The class of the state. `require` looks up in it whether an empty collection is optional."""
+
     def require(self, condition: Any) -> Any:
         """Implement `require`."""
 

@@ -12,6 +12,7 @@ from clusterproof.components import Action, Budget, Component
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import SpecError
 from clusterproof.fairness import Promise
+from clusterproof.initial_states import listed_states
 from clusterproof.processes.states import processes_in, with_processes
 from clusterproof.system_mistakes import listed_domains, refuse_mistakes
 
@@ -157,8 +158,8 @@ class System(Generic[S]):
     `attrs.evolve(system, ...)` makes a variant. Raises SpecError for arguments that cannot be meant.
     """
 
-    initial: S | Sequence[S]
-    """The initial state, or a list of them."""
+    initial: S | Sequence[S] | Iterator[S] | Callable[[], S | Iterable[S]]
+    """The initial state, a list or generator of them, or a function that returns one and may `choose`."""
     components: Sequence[Component] = field(default=(), kw_only=True)
     properties: Sequence[Property[S]] = field(default=(), kw_only=True)
     budgets: Mapping[Action[...], Budget] = field(default=Factory(dict), kw_only=True)
@@ -240,6 +241,7 @@ class System(Generic[S]):
         return any(action.recomputes for component in self.components for action in component.actions)
 
     def __attrs_post_init__(self) -> None:
+        self.initial = listed_states(self.initial)
         for name in ("components", "properties", "symmetric", "fair", "assumptions"):
             if isinstance(given := getattr(self, name), Iterator):  # it would be empty after its first use
                 setattr(self, name, tuple(given))

@@ -78,6 +78,11 @@ class Copy:
         return [*picks[:-1], picks[-1] + 1] if picks else None
 
     # ---------------------------------------------------------------- the names of the language
+    @property
+    def state_class(self) -> Any:
+        """The class of the state."""
+        return type(self.original)
+
     def require(self, condition: Any) -> Any:
         """Only False and None disable an action."""
         if condition is None or condition is False:

@@ -20,25 +20,29 @@ from clusterproof.state_class import is_state_class
 _FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.Lambda)
 
 
-def is_optional(caller: FrameType, state_class: Any) -> bool:
-    """Whether the declared type of the argument of the running call allows None. False if this is unknown."""
+def is_optional(caller: FrameType, state_class: Any) -> bool | None:
+    """Whether the source declares that the argument of the running call may be None.
+
+    The answer is None if there is no source, or if only some of the declarations that may be meant allow None.
+    """
     return _is_optional(caller.f_code, caller.f_code.co_filename, caller.f_lasti, state_class)
 
 
 @lru_cache(maxsize=4096)
-def _is_optional(code: CodeType, file: str, offset: int, state_class: Any) -> bool:
+def _is_optional(code: CodeType, file: str, offset: int, state_class: Any) -> bool | None:
     running = [each for each in dis.get_instructions(code) if each.offset <= offset][-1].positions
     try:
         module = ast.parse("".join(linecache.getlines(file, getattr(inspect.getmodule(code), "__dict__", None))))
     except SyntaxError:  # the file was changed meanwhile
-        return False
+        return None
     end = None if running is None else (running.end_lineno, running.end_col_offset)
     for function in reversed([node for node in ast.walk(module) if isinstance(node, _FUNCTIONS)]):  # inner ones first
         for call in ast.walk(function):
             if isinstance(call, ast.Call) and (call.end_lineno, call.end_col_offset) == end and len(call.args) == 1:
-                hints = list(_Types(module, function, state_class).of(call.args[0]))
-                return bool(hints) and all(type(None) in alternatives(hint) for hint in hints)
-    return False
+                hints = _Types(module, function, state_class).of(call.args[0])
+                answers = {type(None) in alternatives(hint) for hint in hints}
+                return answers.pop() if len(answers) == 1 else None
+    return None
 
 
 class _Types:

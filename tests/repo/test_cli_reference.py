@@ -56,9 +56,17 @@ def test_the_reference_has_every_option(checkout, request) -> None:
             own[name] = [row for row in own[name] if row not in common]
             takes[name].append(link(title))
     lines = [HEAD, ", ".join(map(link, COMMANDS)), ""]
+    first: dict[str, str] = {}
     for name in COMMANDS:
+        by_command: dict[str, list[str]] = {}
+        for row in own[name]:
+            by_command.setdefault(first.setdefault(row, name), []).append(row)
+        rows = by_command.pop(name, [])
         also = f" Takes the {', '.join(takes[name])}." if takes[name] else ""
-        lines += section(name, f"{summaries[name]}.{also}", own[name])
+        for other, same in by_command.items():
+            names = (re.split("[` ,]", row)[2] for row in same)
+            also += f" As in {link(other)}: `{'`, `'.join(names)}`."
+        lines += section(name, f"{summaries[name]}.{also}", rows)
     text, path = "\n".join([*lines, *shared]), checkout.root / "docs" / "cli.md"
 
     if request.config.getoption("--rewrite-snapshots"):

@@ -152,9 +152,9 @@ MISUSES: dict[str, Callable[[], object]] = {
     # --- actions
     "an action returns something": lambda: footprint(lambda c: 3),
     "require() of a number": acting(lambda c: require(c.hall.size)),
-    "require() of an empty set": acting(lambda c: require(SetOf((A,)))),
     "require() of a method": acting(lambda c: require(c.hall.is_like)),
-    "choose() from a set": acting(lambda c: choose({1, 2})),
+    "choose() from a set without an order": acting(lambda c: choose({object(), 2})),
+    "an initial function that assigns": lambda: System(lambda: setattr(HOUSE, "door", False)),
     "choose() outside an action": lambda: choose((1, 2)),
     "choose() from a number": acting(lambda c: choose(3)),  # type: ignore[call-overload]
     "choose() with several arguments": acting(lambda c: choose(1, 2)),  # type: ignore[call-arg]

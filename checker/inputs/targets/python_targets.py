@@ -21,6 +21,7 @@ from clusterproof.checker.check.assumptions import impurities_of
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, dashed, unknown
 from clusterproof.checker.inputs.targets.request import FaultChoice, Request, is_number, times
 from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.inputs.targets.unused import unused_definitions
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
 from clusterproof.components import Action, unbounded
 from clusterproof.errors import SpecError, UserCodeError
@@ -52,6 +53,13 @@ def python_subject(title: str, request: Request, make: Any) -> Subject:
         named=request.properties,
         file_warnings=impurities_of(system),
     )
+
+
+def loaded_subject(title: str, request: Request) -> Subject:
+    """The system that the target names, with warnings about what its file defines and never uses."""
+    module = _module_of(request.target)
+    subject = python_subject(title, request, _attribute_of(module, request.target))
+    return attrs.evolve(subject, file_warnings=(*unused_definitions(module, subject.system), *subject.file_warnings))
 
 
 def _require_properties(system: System[Any], request: Request) -> None:
@@ -88,9 +96,17 @@ def load_object(target: str) -> Any:
 
     Raises UsageError, or UserCodeError if loading it fails.
     """
-    where, _, attribute = target.rpartition(":")
+    return _attribute_of(_module_of(target), target)
+
+
+def _module_of(target: str) -> ModuleType:
+    where = target.rpartition(":")[0]
     sys.path.insert(0, str(Path.cwd()))
-    module = _load_file(Path(where)) if where.endswith(".py") else _load_module(where)
+    return _load_file(Path(where)) if where.endswith(".py") else _load_module(where)
+
+
+def _attribute_of(module: ModuleType, target: str) -> Any:
+    where, _, attribute = target.rpartition(":")
     found: Any = module
     for part in attribute.split("."):
         if not hasattr(found, part):

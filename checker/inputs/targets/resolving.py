@@ -17,7 +17,7 @@ from clusterproof.checker.inputs.targets import builtins, startup
 from clusterproof.checker.inputs.targets.check_file import OWN_FILES, read_check_file
 from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, refuse_unused_options, render, texts_of
-from clusterproof.checker.inputs.targets.python_targets import load_object, python_subject
+from clusterproof.checker.inputs.targets.python_targets import loaded_subject, python_subject
 from clusterproof.checker.inputs.targets.ranges import refuse_ranges
 from clusterproof.checker.inputs.targets.request import Request, merged, paths_in
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
@@ -191,7 +191,7 @@ def resolve(request: Request, preparation: Preparation | None = None, *, title: 
         _refuse_large_numbers(name, request)
         return python_subject(title or name, request, builtins.classic(name))
     if not is_cluster(request):
-        return python_subject(title or request.target, request, load_object(request.target))
+        return loaded_subject(title or request.target, request)
     from clusterproof.checker.inputs.clusters.subjects import cluster_subject  # loads the model
 
     if name in builtins.CLUSTERS or not request.manifests:

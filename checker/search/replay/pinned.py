@@ -11,7 +11,7 @@ from attrs import field
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.search.replay.building import build_trace, seconds_of
 from clusterproof.checker.search.replay.replay import ReplayError, replay_steps, steps_written
-from clusterproof.checker.search.replay.violation import claims_at_the_end, require_violation
+from clusterproof.checker.search.replay.violation import claims_at_the_end, require_violation, starved_by
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.memo import remember
@@ -99,7 +99,7 @@ def _found(
             require_violation(compiled, found)
         except ReplayError:
             return None
-        return found
+        return found if loop_from is None else attrs.evolve(found, starved=starved_by(compiled, found))
     for length in range(len(rows)):  # it may fail earlier than before
         path = Path(steps=tuple(steps[:length]), rows=tuple(rows[: length + 1]))
         witness = instance.prop.kind == "reachable"

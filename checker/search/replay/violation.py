@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from itertools import pairwise
 
 from clusterproof.checker.search.graphs.fairness import FairnessConstraints
+from clusterproof.checker.search.graphs.liveness import Starved
 from clusterproof.checker.search.replay.replay import ReplayError
-from clusterproof.checker.search.shared.answers import Counterexample, fairness_of
+from clusterproof.checker.search.shared.answers import Counterexample, fairness_of, still_starved
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, is_pending
 from clusterproof.runtime.compiled import Compiled
@@ -88,6 +90,14 @@ def _require_fairness(compiled: Compiled, found: Counterexample) -> None:
         number = (weak | strong).bit_length() - 1
         name = next(str(each) for each in compiled.promised if each.number == number)
         raise ReplayError(f"the loop is not fair: {name} never happens")
+
+
+def starved_by(compiled: Compiled, found: Counterexample) -> tuple[Starved, ...]:
+    """The fair actions that are possible in a loop and never happen, for an execution that no search has found."""
+    rows, fairness = {*_loop(found)}, fairness_of(compiled)
+    enabled = Counter(label for row in rows for label in _enabled(compiled, row) if label in fairness)
+    starved = [Starved(label=n, fairness=fairness[n], enabled_in=enabled[n], loop_states=len(rows)) for n in enabled]
+    return still_starved(compiled, sorted(starved, key=lambda one: one.label), found.path.steps[found.loop_from :])
 
 
 def _enabled(compiled: Compiled, row: str) -> set[int]:

@@ -40,14 +40,14 @@ def test_false_and_none_refuse(no: object):
 
 @pytest.mark.parametrize("guess", [0, 0.0, "", (), [], {}, set(), frozenset()])
 def test_what_may_mean_no_is_refused(guess: object):
-    """`require` refuses values that may mean no, such as zero and empty collections."""
+    """Outside of an action, `require` refuses zero and empty collections, because it knows no types."""
     with pytest.raises(SpecError, match="write the comparison"):
         require(guess)
 
 
 @pytest.mark.parametrize("name", ["lamps", "lit"])
-def test_empty_collections_of_the_state_are_refused_too(name: str):
-    """`require` also refuses an empty SetOf or Table of the state."""
+def test_empty_collections_of_the_state_disable_an_action(name: str):
+    """`require` of an empty SetOf or Table of the state disables the action."""
 
     def act(c: House) -> None:
         for i in list(c.lamps):
@@ -56,8 +56,7 @@ def test_empty_collections_of_the_state_are_refused_too(name: str):
             c.lit.discard(i)
         require(getattr(c, name))
 
-    with pytest.raises(SpecError, match=rf"require\({name}\) is ambiguous"):
-        footprint(act)
+    assert footprint(act).outcomes == []
 
 
 @pytest.mark.parametrize(
@@ -163,11 +162,16 @@ def test_choose_from_the_state():
     assert len(labels(act)) == 12
 
 
-@pytest.mark.parametrize("options", [{1, 2}, frozenset({1})])
-def test_sets_are_not_chosen_from(options: Any):
-    """`choose` refuses a plain set, because its order changes from run to run."""
+@pytest.mark.parametrize("kind", [set, frozenset])
+def test_sets_are_chosen_from_in_a_fixed_order(kind: Any):
+    """`choose` sorts a plain set, whose order changes from run to run, and refuses one that it cannot sort."""
+
+    def act(c: House) -> None:
+        c.notes = choose(kind("dcab"))
+
+    assert [label for label, _ in footprint(act).outcomes] == ["a", "b", "c", "d"]
     with pytest.raises(SpecError, match=r"choose\(sorted"):
-        footprint(lambda c: choose(options))
+        footprint(lambda c: choose(kind({(1, object())})))
 
 
 def test_choose_needs_an_action():

@@ -1,0 +1,79 @@
+"""Collections in `require`, sets in `choose` and initial functions mean the same to the engines and the kernel."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from clusterproof import Claims, Component, System, always, choose, claim, require, state
+from clusterproof.checker.check import check_system
+from clusterproof.checker.results.verdict import Verdict
+
+
+@state
+class Desk:
+    """A queue, a folder that may be missing or empty, and who was served last."""
+
+    queue: tuple[int, ...] = ()
+    folder: tuple[int, ...] | None = ()
+    served: int = 0
+
+
+clerk = Component("clerk")
+
+
+@clerk.action
+def arrive(s: Desk) -> None:
+    """Somebody else joins the empty queue."""
+    require(not s.queue)
+    s.queue = (choose({1, 2} - {s.served}),)
+
+
+@clerk.action
+def serve(s: Desk) -> None:
+    """The first one is served. With an empty queue, this would raise an IndexError."""
+    require(s.queue)
+    s.served, s.queue = s.queue[0], s.queue[1:]
+
+
+@clerk.action
+def file_away(s: Desk) -> None:
+    """The folder is there, although it is empty."""
+    require(s.folder)
+    s.folder = None
+
+
+@always
+def nobody_twice(s: Desk) -> Claims:
+    """Nobody is served twice in a row."""
+    yield claim(s.served not in s.queue, "the last one does not wait again")
+
+
+@pytest.mark.parametrize("engine", ["reference", pytest.param("learned", marks=pytest.mark.slow)])
+def test_an_empty_collection_disables_a_step_unless_it_is_optional(engine: str) -> None:
+    """The queue has 7 states and the folder 2, and the kernel finds the same."""
+    result = check_system(System(Desk(), components=[clerk], properties=[nobody_twice]), engine=engine)
+
+    assert (result.verdict, result.states) == (Verdict.PROVED, 14)
+    assert result.to_json()["kernel"].items() >= {"states": 14, "complete": True, "failed": False}.items()
+
+
+def chosen() -> Desk:
+    """Two different numbers, of which the second depends on the first."""
+    served = choose({3, 2, 1, 0})
+    require(served != 2)
+    return Desk(queue=(choose(range(served)),), served=served)
+
+
+def generated() -> Any:
+    """The same states."""
+    yield from (Desk(queue=(n,), served=served) for served in (1, 3) for n in range(served))
+
+
+@pytest.mark.parametrize("make", [lambda: chosen, lambda: generated, generated])
+def test_a_function_or_a_generator_gives_the_initial_states(make: Any) -> None:
+    """Each combination of choices is an initial state, in a fixed order, unless `require` ends it."""
+    system = System(make(), components=[clerk])
+
+    assert [(each.served, *each.queue) for each in system.initial_states] == [(1, 0), (3, 0), (3, 1), (3, 2)]
