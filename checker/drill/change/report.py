@@ -1,8 +1,9 @@
 """The words for what differs from an earlier version or an earlier run."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from clusterproof.checker.drill.change.differences import IMAGE, Difference
 from clusterproof.checker.drill.change.judging import ROLLOUT
 from clusterproof.checker.drill.change.run import ChangeResult
 from clusterproof.checker.drill.model.events import CHANGE
@@ -15,7 +16,7 @@ from clusterproof.checker.drill.report.notes import fix, joined, says
 from clusterproof.checker.drill.report.words import duration, short_names, some_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
-from clusterproof.checker.inputs.targets.omissions import sentence, summary
+from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.reports.answers import alerts, all_findings, findings
 from clusterproof.checker.reports.baseline import Baseline, differences
 from clusterproof.checker.reports.comment import Item, Summary, item_of
@@ -25,6 +26,7 @@ from clusterproof.models.kubernetes.setup.workloads import workloads_of
 from clusterproof.wording import counted, listed
 
 MAX_LISTED = 6
+_SMOOTH, _NOT_PLAYED = "Rollout simulated", "Its rollout was not played"
 _TOOLS = {"kubectl": "kubectl", "helm": "Helm", "flux": "Flux", "flux-helm": "Flux", "argocd": "Argo CD"}
 _LABELS = {Severity.ERROR: "breaks", Severity.MISTAKE: "mistake", Severity.WARNING: "note", Severity.QUESTION: "check"}
 _FIRST_KINDS = ("Namespace", "PersistentVolumeClaim", "StatefulSet", "Deployment", "DaemonSet", "Service")
@@ -55,18 +57,26 @@ def change_summary(found: ChangeResult) -> Summary:
     notes = [each for each in found.notes if each.severity in _LABELS and not each.accepted]
     notes.sort(key=lambda each: [*Severity].index(each.severity))
     explaining = [each for each in notes if each.rule in ("service-moves-first", "workload-replaced")]
-    items = [
+    unchecked = [*_not_checked(found)]
+    harms = [
         *_refusals(result),
         *_notes(each for each in notes if each.is_failure),
         *(item_of("down", each) for each in alerts(a for a in cells if a.name == CHANGE.name and not a.is_stuck)),
         *(item_of("stuck", each) for each in alerts(a for a in cells if a.name == CHANGE.name and a.is_stuck)),
         *_notes(explaining),
         *(item_of("new", each) for each in alerts(a for a in cells if a.name != CHANGE.name)),
-        *(Item("unread", _unread(each, found)) for each in found.change.unrendered),
-        *_notes(each for each in notes if not each.is_failure and each not in explaining),
     ]
-    context = " ".join([_extent(found.change, found.since), *_deletions(found.change), *_restarts(found)])
-    return Summary(headline=_headline(found), context=context, items=items, footer=" ".join(_limits(found)))
+    remarks = [*_notes(each for each in notes if not each.is_failure and each not in explaining)]
+    restarts = _restarts(found)
+    said = {words: f"{words}: {some_names([ref.name for ref in refs])}." for words, refs in restarts.items()}
+    if not (harms or remarks or found.change.uncompared) and (line := _of_images(found, restarts)):
+        context = " ".join(text for words, text in said.items() if words != _SMOOTH)
+        return Summary(headline=line, context=context, footer=missing_part(result.coverage))
+    items = [*harms, *unchecked[:MAX_LISTED], *remarks, *unchecked[MAX_LISTED:]]
+    context = " ".join([*_extent(found.change, found.since), *_deletions(found.change), *said.values()])
+    return Summary(
+        headline=_headline(found, len(remarks)), context=context, items=items, footer=" ".join(_limits(found))
+    )
 
 
 def _unread(omission: Omission, found: ChangeResult) -> str:
@@ -86,7 +96,8 @@ def _notes(notes: Iterable[Note]) -> Iterator[Item]:
         yield Item(label, says(*group), ": ".join(filter(None, (str(first.source or ""), fix(*group)))))
 
 
-def _headline(found: ChangeResult) -> str:
+def _harm(found: ChangeResult) -> str:
+    """The worst that the change brings; empty if there is no new finding."""
     result = found.result
     failing = [each for each in findings(result.answers) if not each.is_weakness]
     names = short_names(row.name for row in result.all_rows)
@@ -108,26 +119,69 @@ def _headline(found: ChangeResult) -> str:
         return f"The rollout of {some_names([names[row.name] for row in rows if not row.is_address])} {gets} stuck."
     if refused or failing:
         return refused or f"This change brings {counted(len(alerts(failing)), 'new finding')}."
-    if weak := len(alerts(result.answers)):
-        return f"This change brings {weak} new {'weakness' if weak == 1 else 'weaknesses'}."
-    if result.unrendered and not found.change.old.objects:
-        return f"No answer, because nothing of {found.since} could be read."
-    is_partial = (
-        result.exit_code or found.change.uncompared or found.change.new.gaps.keys() != found.change.old.gaps.keys()
-    )
-    return "No new finding in what could be compared." if is_partial else "No new finding."
+    if any(each in result.coverage.omitted for each in result.unrendered):
+        return "A part of this change cannot be rendered."
+    weak = len(alerts(result.answers))
+    return f"This change brings {weak} new {'weakness' if weak == 1 else 'weaknesses'}." if weak else ""
 
 
-def _extent(change: Change, since: str) -> str:
+def _headline(found: ChangeResult, remarks: int) -> str:
+    """The harm, and how many differences were simulated. "No new finding" is said only of those."""
+    harm, simulated = _harm(found), sum(each.is_simulated for each in found.differences)
+    total = len(found.differences) + (len(found.change.uncompared) or len(found.change.unrendered))
+    if found.change.unrendered and not found.change.old.objects:
+        return harm or f"Not checked, because nothing of {found.since} could be read."
+    if not total:
+        return harm or f"No object that was read differs from {found.since}."
+    left = total - simulated
+    count = f"{simulated} of {counted(total, 'difference')} simulated"
+    if harm or _unanswered(found.result):
+        return f"{harm or 'Some answers are missing.'} {count}{f', {left} not checked' if left else ''}."
+    if not left:
+        return f"No new finding, but {counted(remarks, 'remark')}. {count}." if remarks else f"No new finding. {count}."
+    rest = f" No new finding in the {simulated} that {'was' if simulated == 1 else 'were'} simulated."
+    return f"Not checked: {left} of {counted(total, 'difference')}.{rest * bool(simulated)}"
+
+
+def _of_images(found: ChangeResult, restarts: Mapping[str, Sequence[Ref]]) -> str:
+    """The one line for the most common change, in which only the images of drilled workloads differ; else empty."""
+    played = [ref for words, refs in restarts.items() if words != _NOT_PLAYED for ref in refs]
+    if not played or {*found.differences} != {Difference(ref, IMAGE) for ref in played} or _unanswered(found.result):
+        return ""
+    who, images = some_names([ref.name for ref in played]), "image was" if len(played) == 1 else "images were"
+    return f"The rollout of {who} was simulated, and brings no new finding. The new {images} not checked."
+
+
+def _not_checked(found: ChangeResult) -> Iterator[Item]:
+    """A line for each object with its fields. Objects with the same fields share one."""
+    yield from (Item("unread", _unread(each, found)) for each in found.change.unrendered)
+    if found.change.uncompared:
+        yield Item("unread", f"{_listed(found.change.uncompared)}: only one version could be read")
+    groups: dict[str, list[Ref]] = {}
+    for ref, fields in _fields(found, is_simulated=False).items():
+        groups.setdefault(listed(fields, MAX_LISTED), []).append(ref)
+    remote = {(each.kind, each.name) for each in found.change.new.gaps.values() if each.reason is Reason.REMOTE}
+    for text, refs in groups.items():
+        hint = " (--fetch renders it)" * all((ref.kind, ref.name) in remote for ref in refs)
+        yield Item("unread", f"{_listed(refs)}: {text}{hint}")
+
+
+def _fields(found: ChangeResult, *, is_simulated: bool) -> dict[Ref, list[str]]:
+    fields: dict[Ref, list[str]] = {}
+    for each in (each for each in found.differences if each.is_simulated == is_simulated):
+        fields.setdefault(each.about, []).append(each.field)
+    return fields
+
+
+def _extent(change: Change, since: str) -> Iterator[str]:
     groups = {"changed": change.updated, "added": change.added, "deleted": change.deleted}
     sides = {word: change.old if word == "deleted" else change.new for word in groups}
     own = {word: [sides[word].objects[ref] for ref in refs] for word, refs in groups.items()}
     own = {word: [each for each in found if not each.written.made_by] for word, found in own.items()}
     counts = [f"{len(found)} {word}" for word, found in own.items() if found]
-    if not counts:
-        return f"No object that was read differs from {since}."
     tools = dict.fromkeys(_TOOLS[each.tool] for found in own.values() for each in found)
-    return f"Objects since {since}: {', '.join(counts)}, applied by {' and '.join(tools)}."
+    if counts:
+        yield f"Objects since {since}: {', '.join(counts)}, applied by {' and '.join(tools)}."
 
 
 def _listed(refs: Iterable[Ref]) -> str:
@@ -143,19 +197,19 @@ def _deletions(change: Change) -> Iterator[str]:
         yield f"Removed from the files, but not pruned: {_listed(change.unpruned)}."
 
 
-def _restarts(found: ChangeResult) -> Iterator[str]:
-    """Name the workloads that restart without a finding, and those whose rollout was not played."""
+def _restarts(found: ChangeResult) -> dict[str, list[Ref]]:
+    """The workloads that restart without a new finding, by the words for how that goes."""
     change, failing = found.change, {each.about for each in findings(found.result.answers) if each.name == CHANGE.name}
     in_doubt = {Ref.to(each.new) for each in change.refused}
     in_doubt |= {each.objects[0] for each in found.notes if each.rule == "lost-name" and not each.accepted}
-    groups: dict[str, list[str]] = {}
+    groups: dict[str, list[Ref]] = {}
     for ref in map(Ref.to, workloads_of(change.after)):
         rows = [row.own for row in found.result.rows if str(ref) in row.workloads]
         is_restarted = change.changes(ref, "spec", "template") and ref not in in_doubt
         if is_restarted and rows and failing.isdisjoint(row.name for row in rows):
             worst = max(rows, key=lambda row: row.outcomes[CHANGE.name].badness)
-            groups.setdefault(_restart(worst), []).append(ref.name)
-    yield from (f"{words}: {some_names(names)}." for words, names in groups.items())
+            groups.setdefault(_restart(worst), []).append(ref)
+    return groups
 
 
 def _restart(row: ServiceResult) -> str:
@@ -168,24 +222,17 @@ def _restart(row: ServiceResult) -> str:
         return "Restarts, and whether that goes well depends on an assumption (-v)"
     if cell.grade is Grade.SOME:
         return f"Restarts, and some requests fail for {duration(cell.partly_seconds)}"
-    return "Restarts without an outage" if cell.grade is Grade.OK else "Its rollout was not played"
+    return _SMOOTH if cell.grade is Grade.OK else _NOT_PLAYED
 
 
 def _limits(found: ChangeResult) -> Iterator[str]:
     """What the answer does not cover, and what became of the old findings."""
     result, change = found.result, found.change
-    unread = [each for each in change.new.gaps.values() if each.reason is not Reason.REFUSED]
     if missing_part(result.coverage):
         yield missing_part(result.coverage)
-    elif unread:
-        yield f"Not compared: {summary(unread)}."
     if namespace := change.old.assumed_namespace or change.new.assumed_namespace:
         yield f"Objects without a namespace are assumed to be in {namespace}."
-    if change.uncompared:
-        yield f"Not compared, because only one version could be read: {_listed(change.uncompared)}."
     yield from _unanswered(result)
-    if any("image" in path for paths in change.updated.values() for path in paths):
-        yield "Not known: whether the new images work."
     known = sum(each.state in ("known", "accepted") for each in result.answers)
     holding = {(each.name, each.about) for each in result.answers if each.state == "holds"}
     fixed = sum((each.name, each.about) in holding for each in all_findings(found.earlier.answers))
@@ -205,4 +252,9 @@ def change_json(found: ChangeResult) -> dict[str, Any]:
     """The JSON of a drill, with one more key."""
     groups = ("added", "updated", "deleted", "unpruned", "uncompared")
     objects = {name: [*map(str, getattr(found.change, name))] for name in groups}
-    return {**json_report(found.result), "change": {"from": found.since, **objects, "untouched": found.untouched}}
+    fields = {
+        name: {str(ref): each for ref, each in _fields(found, is_simulated=is_simulated).items()}
+        for name, is_simulated in (("simulated", True), ("not_checked", False))
+    }
+    own = {"from": found.since, "text": change_summary(found).headline, **objects, **fields}
+    return {**json_report(found.result), "change": {**own, "untouched": found.untouched}}

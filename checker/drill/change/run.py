@@ -7,6 +7,7 @@ import attrs
 
 from clusterproof.checker.drill.change import applying
 from clusterproof.checker.drill.change.column import with_column
+from clusterproof.checker.drill.change.differences import Difference, differences
 from clusterproof.checker.drill.change.judging import ROLLOUT, new_notes, of_the_change, since_version, with_news
 from clusterproof.checker.drill.change.reach import reached, within
 from clusterproof.checker.drill.change.reading import Side
@@ -51,6 +52,7 @@ class ChangeResult:
     earlier: DrillResult
     notes: Sequence[Note]
     """The notes that the old version does not have."""
+    differences: Sequence[Difference] = ()
     untouched: int
     """The number of applications that were not simulated, because the change cannot reach them."""
 
@@ -73,6 +75,9 @@ class ChangePlan:
         self, runner: Runner, *, has_scenes: bool = False, needs_fixes: bool = False, is_whole: bool = False
     ) -> ChangeResult:
         """Drill. Fixes are searched only if something fails, or if they are needed. is_whole: simulate everything."""
+        refused = self.new.failures(changes.refused_update, change=self.change)
+        judged = {*(each.lost for each in self.missing), *(each.objects[0] for each in refused)}
+        differing = differences(self.change, self.old, self.new, self.inputs, judged)
         names = reached(self.change, self.old, self.new, is_whole=is_whole)
         old, new = within(self.old, names), within(self.new, names)
         earlier = old.run(runner, has_fixes=False)
@@ -81,7 +86,7 @@ class ChangePlan:
         if not needs_fixes and not runner.interrupted and any(each.event for each in findings(found.result.answers)):
             with suppress(KeyboardInterrupt):  # the answers are complete without fixes
                 found = self._result(new, new.run(runner, has_scenes=has_scenes), earlier, played)
-        return found
+        return attrs.evolve(found, differences=differing)
 
     def _played(
         self, names: Collection[str], earlier: DrillResult, runner: Runner, *, has_scenes: bool

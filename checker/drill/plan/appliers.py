@@ -83,6 +83,12 @@ class Delivery:
         return is_own and self.is_updated and not (self.is_forced or self.written.made_by)
 
     @property
+    def is_patched(self) -> bool:
+        """Whether it is updated by a client-side patch, which removes all items of a name if one of them leaves."""
+        is_whole = not self._options.isdisjoint({"ServerSideApply=true", "Replace=true"})
+        return self.is_updated and self.tool != "flux" and not is_whole
+
+    @property
     def wave(self) -> int:
         """Its sync wave in Argo CD. A wave is applied when the earlier ones of its unit are healthy."""
         text = self._marks.get(f"{ARGO}sync-wave", "").strip()

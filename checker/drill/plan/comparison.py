@@ -15,6 +15,7 @@ import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.plan.appliers import Delivery, deliveries, deployers_in
+from clusterproof.checker.drill.plan.unread import files_of_unrendered
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.repository.units import Skipped, Unit
 from clusterproof.checker.inputs.targets.live import LIVE
@@ -25,11 +26,13 @@ from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import makes_pods
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, is_part_of, plain
+from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, refused_updates
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, workloads_of
 
 Path = tuple[str, ...]
 """The keys that lead to a field, and the positions in lists."""
+_ACCOUNT = ("spec", "template", "spec", "serviceAccountName")
 
 
 @frozen(kw_only=True, eq=False, slots=False)
@@ -77,7 +80,25 @@ class Version:
         if (ref.kind, ref.namespace, ref.name) in self._unread or (ref.kind, "", ref.name) in self._unread:
             return True
         is_skipped = (ref.kind, ref.name) in self.skipped or (unit is not None and other.key(unit) in self.skipped)
-        return is_skipped or bool(self.gaps.keys() - other.gaps.keys())
+        return is_skipped or any(_may_make(gap, ref, unit, other.gaps) for gap in self.gaps.keys() - other.gaps.keys())
+
+    @cached_property
+    def unread(self) -> Mapping[Ref, object]:
+        """The content of all else that is deployed: objects of Flux and Argo CD, encrypted ones, unrendered files."""
+        found = dict[Ref, object]()
+        for each in self.unread_objects:
+            found[Ref(each.kind, each.name, each.namespace or "default")] = plain(each.node)
+        for folder in self.folders.values():
+            for unit, files in files_of_unrendered(folder, deployers_in([folder]).values()):
+                found[Ref(unit.kind.lower(), self._relative(unit.name))] = files
+        return found
+
+    @cached_property
+    def unread_objects(self) -> Sequence[Resource]:
+        """The objects in the files that are not among the manifests."""
+        read = {(ref.kind, ref.name) for ref in self.objects}
+        resources = (each for folder in self.folders.values() for unit in folder.units for each in unit.resources)
+        return [each for each in resources if each.name and (each.kind, each.name) not in read]
 
     def may_make_objects(self, ref: Ref) -> bool:
         """Whether an operator may create pods, Services or Secrets for one of its objects."""
@@ -109,6 +130,14 @@ class Version:
         return next((os.path.relpath(name, top) for top in inside), name)
 
 
+def _may_make(gap: tuple[object, ...], ref: Ref, unit: Unit | None, others: Collection[tuple[object, ...]]) -> bool:
+    """Whether a unit that was not read may have an object. One that only has other settings must show a sign of it."""
+    kind, name, spec = map(str, gap)
+    earlier = [str(each[2]) for each in others if each[:2] == gap[:2]]
+    is_named = name in ref.name or (ref.name in spec and not any(ref.name in each for each in earlier))
+    return not earlier or is_named or (unit is not None and (unit.kind, unit.name) == (kind, name))
+
+
 def _is_one_object(omission: Omission) -> bool:
     is_unit = omission.kind in ("Application", "ApplicationSet", "HelmRelease", "Kustomization")
     return omission.kind[:1].isupper() and not is_unit and omission.reason is not Reason.FORBIDDEN
@@ -131,6 +160,8 @@ class Change:
     unpruned: Sequence[Ref]
     """The objects that leave the files, but stay in the cluster."""
     uncompared: Sequence[Ref]
+    unread: Mapping[Ref, Collection[Path]]
+    """The fields and files that differ in `Version.unread`."""
     refused: Sequence[RefusedUpdate]
     replaced: Sequence[Ref]
     """The updated objects that are deleted and created again."""
@@ -148,10 +179,23 @@ class Change:
 
     def changes(self, ref: Ref, *field: str) -> bool:
         """Whether a field of an object, or something inside it, is updated."""
-        return _overlaps(field, self.updated.get(ref, ()))
+        paths = self.updated.get(ref, ())
+        return overlaps(field, [each for each in paths if each != _ACCOUNT or not self.kept_account(ref)])
+
+    def kept_account(self, ref: Ref) -> str:
+        """The service account that the pods of a workload keep, although its name leaves the manifest.
+
+        The API server has copied it to the old field `serviceAccount`, and copies it back from there.
+        """
+        if _ACCOUNT not in self.updated.get(ref, ()) or ref in self.replaced or not self.new.objects[ref].is_updated:
+            return ""
+        old, new = (side.objects[ref].written.value("spec.template.spec") for side in (self.old, self.new))
+        is_written = (at(old, "serviceAccount"), at(new, "serviceAccount")) != (None, None)
+        return "" if is_written or at(new, _ACCOUNT[-1]) else str(at(old, _ACCOUNT[-1]) or "")
 
 
-def _overlaps(field: Path, paths: Collection[Path]) -> bool:
+def overlaps(field: Path, paths: Collection[Path]) -> bool:
+    """Whether one of the paths leads to a field, to a part of it, or to something that contains it."""
     return any(path[: len(field)] == field[: len(path)] for path in paths)
 
 
@@ -190,10 +234,21 @@ def compare(old: Version, new: Version, kubernetes_version: str, again: Callable
         deleted=[ref for ref in gone if ref not in unpruned],
         unpruned=unpruned,
         uncompared=[*([] if old.is_cluster else kept), *found, *swapped],
+        unread=_unread(old, new, [*updated, *came, *gone]),
         refused=[each for each in refused if Ref.to(each.new) not in forced],
         replaced=[ref for ref in updated if ref in forced],
         irreversible=[each for each in back if all(each.new.key != other.new.key for other in refused)],
     )
+
+
+def _unread(old: Version, new: Version, changed: Collection[Ref]) -> dict[Ref, Collection[Path]]:
+    """Without the deployers whose difference shows in their objects. A cluster has nothing to compare them with."""
+    deployers = (side.objects[ref].deployer for side in (old, new) for ref in changed if ref in side.objects)
+    shown = {(each.kind, each.name) for each in deployers} - {key[:2] for key in new.gaps}
+    refs = [] if old.is_cluster else [ref for ref in {**new.unread, **old.unread} if (ref.kind, ref.name) not in shown]
+    found = {ref: [*_differences(old.unread.get(ref), new.unread.get(ref), (), is_stored=False)] for ref in refs}
+    is_in_both = {ref: ref in old.unread and ref in new.unread for ref in refs}
+    return {ref: paths for ref, paths in found.items() if paths and (is_in_both[ref] or ref.kind[0].isupper())}
 
 
 def _with_replicas_of(cluster: Manifests, manifests: Manifests) -> Manifests:
@@ -227,7 +282,7 @@ def _refused(
     before = attrs.evolve(before, written=tuple(each for each in before.written if Ref.to(each) in updated))
     for each in refused_updates(before, after, version):
         delivery = side.objects[Ref.to(each.new)]
-        differs = _overlaps(tuple(each.path.split(".")), updated[Ref.to(each.new)])  # and not only by chance
+        differs = overlaps(tuple(each.path.split(".")), updated[Ref.to(each.new)])  # and not only by chance
         if differs and delivery.is_updated and not (each.new.made_by or delivery.ignores(each.path)):
             yield each
 

@@ -1,15 +1,17 @@
 """The names that lead nowhere after a change. One version alone looks as if somebody else provides the object."""
 
 import re
+from collections import Counter
 from collections.abc import Collection, Iterator, Mapping
 from enum import Enum
-from functools import cached_property
+from functools import cached_property, partial
 
 import attrs
 
 from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.plan.comparison import Change, with_objects
+from clusterproof.checker.drill.plan.mentions import mentions
 from clusterproof.checker.drill.plan.related_objects import CLAIM
 from clusterproof.checker.drill.plan.simplifying import keys_in
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
@@ -17,11 +19,11 @@ from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin,
 from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import Manifests, PodSpec, Source
-from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.written import at, items_of
+from clusterproof.models.kubernetes.api import Manifests, PodSpec, Service, Source
+from clusterproof.models.kubernetes.api.refs import PART, Ref
+from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.certificates import served_secrets
-from clusterproof.models.kubernetes.manifests.filled_keys import targets_of
+from clusterproof.models.kubernetes.manifests.filled_keys import keys_written_by, targets_of
 from clusterproof.models.kubernetes.manifests.routes import Route, routes
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
@@ -30,6 +32,8 @@ _OWNERS_OF_SECRETS = ("ExternalSecret", "SealedSecret")
 """Their Secrets are deleted with them. That of a Certificate stays."""
 _ISSUERS = ("cert-manager.io/", "kubernetes.io/tls-acme")
 _PULL_SECRETS = "spec.template.spec.imagePullSecrets"
+_NAMELESS = re.compile(r"(?:^|/)[:@]|[:/](?:$|@)")
+"""An image with an empty name or tag. Other invalid ones may be placeholders, which a tool fills in."""
 _WITHOUT_A_NAME = (Origin.NAME, Origin.DNS, Origin.WEBHOOK, Origin.REGISTRY, Origin.TRACES)
 """The dependencies for which no setting of the workload names the Service."""
 
@@ -44,6 +48,10 @@ class Use(Enum):
     CERTIFICATE = "certificate"
     ROUTE = "route"
     WEBHOOK = "webhook"
+    ACCOUNT = "account"
+    IMAGE = "image"
+    VARIABLE = "variable"
+    MENTION = "mention"
 
 
 @frozen(kw_only=True)
@@ -97,7 +105,14 @@ def lost_names(change: Change, request: Request) -> list[LostName]:
     """The names that resolved before a change and do not after it, and the new ones that lead nowhere."""
     names = _Names(change)
     found = [*names.of_pods(), *names.of_new_pods(), *names.of_routes(), *names.of_certificates(), *names.of_webhooks()]
-    found += (*names.of_hosts(request), *names.of_ports(request))
+    found += (*names.of_hosts(request), *names.of_ports(request), *names.of_containers())
+    known = {(each.user, each.lost) for each in found}
+    called = {each.lost for each in found if each.use is Use.HOST}
+    for user, lost, field, source in mentions(change, names.gone, names.staying):
+        if (user, lost) not in known and not (lost in called and user.kind in ("ConfigMap", "Secret")):
+            found.append(
+                LostName(user=user, lost=lost, use=Use.MENTION, source=source, evidence=field, is_certain=False)
+            )
     return [*{(each.user, each.lost, each.key, each.purpose): each for each in found}.values()]
 
 
@@ -131,7 +146,9 @@ class _Names:
 
     def of_pods(self) -> Iterator[LostName]:
         """A Job that does not change has run already."""
-        before, after = keys_in(self.change.before), keys_in(self.change.after)
+        before, after = _keys(self.change.before), _keys(self.change.after)
+        read = {(user.namespace, key) for user, _, spec in pods_in(self.change.before) for key in spec.required_keys}
+        made = after.keys() - keys_in(self.change.after).keys()  # the simulation finds a wrong key of the others
         for user, source, spec in pods_in(self.change.after):
             if user not in self.change.new.objects or (user.kind == "Job" and not self._runs_again(user)):
                 continue
@@ -143,6 +160,10 @@ class _Names:
                 ref = Ref(each.kind, each.name, user.namespace)
                 if ref in after and each.key in before.get(ref, frozenset()) - after[ref]:
                     yield attrs.evolve(start, lost=ref, key=each.key)
+                elif ref in made and each.key not in after[ref] and (user.namespace, each) not in read:
+                    yield attrs.evolve(start, lost=ref, key=each.key, existed=False)
+            if (ref := Ref("ServiceAccount", self.change.kept_account(user), user.namespace)) in self.gone:
+                yield attrs.evolve(start, lost=ref, use=Use.ACCOUNT, is_certain=self.gone[ref])
             for secret in items_of(self.change.new.objects[user].written.value(_PULL_SECRETS)):
                 ref = Ref("Secret", str(at(secret, "name")), user.namespace)
                 if self.gone.get(ref):  # the image may be public
@@ -225,33 +246,76 @@ class _Names:
                 )
 
     def of_ports(self, request: Request) -> Iterator[LostName]:
-        """The ports that a Service loses, and that a setting of a caller names. A headless Service has all ports."""
+        """The ports that a setting names and its Service lacks, unless that was so before."""
         change = self.change
-        before, after = (
-            {Ref.to(e): {p.port for p in e.ports} for e in side.services if e.cluster_ip != "None" and e.selector}
-            for side in (change.before, change.after)
-        )
-        lost = {ref: ports for ref in after.keys() & before.keys() if (ports := before[ref] - after[ref])}
-        if not lost:
-            return
-        settings = Configurations(change.after.written)
-        running = {user for user, _, _ in pods_in(change.new.manifests)}
-        for each in find_dependencies(with_objects(change.after, change.before, lost), request).edges:
-            user, ref = Ref.named(each.workload), Ref.named(each.service)
-            for container in settings.of(change.new.objects[user].written) if ref in lost and user in running else ():
-                for one in (*container.variables, *container.files, container.command):
-                    found = LostName(user=user, lost=ref, use=Use.PORT, source=one.source, evidence=one.name)
-                    ports = lost[ref] & _ports_named(one.text, ref, user.namespace)
-                    yield from (attrs.evolve(found, key=str(port)) for port in sorted(ports))
+        before = {Ref.to(each): {port.port for port in each.ports} for each in change.before.services}
+        known = {(each.user, each.lost, each.key) for each in _missing_ports(change.before, before)}
+        found = [e for e in _missing_ports(change.after, before) if (e.user, e.lost, e.key) not in known]
+        services = {each.lost for each in found if each.existed}  # the old port shows that a bare name is a host
+        edges = find_dependencies(with_objects(change.after, change.before, services), request).edges if found else ()
+        calls = {(Ref.named(each.workload), Ref.named(each.service)) for each in edges}
+        return (each for each in found if (each.user, each.lost) in calls and each.user in change.new.objects)
+
+    def of_containers(self) -> Iterator[LostName]:
+        """The images without a name, which the API server accepts, and the variables that an apply removes."""
+        change = self.change
+        for user, source, _ in pods_in(change.new.manifests):
+            if not change.changes(user, "spec", "template"):
+                continue
+            delivery = change.new.objects[user]
+            old, found = _containers(change.old.objects[user].written), partial(LostName, user=user, source=source)
+            for name, container in _containers(delivery.written).items():
+                image, earlier = str(at(container, "image")), old.get(name)
+                if _NAMELESS.search(image) and not _NAMELESS.search(str(at(earlier, "image"))):
+                    end = Ref("Image", image.rpartition("/")[2] or "/")  # its registry may come from a Secret
+                    yield found(lost=end, use=Use.IMAGE, purpose=Purpose.START)
+                was, now = (Counter(at(e, "name") for e in items_of(at(one, "env"))) for one in (earlier, container))
+                if delivery.is_patched and user not in change.replaced:
+                    yield from (found(lost=Ref(PART, str(e)), use=Use.VARIABLE) for e in now if now[e] < was[e])
 
 
-def _ports_named(text: str, service: Ref, namespace: str) -> set[int]:
-    """The ports with which a setting in a namespace names a Service, also by the scheme of a URL."""
-    domain = rf"(?:\.{re.escape(service.namespace)}(?:\.svc[\w.-]*)?){'?' if namespace == service.namespace else ''}"
-    host = rf"(?<![\w.-]){re.escape(service.name)}{domain}"
+def _containers(workload: WrittenObject) -> dict[object, object]:
+    spec = workload.value("spec.template.spec")
+    return {at(each, "name"): each for key in ("initContainers", "containers") for each in items_of(at(spec, key))}
+
+
+def _keys(manifests: Manifests) -> dict[Ref, frozenset[str]]:
+    """The keys of the ConfigMaps and Secrets, including those that a single controller makes from known keys."""
+    made: dict[Ref, frozenset[str] | None] = {}
+    for each in manifests.written:
+        for ref in (Ref(kind, name, namespace) for kind, namespace, name in targets_of(each)):
+            made[ref] = None if ref in made else keys_written_by(each)
+    return {ref: keys for ref, keys in made.items() if keys is not None} | keys_in(manifests)
+
+
+def _missing_ports(manifests: Manifests, earlier: Mapping[Ref, Collection[int]]) -> Iterator[LostName]:
+    """A headless Service has all ports, and those of an operator's Service are only assumed."""
+    settings, written = Configurations(manifests.written), {Ref.to(each): each for each in manifests.written}
+    services = [e for e in manifests.services if e.cluster_ip != "None" and e.selector]
+    for user, _, _ in pods_in(manifests):
+        for one in (e for c in settings.of(written[user]) for e in (*c.variables, *c.files, c.command)):
+            for service in (each for each in services if each.metadata.name in one.text):
+                ref = Ref.to(service)
+                for port, is_plain in _ports_named(one.text, service, user.namespace, earlier.get(ref, ())):
+                    existed = port in earlier.get(ref, ())
+                    if all(each.port != port for each in service.ports) and (existed or not written[ref].made_by):
+                        found = LostName(user=user, lost=ref, use=Use.PORT, source=one.source, evidence=one.name)
+                        yield attrs.evolve(found, key=str(port), existed=existed, is_certain=existed or is_plain)
+
+
+def _ports_named(text: str, service: Service, namespace: str, earlier: Collection[int]) -> Iterator[tuple[int, bool]]:
+    """The ports with which a setting in a namespace names a Service, each with whether it is written down.
+
+    The program may add another port to a URL without one. A bare name with an unknown number may be an image.
+    """
+    ref, known = Ref.to(service), {*earlier, *(each.target_port for each in service.ports)}
+    domain = rf"(\.{re.escape(ref.namespace)}(?:\.svc[\w.-]*)?){'?' if namespace == ref.namespace else ''}"
+    host = rf"(?<![\w.-]){re.escape(ref.name)}{domain}"
     text = re.sub(r"(?m)^[ \t]*(?:#|//|;).*", "", text)
-    ports = {int(each) for each in re.findall(rf"{host}:(\d{{1,5}})(?![\w.@-])", text)}
-    return ports | {443 if secure else 80 for secure in re.findall(rf"\bhttp(s?)://{host}(?![\w.:@$-])", text)}
+    for in_url, has_domain, port in re.findall(rf"(//|@)?{host}:(\d{{1,5}})(?![\w.@-])", text):
+        if in_url or has_domain or int(port) in known:
+            yield int(port), True
+    yield from ((443 if secure else 80, False) for secure, _ in re.findall(rf"\bhttp(s?)://{host}(?![\w.:@$-])", text))
 
 
 def _backend(route: Route) -> Ref:

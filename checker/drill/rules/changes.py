@@ -95,9 +95,24 @@ _KEEP = "Keep it until nothing names it, or change the name."
         "unknown": "Does something else create {1:kind}? It is not in the files, and the new pods of {0} do not start "
         "without it.",
         "pull": "Can {0} pull {0:its|their} images without {1:kind}? It is deleted.",
+        "no-key": "{1:kind} has no key {2}, but {0} now {0:reads|read} it. " + _NO_START,
+        "no-port": "{1:kind} has no port {2}, but {0} now {0:calls|call} it ({evidence}).",
+        "account": "{1:kind} is deleted, but the pods of {0} keep its name, because the API server restores a removed "
+        "serviceAccountName. " + _NO_START,
+        "image": 'The image "{1}" of {0} lacks its name or its tag. ' + _NO_START,
+        "variable": "{0} {0:loses|lose} the variable {1}: it was listed twice, and a client-side apply removes both.",
+        "mention": "{0:Does|Do} {0:kind} still need {1:kind}? It is deleted, and its name is in {evidence}.",
     },
     dict.fromkeys(("start", "key", "host", "certificate", "route", "webhook"), _KEEP)
-    | {"new": "Write the name of an existing Service.", "port": "Keep both ports until nothing calls the old one."},
+    | {
+        "new": "Write the name of an existing Service.",
+        "port": "Keep both ports until nothing calls the old one.",
+        "no-key": "Write one of its keys, or add this one.",
+        "no-port": "Write one of its ports, or add this one.",
+        "account": "Write serviceAccountName: default.",
+        "image": "Write the whole image.",
+        "variable": "Keep both entries, or apply the change twice.",
+    },
 )
 def lost_name(facts: Facts) -> Iterator[Note]:
     """One note for each object and name."""
@@ -112,11 +127,13 @@ def lost_name(facts: Facts) -> Iterator[Note]:
 
 
 def _case(name: LostName) -> str:
+    if name.key and not name.existed:
+        return "no-key" if name.use is Use.START else "no-port"
     if not name.existed:
         return "unknown" if name.use is Use.START else "new" if name.is_certain else "elsewhere"
     if name.key and name.use is Use.START:
         return "key"
-    return name.use.value if name.is_certain or name.use is Use.PULL else "stays"
+    return name.use.value if name.is_certain or name.use in (Use.PULL, Use.MENTION) else "stays"
 
 
 def _interrupted(facts: Facts) -> Iterator[tuple[Change, Ref]]:

@@ -44,6 +44,10 @@ class Deployed:
     """The units that may not be deployed at all."""
     secrets: SecretValues = Factory(SecretValues)
     """The values that no output may show."""
+    path: Path = Path()
+    """The folder that was read, as an absolute path."""
+    root: Path = Path()
+    """The root of its repository."""
     is_repository: bool = True
     """False for a subfolder: the user has named it, so a mistake in a doubtful unit must not pass."""
 
@@ -92,6 +96,8 @@ def deployed_of(tree: UnitTree, warnings: Iterable[str] = (), **fields: Any) -> 
         warnings=[*map(one_line, (*(line for each in units for line in each.warnings), *warnings))],
         ran_programs=workspace.ran_programs,
         secrets=workspace.secrets,
+        path=workspace.folder,
+        root=workspace.root,
         **fields,
     )
 

@@ -80,6 +80,28 @@ def _writer(each: WrittenObject) -> str:
     return f"{'a user of ' if each.kind == 'Role' else ''}{each.kind}/{each.metadata.name}"
 
 
+def keys_written_by(each: WrittenObject) -> frozenset[str] | None:
+    """The keys of the Secret of a SealedSecret or ExternalSecret; None if it may have others, or for another kind.
+
+    Source: https://external-secrets.io/latest/guides/templating/
+    """
+    if each.kind == "SealedSecret" and "sealedsecrets.bitnami.com/patch" not in each.metadata.annotations:
+        return _keys_at(each, "spec.encryptedData") | _keys_at(each, "spec.template.data") or None
+    is_open = each.value("spec.target.creationPolicy") in ("Merge", "None")
+    if each.kind != "ExternalSecret" or is_open or each.value("spec.target.template.templateFrom"):
+        return None
+    templated = _keys_at(each, "spec.target.template.data")
+    if templated and each.value("spec.target.template.mergePolicy") != "Merge":
+        return None if any("{{" in key for key in templated) else templated
+    fetched = {str(at(one, "secretKey")) for one in items_of(each.value("spec.data"))}
+    return None if each.value("spec.dataFrom") or not fetched else templated | fetched
+
+
+def _keys_at(each: WrittenObject, path: str) -> frozenset[str]:
+    found = each.value(path)
+    return frozenset(found if isinstance(found, Mapping) else ())
+
+
 def targets_of(each: WrittenObject) -> Iterator[Identity]:
     """The Secrets and ConfigMaps that an object writes to, or that a Role allows writing to."""
     namespace = each.metadata.namespace

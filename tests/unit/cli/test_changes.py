@@ -98,7 +98,7 @@ COMPARISONS = {
         ],
         [volume],
         0,
-        "No new finding.",
+        "ConfigMap/env: removed",
     ),
     "it is not pruned": ([READER, marked(SETTINGS, {OPTIONS: "Prune=false"})], [READER], 0, "Does ConfigMap/env stay"),
     "a key goes": ([WITH_KEY, SECRET], [WITH_KEY, thing("Secret", "key", stringData={"b": "c"})], 1, "loses the key a"),
@@ -106,7 +106,7 @@ COMPARISONS = {
         [WITH_KEY, SECRET],
         [WITH_KEY, external := thing("ExternalSecret", "key", "external-secrets.io/v1")],
         0,
-        "No new finding.",
+        "ExternalSecret/key: added",
     ),
     "its ExternalSecret goes": ([WITH_KEY, external], [WITH_KEY], 1, "Secret/key is deleted"),
     "a called Service goes": ([WEB, SERVICE, CALLER], [WEB, CALLER], 1, "cart still calls it (WEB_URL)"),
@@ -137,7 +137,7 @@ COMPARISONS = {
     "it shrinks": ([WEB, claim("a", "2Gi")], [WEB, claim("a")], 2, "at least as much storage"),
     "settings change": ([READER, SETTINGS], [READER, SETTINGS | {"data": {"A": "2"}}], 0, "keep the old value of A"),
     "a Job of Argo CD": ([WEB, job("a", {WAVE: "1"})], [WEB, job("b", {WAVE: "1"})], 2, "spec.template cannot"),
-    "a hook": ([WEB, job("a", hook := {"helm.sh/hook": "pre-upgrade"})], [WEB, job("b", hook)], 0, "No new finding."),
+    "a hook": ([WEB, job("a", hook := {"helm.sh/hook": "pre-upgrade"})], [WEB, job("b", hook)], 0, "migrate: image"),
     "a Job of kubectl": ([WEB, job("a", {})], [WEB, job("b", {})], 0, "deleted before each release?"),
     "an old invalid object": ([WEB, bad := workload("bad", replicas=-1)], [RELABELLED, bad], 0, "No new finding."),
     "a new one": ([READER, SETTINGS], [READER, SETTINGS | {"data": {"A": 1}}], 2, "refused"),
@@ -353,7 +353,7 @@ def test_the_comment(change: Callable[..., Any], here: Path) -> None:
     change([WEB], [WEB, *many], *QUICK, "--comment", "long.md")
     quiet, long = ((here / name).read_text() for name in ("quiet.md", "long.md"))
 
-    assert (quiet.count("\n"), quiet.startswith("**No new finding.**")) == (1, True)
+    assert (quiet.count("\n"), quiet.startswith("**The rollout of web was simulated")) == (1, True)
     assert 10 < long.count("\n") <= 20
     assert "img src" in long
     assert not any(each in long for each in ("<img", "@team", "[a]", "://", "\n/"))

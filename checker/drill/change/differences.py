@@ -1,0 +1,187 @@
+"""Sorts the differences between two versions into those that are simulated, and those that are not checked.
+
+No list of kinds or fields decides this. A difference is simulated if undoing it changes what the simulation gets.
+Whatever cannot be shown to be simulated counts as not checked.
+"""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import cached_property
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
+from clusterproof.checker.drill.plan.comparison import Change, overlaps
+from clusterproof.checker.drill.plan.leaders import with_leaders
+from clusterproof.checker.drill.planning import plan_of
+from clusterproof.checker.drill.run import DrillPlan
+from clusterproof.checker.drill.simulate.subjects import subjects_of
+from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.clusters.parameters import with_parameters
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.load import load_resources
+from clusterproof.models.kubernetes.manifests.resources import Resource, value_of
+from clusterproof.models.kubernetes.setup.workloads import full_name
+
+IMAGE = "image"
+MAX_READS = 10_000
+"""Each trial reads all objects again, and the trials end after this many."""
+_WRAPPERS = ("spec", "template", "jobTemplate", "containers", "initContainers")
+"""The keys that the name of a field leaves out."""
+
+Step = str | tuple[str]
+"""The key of a mapping, or in a tuple the name or position of an item of a list."""
+_Place = tuple[Ref, tuple[Step, ...]]
+
+
+@frozen(order=True)
+class Difference:
+    """A field that differs, or an object that only one version has."""
+
+    about: Ref
+    field: str
+    """Such as `args` or `chart.version`; `added` or `removed` for a whole object."""
+    is_simulated: bool = False
+
+
+def differences(
+    change: Change, old: DrillPlan, new: DrillPlan, inputs: Inputs, judged: Collection[Ref]
+) -> list[Difference]:
+    """All differences. judged: the objects whose change is refused or is known to do harm without a simulation."""
+    trials, drilled = _Trials(change, new, inputs), {*_workloads(old), *_workloads(new)}
+    places = [*trials.places()]
+    known = {(ref, path) for ref, path in places if ref in judged or (not path and str(ref) in drilled)}
+    known |= {*trials.simulated([each for each in places if each not in known and each[1][-1:] != (IMAGE,)])}
+    found = [Difference(ref, _name(ref, path, change.added), (ref, path) in known) for ref, path in places]
+    found += (Difference(ref, IMAGE) for ref in change.added if str(ref) in drilled)
+    added = change.new.unread.keys() - change.old.unread.keys()
+    found += (Difference(ref, _name(ref, path, added)) for ref, paths in change.unread.items() for path in paths)
+    return [*dict.fromkeys(found)]
+
+
+def _workloads(plan: DrillPlan) -> Iterator[str]:
+    return (full_name(each) for application in plan.cluster.applications for each in application.workloads)
+
+
+def _name(ref: Ref, path: Sequence[Step], added: Collection[Ref]) -> str:
+    """The keys of a field, up to the first list. Those of a Secret are left out, as a value may be among them."""
+    names: list[str] = []
+    for step in path:
+        if isinstance(step, str) and not step.isdecimal():
+            names += [step] if names or step not in _WRAPPERS else []
+        elif names:
+            break
+    whole = _keys(path)[-1] if _keys(path) else "added" if ref in added else "removed"
+    return ".".join(each for each in names[: 1 if ref.kind == "Secret" else None] if each != "spec") or whole
+
+
+@define(eq=False, slots=False)
+class _Trials:
+    """Undoes differences, and plans the drill again."""
+
+    change: Change
+    plan: DrillPlan
+    inputs: Inputs
+    reads: int = 0
+    without_effect: list[_Place] = attrs.field(factory=list)
+    """These stay undone, because a volume can be taken out only after its mount."""
+
+    def places(self) -> Iterator[_Place]:
+        """The smallest parts that differ. What an operator is assumed to make follows from its custom object."""
+        change = self.change
+        for ref in (*change.updated, *change.added, *change.deleted, *change.unpruned):
+            if not (change.new.objects.get(ref) or change.old.objects[ref]).written.made_by:
+                real = [_keys(path) for path in change.updated.get(ref, ())]  # without defaults and random values
+                found = [path for path in _differing(*self._versions(ref), ()) if overlaps(_keys(path), real)]
+                yield from ((ref, path) for path in found or real or [()])
+
+    def simulated(self, places: Sequence[_Place]) -> Iterator[_Place]:
+        """Those that the simulation depends on. Most have no effect, so they are tried together first."""
+        if not places or self.reads > MAX_READS:
+            return
+        found = self._simulated_with([*self.without_effect, *places])
+        if found == self._as_it_is:
+            self.without_effect += places
+        elif len(places) > 1:
+            yield from self.simulated(places[: len(places) // 2])
+            yield from self.simulated(places[len(places) // 2 :])
+        elif found is not None and self._as_it_is is not None:
+            yield places[0]
+
+    @cached_property
+    def _as_it_is(self) -> object:
+        return self._simulated_with([])
+
+    def _versions(self, ref: Ref) -> list[Any]:
+        sides = (self.change.old.objects, self.change.new.objects)
+        return [_keyed(value_of(side[ref].written.node)) if ref in side else None for side in sides]
+
+    def _simulated_with(self, undone: Sequence[_Place]) -> object:
+        """What the simulation gets without some differences; None if that is no valid version."""
+        after, request = self.change.after, self.plan.facts.request
+        resources = {Ref.to(e): Resource(e.node, e.source.file) for e in after.written if not e.made_by}
+        for ref in dict.fromkeys(ref for ref, _ in undone):
+            old, value = self._versions(ref)
+            for path in (path for about, path in undone if about == ref):
+                value = _undone(value, old, path)
+            resources[ref] = Resource.of_value(_unkeyed(value), Source("", 1))
+        self.reads += len(resources)
+        try:
+            read = load_resources((e for e in resources.values() if e.kind), ROLLOUTS, self.inputs.operator_kinds)
+            (read,) = with_parameters([attrs.evolve(read, omitted=after.omitted, status=after.status)], request)
+            plan = plan_of(request, attrs.evolve(self.inputs, applied=(with_leaders(without_namesakes(read)),)))
+        except (ManifestError, UsageError):
+            return None
+        return _given_to_simulation(plan)
+
+
+def _given_to_simulation(plan: DrillPlan) -> object:
+    cluster = plan.cluster
+    has_sizes = any(node.allocatable for node in cluster.topology.nodes)
+    shapes = {
+        frozenset(subject.name for subject in subjects_of(each)): cluster.shape(each, has_sizes=has_sizes)
+        for each in cluster.applications
+    }
+    needs = {(each.workload, each.service, each.purpose) for each in cluster.dependencies if each.is_certain}
+    cuts = {(each.client, each.purpose, each.service) for each in cluster.cuts}
+    return shapes, needs, cuts, {row.name for row in cluster.unsimulated if row.broken}
+
+
+def _keys(path: Sequence[Step]) -> tuple[str, ...]:
+    return tuple(each for each in path if isinstance(each, str) and not each.isdecimal())
+
+
+def _keyed(value: Any) -> Any:
+    """A value whose lists are mappings, so that an item that is added does not make the others differ."""
+    if isinstance(value, list) and value:
+        names = [str(each.get("name")) if isinstance(each, dict) else "" for each in value]
+        keys = names if len({*names}) == len(names) else map(str, range(len(names)))
+        return {(key,): _keyed(each) for key, each in zip(keys, value, strict=True)}
+    return {key: _keyed(each) for key, each in value.items()} if isinstance(value, dict) else value
+
+
+def _unkeyed(value: Any) -> Any:
+    if not isinstance(value, dict):
+        return value
+    found = {key: _unkeyed(each) for key, each in value.items()}
+    return [*found.values()] if any(isinstance(key, tuple) for key in found) else found
+
+
+def _differing(old: Any, new: Any, path: tuple[Step, ...]) -> Iterator[tuple[Step, ...]]:
+    if isinstance(old, Mapping) and isinstance(new, Mapping):
+        for key in {**new, **old}:
+            yield from _differing(old.get(key), new.get(key), (*path, key))
+    elif old != new:
+        yield path
+
+
+def _undone(new: Any, old: Any, path: Sequence[Step]) -> Any:
+    """The new value, with the old one at a path."""
+    if not (path and isinstance(new, dict) and isinstance(old, dict)):
+        return old
+    found = new | {path[0]: _undone(new.get(path[0]), old.get(path[0]), path[1:])}
+    return {key: each for key, each in found.items() if each is not None}

@@ -1,0 +1,212 @@
+"""`drill --from` says which differences it has simulated, and finds the names that lead nowhere."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import pytest
+from support.kubernetes.builder import as_text, claim, service, thing
+from support.kubernetes.changes import mounting, workload
+
+QUICK = ("--event", "change", "--placements", "0", "--cores", "1")
+WEB, SERVICE = workload(), service()
+Files = list[Any] | dict[str, str]
+
+
+@pytest.fixture
+def change(here: Path, command: Callable[..., Any]) -> Callable[..., tuple[int, str, Any]]:
+    """Return a function that drills the change between two folders: the exit code, the text and the JSON."""
+
+    def run(before: Files, after: Files) -> tuple[int, str, Any]:
+        for side, files in (("old", before), ("new", after)):
+            for name, text in (files if isinstance(files, dict) else {"all.yaml": as_text(*files)}).items():
+                (here / side / name).parent.mkdir(parents=True, exist_ok=True)
+                (here / side / name).write_text(text)
+        ran = command("drill", "-f", "new", "--from", "old", "--json", "out.json", *QUICK)
+        data = json.loads((here / "out.json").read_text())["change"]
+        assert " ".join(ran.out.split()).startswith(data["text"])
+        assert "hidden" not in ran.out + str(data)
+        return ran.code, " ".join(ran.out.split()), data
+
+    return run
+
+
+def probing(path: str, seconds: int) -> Any:
+    """Return the workload with a readiness probe."""
+    return workload(container={"readinessProbe": {"httpGet": {"port": 80, "path": path}, "periodSeconds": seconds}})
+
+
+def release(version: str, **values: object) -> Any:
+    """Return a HelmRelease of a remote chart."""
+    chart = {"chart": "ledger", "version": version, "sourceRef": {"kind": "HelmRepository", "name": "vendor"}}
+    return thing(
+        "HelmRelease", "ledger", "helm.toolkit.fluxcd.io/v2", spec={"chart": {"spec": chart}, "values": values}
+    )
+
+
+def variables(*pairs: tuple[str, str], name: str = "web", **fields: Any) -> Any:
+    """Return a workload with variables."""
+    return workload(name, {"env": [{"name": key, "value": value} for key, value in pairs]}, **fields)
+
+
+def encrypted(value: str) -> Any:
+    """Return a Secret that sops has encrypted."""
+    return thing("Secret", "key", stringData={"a": value}, sops={"mac": value})
+
+
+VENDOR = thing("HelmRepository", "vendor", "source.toolkit.fluxcd.io/v1", spec={"url": "https://charts.invalid"})
+SIDECAR = workload(container={"args": ["-x"]})
+SIDECAR["spec"]["template"]["spec"]["containers"].append({"name": "logs", "image": "logs:1"})
+NAME = "Deployment/web"
+SORTED = {
+    "pods and arguments": ([WEB], [workload(replicas=3, container={"args": ["-x"]})], ["replicas"], {NAME: ["args"]}),
+    "parts of a probe": (
+        [probing("/a", 5)],
+        [probing("/b", 9)],
+        ["readinessProbe.periodSeconds"],
+        {NAME: ["readinessProbe.httpGet.path"]},
+    ),
+    "a sidecar hides nothing": ([WEB], [SIDECAR], ["containers"], {NAME: ["args"]}),
+    "an image with a moving tag": ([WEB], [workload(container={"image": "main"})], None, {NAME: ["image"]}),
+    "a limit without nodes": (
+        [WEB],
+        [workload(container={"resources": {"limits": {"memory": "1Mi"}}})],
+        None,
+        {NAME: ["resources"]},
+    ),
+    "a volume": ([WEB, claim("a")], [mounting("a"), claim("a")], ["volumes"], {}),
+    "a new workload": ([workload("cart")], [workload("cart"), WEB], ["added"], {NAME: ["image"]}),
+    "a remote chart": (
+        [WEB, VENDOR, release("1")],
+        [WEB, VENDOR, release("2")],
+        None,
+        {"HelmRelease/ledger": ["chart.version"]},
+    ),
+    "an encrypted Secret": (
+        [WEB, encrypted("hidden")],
+        [WEB, encrypted("hidden too")],
+        None,
+        {"Secret/key": ["stringData", "sops"]},
+    ),
+}
+
+
+@pytest.mark.parametrize(("before", "after", "simulated", "not_checked"), SORTED.values(), ids=SORTED)
+def test_each_difference_is_sorted(
+    change: Callable[..., Any], before: Files, after: Files, simulated: list[str] | None, not_checked: Any
+) -> None:
+    """A field is simulated only if the simulation depends on it, and nothing else passes as "No new finding."."""
+    code, text, data = change(before, after)
+
+    assert (code, data["simulated"].get(NAME), data["not_checked"]) == (0, simulated, not_checked)
+    assert text.startswith("No new finding.") == (not not_checked)
+
+
+def test_the_values_file_of_a_remote_chart(change: Callable[..., Any]) -> None:
+    """No object differs, and the file is named all the same."""
+    chart = {"repoURL": "https://charts.invalid", "chart": "db", "helm": {"valueFiles": ["$own/config/db.yaml"]}}
+    sources = [chart, {"repoURL": "https://git.invalid/shop.git", "ref": "own"}]
+    objects = {"all.yaml": as_text(WEB, thing("Application", "db", "argoproj.io/v1alpha1", spec={"sources": sources}))}
+
+    _, text, _ = change(objects | {"config/db.yaml": "a: 1\n"}, objects | {"config/db.yaml": "a: 2\n"})
+
+    assert text == "Not checked: 1 of 1 difference. unread application/db: config/db.yaml"
+
+
+def test_a_new_image_gets_one_line(change: Callable[..., Any]) -> None:
+    """It says what was simulated, and what was not."""
+    _, text, _ = change([WEB, SERVICE], [workload(container={"image": "main:2"}), SERVICE])
+
+    assert text == "The rollout of web was simulated, and brings no new finding. The new image was not checked."
+
+
+def custom(**spec: object) -> Any:
+    """Return an object of an unknown kind."""
+    return thing("Door", "front", "example.com/v1", spec=spec)
+
+
+@pytest.mark.parametrize(
+    ("user", "asks"),
+    [
+        (custom(services=[{"name": "web"}]), True),
+        (custom(url="http://web.default.svc:80/a"), True),
+        (release("1", upstream="web:80"), True),
+        (custom(target={"kind": "Deployment", "name": "web"}), False),
+        (custom(services=[{"name": "web", "namespace": "other"}]), False),
+        (custom(serviceSelector={"app": "web"}), False),
+        (custom(title="web"), False),
+    ],
+)
+def test_a_deleted_name_in_any_object(change: Callable[..., Any], user: Any, asks: bool) -> None:
+    """A match is a question, unless it is a label or means another object."""
+    code, text, _ = change([WEB, VENDOR, user, SERVICE], [WEB, VENDOR, user])
+
+    assert (code, "still need Service/web?" in text) == (0, asks)
+
+
+def external(*keys: str, **spec: object) -> Any:
+    """Return an ExternalSecret."""
+    data = [{"secretKey": each} for each in keys]
+    return thing("ExternalSecret", "key", "external-secrets.io/v1", spec={"data": data, **spec})
+
+
+def reading(key: str) -> Any:
+    """Return the workload with a key of a Secret."""
+    return workload(container={"env": [{"name": "A", "valueFrom": {"secretKeyRef": {"name": "key", "key": key}}}]})
+
+
+def calling(*texts: str) -> list[Any]:
+    """Return the Service, and a caller with some variables."""
+    return [WEB, SERVICE, variables(*((f"V{n}_URL", each) for n, each in enumerate(texts)), name="cart")]
+
+
+SEALED = [thing("SealedSecret", "key", "bitnami.com/v1alpha1", spec={"encryptedData": {key: "x"}}) for key in "ab"]
+ACCOUNT = [workload(pod={"serviceAccountName": "own"}), thing("ServiceAccount", "own")]
+TWICE, SERVER_SIDE = [("A", "1"), ("A", "1")], {"argocd.argoproj.io/sync-options": "ServerSideApply=true"}
+TEMPLATE = {"template": {"data": {"b": "{{ .a }}"}}}
+BREAKS = {
+    "a missing port": (calling("http://web"), calling("http://web:81"), 1, "has no port 81"),
+    "it was missing before": (calling("http://web:81"), calling("http://web:81/a"), 0, "cart: env"),
+    "an image is no port": (calling("http://web"), calling("http://web", "web:7"), 0, "cart: env"),
+    "the scheme only suggests it": (calling("http://web"), calling("https://web"), 0, "has no port 443"),
+    "a sealed key": ([reading("a"), SEALED[0]], [reading("a"), SEALED[1]], 1, "loses the key a"),
+    "a misspelt key": ([reading("a"), SEALED[0]], [reading("b"), SEALED[0]], 1, "has no key b"),
+    "an external key": ([reading("a"), external("a")], [reading("a"), external("b")], 1, "loses the key a"),
+    "a template replaces it": (
+        [reading("a"), external("a")],
+        [reading("a"), external("a", target=TEMPLATE)],
+        1,
+        "key a",
+    ),
+    "it may be fetched": ([reading("a"), external("a")], [reading("a"), external("b", dataFrom=[{"a": 1}])], 0, ""),
+    "an empty tag": ([WEB], [workload(container={"image": "hidden.invalid/main:"})], 1, '"main:" of web lacks'),
+    "a placeholder": ([WEB], [workload(container={"image": "IMAGE"})], 0, "new image was not checked"),
+    "a repeated variable": ([variables(*TWICE)], [variables(TWICE[0])], 1, "loses the variable A"),
+    "a server-side apply": ([variables(*TWICE)], [variables(TWICE[0], marks=SERVER_SIDE)], 0, "env"),
+    "a service account stays": (ACCOUNT, [WEB], 1, "keep its name"),
+    "it is replaced": (ACCOUNT, [workload(pod={"serviceAccountName": "default"})], 0, "serviceAccountName"),
+    "an unrelated chart": (
+        [reading("a"), thing("Secret", "key", stringData={"a": "hidden"}), VENDOR, release("1")],
+        [reading("a"), VENDOR, release("2")],
+        1,
+        "Secret/key is deleted",
+    ),
+    "the chart may make it": (
+        [reading("a"), thing("Secret", "key", stringData={"a": "hidden"}), VENDOR, release("1")],
+        [reading("a"), VENDOR, release("1", createSecret="key")],
+        0,
+        "Secret/key: only one version could be read",
+    ),
+}
+
+
+@pytest.mark.parametrize(("before", "after", "code", "says"), BREAKS.values(), ids=BREAKS)
+def test_a_certain_break(change: Callable[..., Any], before: Files, after: Files, code: int, says: str) -> None:
+    """Each fails the run, and its harmless twin does not."""
+    found, text, _ = change(before, after)
+
+    assert says in text
+    assert found == code
