@@ -260,7 +260,7 @@ def _passed(result: CheckResult, *, allow_undetermined: bool) -> CheckResult:
     if failed:
         printed = Printed()
         raise PropertyFailed("\n" + "\n".join(_failure(one, printed) for one in failed))
-    if result.verdict is None:
+    if not any(one.counts_as for one in result.properties):
         reasons = "; ".join(map(str, result.not_checked)) or "the system has no properties"
         raise PropertyFailed(f"nothing was checked: {reasons}")
     warn_of_mistakes(result)

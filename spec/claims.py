@@ -147,6 +147,8 @@ class Property(Generic[S_contra]):
     """For the kind "promise": whether the fairness is strong."""
     obstacle: str = ""
     """Why a search that finds no counterexample proves nothing. The verdict is then UNDETERMINED."""
+    untested: str = ""
+    """Why no step of the system puts the property to the test. It is then reported as not tested instead of PROVED."""
     _hints: dict[str, Any] | None = field(init=False, default=None, repr=False)
 
     @property

@@ -179,6 +179,8 @@ class System(Generic[S]):
     """Groups of ids whose permutations are left out of the initial states. A check adds them, or proves nothing."""
     assumptions: Sequence[str] = field(default=(), kw_only=True)
     """Lines that are printed with every verdict."""
+    late_assumptions: Callable[[], Sequence[str]] = field(default=_no_lines, kw_only=True)
+    """Returns more such lines after the search, such as the places that its properties could not compare."""
     sliced: bool = field(default=False, kw_only=True)
     """Whether `--part` may divide the properties among machines."""
     symmetry: bool = field(default=True, kw_only=True)

@@ -22,7 +22,7 @@ SLOW_STEPS = "steps that are not urgent happen only at moments when something is
 def assumptions_of(compiled: Compiled) -> tuple[str, ...]:
     """The assumptions of every verdict: those of the system, its constraint, its timing and its budgets."""
     system = compiled.system
-    lines = [*system.assumptions, *impurities_of(system)]
+    lines = [*system.late_assumptions(), *system.assumptions, *impurities_of(system)]
     if system.constraint is not None:
         lines.append(f"the search stops where the constraint {system.constraint.name} does not hold")
     if has_clock(compiled):

@@ -71,7 +71,7 @@ class Obligations:
 
 def expecting_verdict(result: PropertyResult) -> PropertyResult:
     """The result, as UNDETERMINED if it was not checked."""
-    if result.verdict is not None:
+    if result.counts_as is not None:
         return result
     about = f" for {result.object_name}" if result.kind == "reachable" and result.object_name else ""
     return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=f"vacuous: {result.reason}{about}")

@@ -324,6 +324,10 @@ class Run:
 
 
 def _unless_hindered(instance: PropertyInstance, result: PropertyResult) -> PropertyResult:
-    """A property with an obstacle can be refuted, but not proved."""
-    is_hindered = instance.prop.obstacle and result.verdict in (Verdict.PROVED, Verdict.UNDETERMINED)
-    return result_for(instance, Verdict.UNDETERMINED, instance.prop.obstacle) if is_hindered else result
+    """A property with an obstacle, or one that no step tests, can be refuted but not proved."""
+    prop = instance.prop
+    if prop.obstacle and result.verdict in (Verdict.PROVED, Verdict.UNDETERMINED):
+        return result_for(instance, Verdict.UNDETERMINED, prop.obstacle)
+    if prop.untested and result.verdict is Verdict.PROVED:
+        return attrs.evolve(result_for(instance, None, prop.untested), untested=True)
+    return result

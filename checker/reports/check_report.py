@@ -58,7 +58,7 @@ def check_report(
         subject=subject,
         result=result,
         evidence=write_evidence(result, Path(options.out), others) if options.out else Evidence(),
-        exit_code=exit_code([Verdict.PROVED if is_expected(each) else one.verdict for one, each in pairs], fail_on),
+        exit_code=exit_code([Verdict.PROVED if is_expected(each) else one.counts_as for one, each in pairs], fail_on),
         terminal=Terminal.of(sys.stdout),
         answers=answers,
         command=command,
@@ -92,7 +92,7 @@ def _gaps(outcome: ReportData, is_interrupted: bool) -> Iterator[Gap]:
     """The reasons why the verdicts do not cover the whole request."""
     if is_interrupted:
         yield Gap(kind="interrupted", text="The search was interrupted.")
-    if outcome.result.verdict is None and not outcome.subject.elsewhere:
+    if outcome.result.exit_code() == NOTHING_CHECKED and not outcome.subject.elsewhere:
         yield Gap(kind="no answer", text="Nothing was checked.")
     if outcome.strict and outcome.warnings:
         count = counted(len(outcome.warnings), "warning")

@@ -141,6 +141,8 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
     skipped = skipped_without_warning(subject.system, result.properties)
     named = (f"{one.name} [{one.object_name}]" if one.object_name else one.name for one in skipped)
     yield "skipped", [printable(f"{listed(dict.fromkeys(named), MAX_NAMES)}: {one.reason}") for one in skipped[:1]]
+    untested = [f"{one.name} ({one.reason})" for one in result.properties if one.untested]
+    yield "untested", [", ".join(untested)] * bool(untested and result.verdict)
     yield "note", limits_of_proofs(result) if subject.is_cluster else []
     assumed = [line for line in outcome.assumed if line not in subject.warnings]
     specific = [line for line in assumed if isinstance(line, SpecificAssumption)]

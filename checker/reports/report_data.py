@@ -121,7 +121,7 @@ class ReportData:
         }
         reason = reasons[self.exit_code]
         if self.exit_code == 0 and self.result.verdict is None:
-            reason = "this part has nothing to check"
+            reason = "this part has nothing to check" if self.subject.part else "no step tests these properties"
         elif self.exit_code == 0 and len(self.without_expected.properties) < len(self.result.properties):
             reason = "every finding is accepted or known"
         elif self.exit_code == 2 and self.result.coverage and not self.result.coverage.walks:

@@ -41,6 +41,8 @@ class PropertyResult:
     """The missing action or setting, if the property was not checked."""
     vacuous: bool = False
     """Whether the property was in scope but made no claim about any state."""
+    untested: bool = False
+    """Whether it was searched, but no step puts it to the test. It then has no verdict, and fails no run."""
     traces: tuple[Trace, ...] = ()
     """The shortest counterexample for each refuted claim, shortest first. For `reachable`, the witnesses."""
     reductions: frozenset[Reduction] = attrs.field(default=frozenset(), eq=False)
@@ -49,6 +51,11 @@ class PropertyResult:
     def __str__(self) -> str:
         about = f" [{self.object_name}]" if self.object_name else ""
         return f"{self.name}{about}: {text_of_verdict(self.verdict, self.reason)}"
+
+    @property
+    def counts_as(self) -> Verdict | None:
+        """The verdict for the exit code."""
+        return Verdict.PROVED if self.untested else self.verdict
 
     @property
     def rests_on_every_state(self) -> bool:
@@ -226,7 +233,7 @@ class CheckResult:
 
     def exit_code(self, fail_on: FailOn = "undetermined") -> int:
         """The exit code of the run."""
-        return exit_code((one.verdict for one in self.properties), fail_on)
+        return exit_code((one.counts_as for one in self.properties), fail_on)
 
     def to_json(
         self, fail_on: FailOn = "undetermined", trace_json: Callable[[Trace], Any] | None = None

@@ -17,6 +17,7 @@ from clusterproof.models.operators.oracle.counting import what_repeats
 from clusterproof.models.operators.oracle.fault_free import MAX_TASKS
 from clusterproof.models.operators.oracle.oracle import Oracle
 from clusterproof.models.operators.oracle.waiting import hidden_work
+from clusterproof.models.operators.steps.data_loss import DATA_RESOURCES
 from clusterproof.models.operators.steps.environment import is_at_rest
 from clusterproof.models.operators.world import World
 from clusterproof.system import BrokenClaim, Diagnosis
@@ -59,8 +60,19 @@ class Properties:
         oracle, hidden = self.oracle, hidden_work(self.oracle.model, self.oracle.reference_run)
         calls = "each call of an undescribed service arrives at least once, if the user waits for the operator"
         arrives = [self._property(always, "outside-calls-arrive", calls, oracle.missing_calls)]
-        by_state = [evolve(each, obstacle=hidden) for each in self._state_properties()]
+        untested = dict(self._untested())
+        by_state = [evolve(e, obstacle=hidden, untested=untested.get(e.name, "")) for e in self._state_properties()]
         return by_state + arrives * bool(oracle.model.expected_calls)
+
+    def _untested(self) -> Iterator[tuple[str, str]]:
+        """The properties that no step of the scenario puts to the test, each with what is missing."""
+        m, run = self.oracle.model, self.oracle.reference_run
+        if not any(each.verb == "delete" for each in m.script):
+            yield "deletion-completes", "the user deletes nothing"
+        if not m.has_edits:
+            yield "history-does-not-matter", "the user edits nothing"
+        if not any(each.resource in DATA_RESOURCES for move in run.moves for each in move.world.objects):
+            yield "no-data-is-lost", "there is no Secret or claim"
 
     def _state_properties(self) -> list[Property[OperatorState]]:
         oracle = self.oracle

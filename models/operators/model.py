@@ -11,6 +11,7 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.models.operators.api_server import ApiServer, Fresh, Key, Kind, Objects, Request, Response, Target
+from clusterproof.models.operators.oracle.blind_spots import BlindSpots
 from clusterproof.models.operators.running.operator import Operator
 from clusterproof.models.operators.running.outside import Service
 from clusterproof.models.operators.running.rerun import Runner
@@ -92,6 +93,7 @@ class Model:
     """Whether the end differs if the operator sees several steps as one. Only then states keep `has_waited`."""
     namesakes: frozenset[str] = frozenset()
     """The custom resources whose kind has the name of another one that is in use. Their titles have the group."""
+    blind_spots: BlindSpots = field(init=False, factory=BlindSpots)
     variations: Variations = field(init=False)
     handle: Callable[[Objects, Request, Fresh], tuple[Objects, Response]] = field(init=False)
     target: Callable[[Request], Target] = field(init=False)
@@ -145,6 +147,16 @@ class Model:
     def field_title(self, field: Field) -> str:
         """A field as `ignore` names it."""
         return ".".join([self.title(field.key), *field.path])
+
+    @property
+    def has_edits(self) -> bool:
+        """Whether the user edits an object, or applies one that has existed."""
+        keys = [each.key for each in self.start.objects]
+        for command in self.script:
+            if command.verb == "edit" or (command.verb == "apply" and any(map(command.targets, keys))):
+                return True
+            keys.append(command.key)
+        return False
 
     def title(self, key: Key) -> str:
         """An object as users write it, without its namespace if that is the one of the first step.

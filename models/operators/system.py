@@ -135,6 +135,7 @@ def _system(
             Resource: [*dict.fromkeys(each.resource for each in m.server.kinds if m.operator.watches(each.resource))]
         },
         assumptions=[*errors_without_faults(oracle.reference_run), *assumed, *assumptions_of(m, oracle.reference_run)],
+        late_assumptions=lambda: [type(each)(m.masked(each)) for each in m.blind_spots.assumptions()],
         narration=Narration(
             describe=lambda s: [", ".join(m.title(each.key) for each in s.packed.world.objects) or "an empty cluster"],
             machinery=[action for each in components for action in each.actions if not action.fault],

@@ -43,6 +43,20 @@ def comparable_state(m: Model, w: World) -> tuple[Body, Body]:
     return _without_ignored(things, "", m.ignored), _without_ignored(statuses, "", m.ignored)
 
 
+def note_removed_fields(m: Model, w: World) -> None:
+    """Record the fields of a world at rest that look like bookkeeping, but may be the operator's own work."""
+    for stored in (each for each in w.objects if not is_ignored(m.title(each.key), m.ignored)):
+        for name in _ALLOCATED.findall(stored.text):
+            m.blind_spots.note((m.title(stored.key),), f"its {name}")
+        for name, value in stored.body()["metadata"].get("annotations", {}).items():
+            if _looks_like_progress(m, value) and not _KOPF_ANNOTATION.search(name):
+                m.blind_spots.note((m.title(stored.key), "metadata", "annotations", name), "taken for kopf's progress")
+
+
+def _looks_like_progress(m: Model, annotation: str) -> bool:
+    return m.is_kopf and '"retries":' in annotation
+
+
 def _without_allocations(stored: Stored, addresses: dict[str | None, str]) -> Stored:
     """Replace versions, addresses and ports by placeholders. They depend on the order of writes."""
     text = _ALLOCATED.sub(r'"\1": 0', VERSION.sub("<version>", stored.text))
@@ -70,7 +84,7 @@ def body_of(m: Model, stored: Stored) -> Body:
     if stored.resource == "deployments.apps":
         metadata.get("annotations", {}).pop(REVISION_ANNOTATION, None)
     annotations = metadata.pop("annotations", {}).items()
-    if kept := {k: v for k, v in annotations if not (_KOPF_ANNOTATION.search(k) or (m.is_kopf and '"retries":' in v))}:
+    if kept := {k: v for k, v in annotations if not (_KOPF_ANNOTATION.search(k) or _looks_like_progress(m, v))}:
         metadata["annotations"] = kept
     if stored.resource == "secrets" and body.get("data"):
         body["data"] = {key: base64.b64decode(value).decode("latin-1") for key, value in body["data"].items()}

@@ -11,7 +11,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.model import Model
-from clusterproof.models.operators.oracle.comparable_state import comparable_state
+from clusterproof.models.operators.oracle.comparable_state import comparable_state, note_removed_fields
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun, Plan, with_other_ids
 from clusterproof.models.operators.oracle.patterns import Difference, Pattern, differences, pattern_of
 from clusterproof.models.operators.steps.faults import start_process
@@ -49,6 +49,7 @@ class Ends:
         key = w.objects, w.outside, w.done, w.results, w.has_waited
         if key not in self._differing:
             things, statuses = comparable_state(self.model, w)
+            note_removed_fields(self.model, w)
             self._differing[key] = [
                 *self._differences_from_runs(things, w, 0),
                 *self._differences_from_runs(statuses, w, 1),
@@ -60,7 +61,7 @@ class Ends:
         first: list[Difference] | None = None
         for plan in self._plans(0 if w.has_waited else w.done, restarts=part == 1):
             end = self.end(plan, w.done)
-            differing = differences(end[part], actual) if end else None
+            differing = self.model.blind_spots.differences(end[part], actual, only_if_equal=True) if end else None
             if differing == []:
                 return []
             first = first or differing

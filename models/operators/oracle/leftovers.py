@@ -31,7 +31,7 @@ class Leftovers:
     _found: dict[object, list[Difference]] = field(factory=dict)
 
     def of(self, w: World) -> list[Difference]:
-        """The objects and entries that the deleted objects have left in a world."""
+        """The objects, entries and changed values that the deleted objects have left in a world."""
         key = w.objects, w.outside, w.done
         if key not in self._found:
             plan = self._plan_without_deleted(w)
@@ -103,24 +103,29 @@ class Leftovers:
     def _extra(self, w: World, plan: Plan) -> list[Difference]:
         m = self.ends.model
         end = self.ends.required_end(plan, w.done, "a cluster without the deleted objects")
-        differing = differences(end.things, comparable_state(m, w)[0]) if end else []
+        things, statuses = comparable_state(m, w)
+        differing = m.blind_spots.differences(end.things, things) if end else []
         services = {each.title for each in m.services}
         extra = [
             each
             for each in differing
-            if each.expected is None
+            if each.actual is not None
             and (each.path[0] in services or not (each.path[1:2] == ("status",) or self._is_emptied(w, each)))
         ]
         kept = self._kept_objects(w, {each.path[0] for each in extra if len(each.path) == 1})
-        extra = [each for each in extra if each.path[0] not in kept]
         # A living object's entry, such as a port, may have another name because the deleted object came first.
-        surplus = Counter(map(_siblings, extra)) - Counter(_siblings(e) for e in differing if e.actual is None)
-        return [each for each in extra if surplus[_siblings(each)] and not may_stay(m, each.path)]
+        added = Counter(_siblings(each) for each in extra if each.expected is None and each.path[0] not in kept)
+        surplus = added - Counter(_siblings(each) for each in differing if each.actual is None)
+        left = [e for e in extra if e.path[0] not in kept and (e.expected is not None or surplus[_siblings(e)])]
+        others = [*differing, *(differences(end.statuses, statuses) if end else ())]
+        m.blind_spots.excuse((e for e in others if e not in left and not may_stay(m, e.path)), "after a deletion")
+        return [each for each in left if not may_stay(m, each.path)]
 
     def _is_emptied(self, w: World, extra: Difference) -> bool:
         """Whether a field of an object has only lost its last entry. One that is named after a deleted object stays."""
         deleted = (each.name for each in self.ends.model.script[: w.done] if each.verb == "delete")
-        return extra.actual in ("[]", "{}") and not any(_has_name(extra.path[-1], each) for each in deleted)
+        is_empty = extra.expected is None and extra.actual in ("[]", "{}")
+        return is_empty and not any(_has_name(extra.path[-1], each) for each in deleted)
 
     def _kept_objects(self, w: World, extra: set[str]) -> set[str]:
         """The extra objects of a living one, shared ones, and the claims of StatefulSets, which outlive them."""

@@ -12,6 +12,7 @@ from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.rest.values import Body
 from clusterproof.models.operators.api_server import Key, Objects, Stored
 from clusterproof.models.operators.model import Model, UserCommand
+from clusterproof.models.operators.oracle.blind_spots import location
 from clusterproof.models.operators.oracle.comparable_state import comparable_state, is_ignored, may_stay, place_at
 from clusterproof.models.operators.oracle.ends import Ends
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun, Plan, rest_with
@@ -129,11 +130,13 @@ class Oracle:
                 f"{m.title(each.key)} waits for the finalizer {name}"
                 for each, name in zip(stuck, finalizers, strict=True)
             ]
-        return [f"{_location(each)} is left behind" for each in self._leftovers.of(w)]
+        left = self._leftovers.of(w)
+        changed = _describe([each for each in left if each.expected], "a cluster without the deleted objects")
+        return [*(f"{_location(each)} is left behind" for each in left if each.expected is None), *changed]
 
     def left_fields(self, w: World) -> list[str]:
         """The leftovers as `may_stay` names them, if all are fields of objects or services."""
-        return _extra_fields(self._leftovers.of(w) if is_at_rest(self.model, w) else [])
+        return _fields(self._leftovers.of(w) if is_at_rest(self.model, w) else [])
 
     # ---------------------------------------------------------------- history
     def history_differences(self, w: World) -> list[str]:
@@ -142,7 +145,8 @@ class Oracle:
 
     def fields_left_by_edits(self, w: World) -> list[str]:
         """Those differences as `may_stay` names them, if all are extra fields."""
-        return _extra_fields(self._history(w))
+        differing = self._history(w)
+        return _fields(differing) * all(each.expected is None for each in differing)
 
     def _history(self, w: World) -> list[Difference]:
         """What only the edits explain.
@@ -155,8 +159,22 @@ class Oracle:
         batched = frozenset(range(first, w.done))
         if not batched or not is_at_rest(m, w) or self._ends.differences(w) or self._leftovers.of(w):
             return []
-        if any(map(is_being_deleted, w.objects)) or any(self._is_an_input(e.key) for e in self._deleted_by_the_user(w)):
+        if any(map(is_being_deleted, w.objects)):
             return []
+        for each in self._deleted_by_the_user(w):
+            if self._is_an_input(each.key):
+                m.blind_spots.note((m.title(each.key),), "the effects of edits, once this input is deleted")
+                return []
+        differing = self._unexplained_history(w, batched, first)
+        if not differing and m.has_edits and (fresh := self._ends.end(Plan(batched), w.done)):
+            found = (
+                e for part in zip(fresh, comparable_state(m, w), strict=True) for e in m.blind_spots.differences(*part)
+            )
+            m.blind_spots.excuse((each for each in found if not may_stay(m, each.path)), "after an edit")
+        return differing
+
+    def _unexplained_history(self, w: World, batched: frozenset[int], first: int) -> list[Difference]:
+        m = self.model
         differing = self._differences_from_new(w, Plan(batched))
         # A user who edits or orphans a child must wait until it exists. Differences caused by that wait are ignored.
         edits = {at for at in self._ends.run(Plan(batched)).missing if at < w.done and m.script[at].verb == "edit"}
@@ -305,11 +323,9 @@ def _count_like(stored: Stored, objects: Objects) -> int:
     )
 
 
-def _extra_fields(differing: list[Difference]) -> list[str]:
+def _fields(differing: list[Difference]) -> list[str]:
     """A finalizer is never meant to stay, because its object could not be deleted."""
-    are_fields = all(
-        len(each.path) > 1 and each.expected is None and "finalizers" not in each.path for each in differing
-    )
+    are_fields = all(len(each.path) > 1 and "finalizers" not in each.path for each in differing)
     return [*dict.fromkeys(place_at(each.path) for each in differing)] * are_fields
 
 
@@ -323,11 +339,8 @@ def _is_terminating(w: World, key: Key) -> bool:
 
 def _location(difference: Difference, path: tuple[str, ...] = ()) -> str:
     """An object and the path in it. A member of a list is shown by its value."""
-    first, *inside = path or difference.path
-    member = f" {difference.actual or difference.expected}" if inside[-1:] == [""] and not path else ""
-    fields = "".join(f".{each}" if each else "[]" for each in inside).removesuffix("[]")
-    is_whole = None in (difference.actual, difference.expected)
-    return f"{first} {fields}{member if is_whole else ''}".strip()
+    is_member = not path and difference.path[-1] == "" and None in (difference.actual, difference.expected)
+    return location(path or difference.path) + f" {difference.actual or difference.expected}" * is_member
 
 
 def _describe(differing: list[Difference], other: str) -> list[str]:

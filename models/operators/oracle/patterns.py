@@ -23,6 +23,8 @@ class Difference(NamedTuple):
     """None if the data has nothing there."""
     twin: tuple[str, ...] = ()
     """Another place that should have the same random value."""
+    excuse: str = ""
+    """What the comparison cannot judge there; empty for a real difference."""
 
 
 class _Entries(NamedTuple):
@@ -64,14 +66,15 @@ def _entries(value: Any) -> list[tuple[str, Any]]:
 
 
 def _paired(rests: list[list[tuple[str, Any]]]) -> Iterator[tuple[tuple[str, Any], ...]]:
-    """Pair the entries of the samples by the words that all samples share."""
+    """Pair the entries of the samples by the words that all samples share, in the order of the first."""
     if len(rests[0]) > 1:
         common = set[str].intersection(*({*WORDS.findall(json.dumps(each))} for each in rests))
 
         def fixed_words(entry: tuple[str, Any]) -> list[str]:
             return [word for word in WORDS.findall(json.dumps(entry)) if word in common and word.isalnum()]
 
-        rests = [sorted(each, key=fixed_words) for each in rests]
+        groups = zip(*(sorted(enumerate(each), key=lambda at: fixed_words(at[1])) for each in rests), strict=True)
+        return (tuple(entry for _, entry in group) for group in sorted(groups, key=lambda group: group[0][0]))
     return zip(*rests, strict=True)
 
 
@@ -97,6 +100,11 @@ def random_values(pattern: Pattern) -> set[Identity]:
 
 def differences(pattern: Pattern, actual: Any) -> list[Difference]:
     """The places where data does not match a pattern."""
+    return [each for each in compared(pattern, actual) if not each.excuse]
+
+
+def compared(pattern: Pattern, actual: Any) -> list[Difference]:
+    """The differences, with those that have an excuse."""
     return [*_differences(pattern, actual, (), {})]
 
 
@@ -111,6 +119,8 @@ def _differences(
         values = pattern.match(actual if isinstance(actual, str) else "")
         if values is None:
             yield Difference(path, shown(pattern), shown(actual))
+        elif not pattern.has_same_shape(actual):
+            yield Difference(path, shown(pattern), shown(actual), excuse="a value with random parts or a time")
         for identity, found in values if values and bindings is not None else ():
             assert bindings is not None
             value, twin = bindings.setdefault(identity, (found, path))
@@ -135,9 +145,9 @@ def _loose_differences(
     loose: list[tuple[Pattern, Pattern]], left: list[tuple[str, Any]], path: tuple[str, ...], bindings: _Bindings | None
 ) -> Iterator[Difference]:
     def fits(pattern: Pattern, actual: Any) -> bool:
-        return next(_differences(pattern, actual, path, None), None) is None
+        return all(each.excuse for each in _differences(pattern, actual, path, None))
 
-    entries, unmatched = left[:], list[tuple[Pattern, Pattern]]()
+    entries, unmatched, matched = left[:], list[tuple[Pattern, Pattern]](), list[tuple[str, Any]]()
     for key, part in loose:
         fitting = [each for each in entries if fits(key, each[0]) and fits(part, each[1])]
         entry = next((each for each in fitting if each in left), None)
@@ -145,9 +155,13 @@ def _loose_differences(
             unmatched.append((key, part))
             continue
         left.remove(entry)
-        if len(fitting) == 1:  # otherwise they may be paired in another way
-            yield from _differences(key, entry[0], (*path, entry[0]), bindings)
-            yield from _differences(part, entry[1], (*path, entry[0]), bindings)
+        matched.append(entry)
+        bound = bindings if len(fitting) == 1 else None  # otherwise they may be paired in another way
+        yield from _differences(key, entry[0], (*path, entry[0]), bound)
+        yield from _differences(part, entry[1], (*path, entry[0]), bound)
+    members = iter(entries)
+    if not all(each in members for each in matched if not each[0]):
+        yield Difference(path, "", "", excuse="the order")
     for key, part in unmatched:
         entry = next((each for each in left if fits(key, each[0])), None)
         if entry is None:

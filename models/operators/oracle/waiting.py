@@ -64,15 +64,15 @@ def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
 
 
 def hidden_work(m: Model, run: FaultFreeRun) -> str:
-    """The reason why the state shows nothing of the operator's work; empty if it does."""
+    """The reason why the state does not show all of the operator's work; empty if it does."""
     if run.failure or run.is_endless:
         return ""
     if m.is_kopf and m.ignored and _is_all_ignored(m, run):
         reason = "all that the operator changes is in ignore=, so a proof would say nothing"
         return f"{reason}\n  write may_stay= for what is only meant to outlast a deletion or an edit"
-    if makes_something(run):
-        return next(_expired_work(m, run), "")
     is_written = any(undescribed_calls(run))
+    if makes_something(run) and not is_written:
+        return next(_expired_work(m, run), "")
     retried = [each.error for rest in run.rests.values() for each in rest.delayed if each.error]
     if retried and not is_written:
         return f"the operator makes nothing, because {retried[0]}; mend that first"
@@ -83,7 +83,7 @@ def hidden_work(m: Model, run: FaultFreeRun) -> str:
         return f"the operator changes nothing in the fault-free run, so a proof would say nothing{cause}"
     only_reads = not (is_idle or is_written)
     names = [each for each in m.runner.inventions.undescribed if not (only_reads and "://" in each)]
-    reason = f'all the work of the operator is behind "anything", whose state is unknown: {", ".join(names)}'
+    reason = f'the check cannot see what the operator leaves behind "anything": {", ".join(names)}'
     return f"{reason}\n  write a class that keeps its state, or a function if its effect does not matter" * bool(names)
 
 

@@ -38,6 +38,10 @@ class Wildcard(NamedTuple):
     def __str__(self) -> str:
         return "*".join(self.fixed)
 
+    def has_same_shape(self, value: object) -> bool:
+        """Whether a value that matches is as long as the first sample. Otherwise a hole may have swallowed more."""
+        return isinstance(value, str) and len(value) == len("".join(self.fixed)) + sum(e.length for e in self.holes)
+
     def match(self, text: str) -> list[tuple[Identity, str]] | None:
         """The values of the holes that have an identity; None if the text does not match."""
         first, *others = map(re.escape, self.fixed)

@@ -41,6 +41,11 @@ def scratch_folder() -> str:
     return folder
 
 
+def is_scratch(path: object) -> bool:
+    """Whether a path is written as one in the scratch folder."""
+    return Path(str(path)).is_relative_to(scratch_folder())
+
+
 def new_scratch_path(inside: str) -> Path:
     """A place in the scratch folder for a path of the container. Nothing is there yet."""
     return Path(tempfile.mkdtemp(dir=scratch_folder()), PurePosixPath(inside).name or "folder")
@@ -63,13 +68,14 @@ class Container:
     """The folder of the scenario."""
     files: Mapping[str, str | Path] = field(factory=dict)
     """For paths in the container, the local files or folders."""
-    missed: dict[str, None] = field(factory=dict)
+    missed: dict[str, bool] = field(factory=dict)
+    """The missing files, and whether the operator has asked for them, rather than Python or a client."""
     unset: dict[str, bool] = field(factory=dict)
     """The missing environment variables, and whether the operator's own code has read them without a default."""
 
     def local(self, path: object) -> object:
         """The local file that the operator gets when it reads a path."""
-        if not isinstance(path, str | os.PathLike) or Path(str(path)).is_relative_to(scratch_folder()):
+        if not isinstance(path, str | os.PathLike) or is_scratch(path):
             return path
         inside = PurePosixPath(str(path))
         mounts = {_ACCOUNT: _ACCOUNT_FOLDER, f"/var{_ACCOUNT}": _ACCOUNT_FOLDER, **self.files}
@@ -81,7 +87,7 @@ class Container:
     def writable(self, path: object) -> object:
         """The file in the scratch folder that the operator gets when it changes a path; otherwise that path."""
         local = self.local(path)
-        if local is path or not Path(str(local)).is_relative_to(scratch_folder()):
+        if local is path or not is_scratch(local):
             return path
         for mount in (Path(each) for each in self.files.values()):
             if mount in Path(str(local)).parents:  # only now is it known to be a folder
@@ -128,6 +134,9 @@ class Container:
             version = "/".join(filter(None, [asked.get("group"), asked.get("api_version")]))
             example = {"apiVersion": version * ("/" in version), "kind": asked.get("kind"), "metadata": {"name": "a"}}
             return f"existing=[{json.dumps(example)}], or " * all(example.values()) + "the CRD of that kind into crds="
+        for path in (each for each in reversed(self.missed) if error and is_fatal and self.missed[each]):
+            mount = self._mount_for(PurePosixPath(path))
+            return f'{mount}, because it has looked for that file in vain; "{SCRATCH}" says that there is none'
         return ""
 
     def _path_for(self, module: str) -> str:

@@ -7,10 +7,19 @@ import io
 import os
 import sys
 from collections.abc import Callable
+from traceback import walk_stack
 from typing import Any
 
-from clusterproof.models.operators.running.sandbox import Sandbox, stand_in
+from clusterproof.models.operators.running.container import is_scratch
+from clusterproof.models.operators.running.sandbox import LIBRARIES, Sandbox, stand_in
 
+_LOOK_FOR_FILES = LIBRARIES | {
+    "_frozen_importlib",
+    "_frozen_importlib_external",
+    "clusterproof",
+    "gettext",
+    "linecache",
+}
 _ENVIRONMENT: Any = type(os.environ)
 _REAL_VARIABLE = _ENVIRONMENT.__getitem__
 
@@ -27,10 +36,23 @@ def _reading(real: Callable[..., object]) -> Callable[..., object]:
         try:
             return real(sandbox.container.local(arguments[0]), *arguments[1:], **named)
         except FileNotFoundError:
-            sandbox.container.missed[str(arguments[0])] = None
+            path, missed = str(arguments[0]), sandbox.container.missed
+            if not is_scratch(sandbox.container.local(path)):
+                missed[path] = missed.get(path) or _is_asked_for_by_the_operator(sandbox)
             raise
 
     return read
+
+
+def _is_asked_for_by_the_operator(sandbox: Sandbox) -> bool:
+    """Imports, tracebacks and clients look for many files that nobody needs."""
+    for frame, _ in walk_stack(sys._getframe(3)):  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+        module = frame.f_globals.get("__name__", "")
+        if sandbox.is_own(module):
+            return True
+        if module.partition(".")[0] in _LOOK_FOR_FILES:
+            return False
+    return False
 
 
 def _variable(sandbox: Sandbox, environment: object, name: str) -> object:

@@ -62,7 +62,7 @@ def _is_harmless(event: str, path: Path | None) -> bool:
     if event == "os.mkdir" and os.path.lexists(path):  # it fails, which `exist_ok` hides
         return True
     is_bytecode = "__pycache__" in path.parts or bool(sys.pycache_prefix and path.is_relative_to(sys.pycache_prefix))
-    return path.is_relative_to(scratch_folder()) or is_bytecode or (event == "open" and path == Path(os.devnull))
+    return path.is_relative_to(scratch_folder()) or is_bytecode or (event == "open" and path.is_relative_to(os.devnull))
 
 
 def _in_the_scratch_folder(real: Callable[..., object], paths: int) -> Callable[..., object]:

@@ -275,7 +275,7 @@ class Memory:
             pickler.dump(value)
         except (pickle.PicklingError, TypeError, AttributeError) as error:
             message = f"the operator keeps a value in a global variable that cannot be copied ({error})"
-            raise CannotFollowError(message) from None
+            raise CannotFollowError(f"{message}\n  write that variable into ignore=") from None
         return written.getvalue()
 
     def unpickled(self, data: bytes) -> Any:

@@ -40,6 +40,7 @@ from clusterproof.models.operators.world import (
 )
 
 MAX_CALLS = 200
+_OWN_FUNCTION = "that part as a function of its own, and a stand-in for that function into outside="
 
 Replies = tuple[Response, ...]
 Guess = Callable[[Call], Response | None]
@@ -180,10 +181,8 @@ class Runner:
                 self.memory.reset()
                 self._attempt = None
         if name := self.caches.clear_bypassed():
-            message = (
-                f"the operator calls {name}, which has functools.cache, other than by a global name or as a method"
-            )
-            raise CannotFollowError(message)
+            what = f"the operator calls {name}, which has functools.cache, other than by a global name or as a method"
+            raise CannotFollowError(f"{what}\n  write the call in one of these ways, or remove the cache")
         if len(self.program.private) != modules:  # it has imported a module of its own in a function
             return self._run_after_import(start, replies, known)
         return attempt, attempt.ended
@@ -202,7 +201,7 @@ class Runner:
     def explain(self, what: str, advice: str = "", *, by_a_client: bool = False) -> str:
         """The message about something that the running code does, with its line and what to write in the scenario."""
         place, general = self._caller(by_a_client=by_a_client)
-        return f"{place or 'the operator'} {what}" + f"\n  write {advice or general}" * bool(advice or general)
+        return f"{place or 'the operator'} {what}\n  write {advice or general or _OWN_FUNCTION}"
 
     def _caller(self, *, by_a_client: bool = False) -> tuple[str, str]:
         """The line of the running code, and the ways to keep that code from running."""
@@ -212,7 +211,7 @@ class Runner:
     def _end(self, attempt: _Attempt, result: RunResult) -> None:
         sandbox, locks = attempt.sandbox, attempt.locks.since_last_call()
         if attempt.rounds:
-            raise CannotFollowError(f"{attempt.start.task.timer} does something else each time, with the same replies")
+            raise CannotFollowError(self.explain("does something else each time, with the same replies"))
         if locks.kept or locks.taken:
             raise CannotFollowError(self.explain("still holds a lock when it returns or sleeps, which is not modelled"))
         logged = (f"it logs {each}" for each in dict.fromkeys(self.logged(sandbox)) if each not in result.error)

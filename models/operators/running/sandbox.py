@@ -420,7 +420,7 @@ def _select(sandbox: Sandbox, _reading: object, _writing: object, _failing: obje
 
 def _in_the_background(sandbox: Sandbox, work: Callable[[], object]) -> None:
     if sandbox.on_background is None:
-        sandbox.refuse("starts a thread")
+        sandbox.refuse("starts a thread", "a ThreadPoolExecutor or asyncio.to_thread, whose work is followed")
     sandbox.on_background(work)
 
 

@@ -95,7 +95,8 @@ class Variations:
             return (
                 f"the operator does something else each time{near}, although it gets the same replies\n  write {advice}"
             )
-        return f"the operator orders or hashes resourceVersions{near}; the model only knows whether they are equal"
+        what = f"the operator orders or hashes resourceVersions{near}; the model only knows whether they are equal"
+        return f"{what}\n  write a test with == or !=, or one of metadata.generation"
 
     def _decides_by_chance(self, start: RunInput, replies: Replies, found: Progress) -> str:
         """The reason if another seed changes the calls. Runs with the same lines and specs are tried once."""
@@ -106,9 +107,8 @@ class Variations:
         if path not in self._random_decisions:
             others = (self.runner.run_variant(start._replace(seed=seed), replies) for seed in _OTHER_SEEDS)
             place = next(filter(None, (_decision(found, other) for other in others)), "")
-            self._random_decisions[path] = (
-                place and f"the operator decides by chance {place}; only one outcome is searched"
-            )
+            what = f"the operator decides by chance {place}; only one outcome is searched"
+            self._random_decisions[path] = place and f"{what}\n  write a stand-in for the function that draws"
         return self._random_decisions[path]
 
     def draws_values(self, start: RunInput, replies: Replies, keys: Sequence[str]) -> bool:

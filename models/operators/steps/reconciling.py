@@ -89,7 +89,7 @@ def _must_wait(task: Task, running: Task) -> bool:
 def begin(m: Model, w: World, task: Task) -> Move:
     """A worker takes a task."""
     if len(w.queue) > MAX_QUEUED:
-        raise CannotFollowError(f"more than {MAX_QUEUED} events wait for the operator")
+        raise CannotFollowError(f"more than {MAX_QUEUED} events wait for the operator\n  write fewer steps")
     is_writing = any(next_call(m, each).writes_globals for each in w.runs if each.old_cache is None)
     if task in w.queue:
         at = w.queue.index(task)

@@ -50,7 +50,7 @@ def send_request(m: Model, w: World, request: Request) -> tuple[World, Response]
     if objects == w.objects:
         return w, response
     if len(objects) > MAX_OBJECTS:
-        raise CannotFollowError(f"there are more than {MAX_OBJECTS} objects")
+        raise CannotFollowError(f"there are more than {MAX_OBJECTS} objects\n  write a smaller scenario")
     text, final = response.text, list[Stored]()
     for each in objects:
         if _NEW_VERSION not in each.text and _NEW_UID not in each.text:

@@ -56,7 +56,7 @@ def become_ready(m: Model, w: World, key: Key) -> Move:
         exchanges.append(Exchange(request, response))
         if response.code >= 400 or len(exchanges) > _MAX_REQUESTS:
             reason = response.body().get("message", "it needs too many pods")
-            raise CannotFollowError(f"{m.title(key)} cannot become ready: {reason}")
+            raise CannotFollowError(f"{m.title(key)} cannot become ready: {reason}\n  write a smaller, valid spec")
     outcome = {"jobs.batch": "completes", CLAIMS: "is bound"}.get(key[0], "becomes ready")
     if stored and holds_back_pods(stored):
         outcome = "gets the pods that its spec allows"
@@ -95,7 +95,7 @@ def _next_request(m: Model, objects: Objects, stored: Stored) -> Request | Canno
     if stored.resource == CLAIMS and m.own_classes and _waits_for_a_volume(m, objects, stored):
         return None
     if holds_back_pods(stored):
-        return CannotFollowError("holds back pods, but only after a fault or a race; add an invariant about Pod")
+        return CannotFollowError("holds back pods, but only after a fault or a race\n  write an invariant about Pod")
     return _status_request(m, stored)
 
 
@@ -272,7 +272,9 @@ def _pod_requests(m: Model, objects: Objects, stored: Stored, own: Objects) -> I
         elif not found and (template := _template_for(body, index, [*present.values()])):
             yield Request.of("POST", pods.path(namespace), _pod(body, template, name, [*templates]), agent=_AGENT)
         elif not found and not _is_paused_since_creation(body):
-            yield CannotFollowError("needs a pod with an earlier template, which the model has not kept")
+            yield CannotFollowError(
+                "needs a pod with an earlier template, which the model has not kept\n  write fewer edits"
+            )
 
 
 def _pod_names(body: Body, present: Mapping[str, Body]) -> list[str]:

@@ -1,5 +1,7 @@
 """Checks small operators for objects of the kind Thing."""
 
+import attrs
+
 from clusterproof.checker.check import check_system
 from clusterproof.operators import apply, operator_system
 
@@ -17,8 +19,14 @@ def system_of(operator, user, **arguments):
 
 
 def answers(system):
-    """The results of the properties that are not proved, by name."""
-    return {each.name: each for each in check_system(system).properties if each.verdict.name != "PROVED"}
+    """The results of the properties that are tested and not proved, by name."""
+    return {each.name: each for each in check_system(system).properties if each.counts_as.name != "PROVED"}
+
+
+def visible_answers(system):
+    """The same, as if nothing could be left behind "anything"."""
+    seeing = (attrs.evolve(each, obstacle="") if '"anything"' in each.obstacle else each for each in system.properties)
+    return answers(attrs.evolve(system, properties=[*seeing]))
 
 
 def happened(system, name):

@@ -5,7 +5,7 @@ import os
 import textwrap
 
 import pytest
-from support.operators.checking import answers, new, system_of
+from support.operators.checking import answers, new, system_of, visible_answers
 
 from clusterproof.checker.check import single_faults
 from clusterproof.errors import UserCodeError
@@ -333,9 +333,9 @@ def test_several_files_and_a_late_import(tmp_path):
     (tmp_path / "two.py").write_text(f"{start}@kopf.on.create('things')\ndef b(**_): {creates}")
     files = [tmp_path / "one.py", tmp_path / "two.py"]
 
-    assert {*answers(system_of(files, [new()], outside={"cloud.connect": "anything"}, faults={"crash": 1}))} == {
-        "same-end"
-    }
+    assert {
+        *visible_answers(system_of(files, [new()], outside={"cloud.connect": "anything"}, faults={"crash": 1}))
+    } == {"same-end"}
 
 
 def test_crashing_pod_stays_so_and_has_a_log(kopf_system):

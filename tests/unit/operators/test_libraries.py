@@ -3,7 +3,7 @@
 import sys
 
 import pytest
-from support.operators.checking import answers, happened, new
+from support.operators.checking import answers, happened, new, visible_answers
 
 from clusterproof.errors import SpecError, UserCodeError
 
@@ -78,7 +78,7 @@ def test_such_a_library_may_be_imported_inside_a_handler(kopf_system):
     """A name that the operator never imports is still refused."""
     source = '@kopf.on.create("things")\ndef create(name, **_):\n    import vendor_sdk\n    ensure(vendor_sdk.name())'
 
-    assert answers(kopf_system(source, [new()], outside={"vendor_sdk": "anything"})) == {}
+    assert visible_answers(kopf_system(source, [new()], outside={"vendor_sdk": "anything"})) == {}
     with pytest.raises(SpecError, match="no global variable or parameter vendor"):
         kopf_system(source, [new()], outside={"vendor": "anything"})
 

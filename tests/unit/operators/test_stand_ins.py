@@ -4,7 +4,7 @@ import re
 import textwrap
 
 import pytest
-from support.operators.checking import answers, happened, new, system_of
+from support.operators.checking import answers, happened, new, system_of, visible_answers
 
 from clusterproof import SpecError
 
@@ -62,7 +62,7 @@ def test_printed_line_gives_a_verdict(system, statement):
     replaced = system(source, **pasted(reason))
 
     assert re.match(r"tool.py:\d+ ", reason)
-    assert answers(replaced) == {}
+    assert visible_answers(replaced) == {}
     assert any("makes ConfigMap/x" in each for each in replaced.assumptions)
 
 
@@ -78,7 +78,7 @@ def test_library_function_is_replaced_during_the_import(system):
     with pytest.raises(SpecError, match=r"tool.py:4 connects to 127.0.0.1") as refusal:
         system(source)
 
-    assert answers(system(source, **pasted(str(refusal.value)))) == {}
+    assert visible_answers(system(source, **pasted(str(refusal.value)))) == {}
 
 
 @pytest.mark.parametrize(
@@ -102,7 +102,7 @@ def test_one_line_replaces_a_whole_service(system, statements):
     """
     replaced = system(source, **pasted(answers(system(source))["same-end"].reason))
 
-    assert answers(replaced) == {}
+    assert visible_answers(replaced) == {}
     assert any("makes ConfigMap/x" in each for each in replaced.assumptions)
 
 
@@ -169,7 +169,7 @@ def test_error_after_an_empty_answer_is_no_finding(system):
     result = answers(system(source, outside={"program:helm": lambda args: (0, "")}))["comes-to-rest"]
 
     assert result.verdict.name == "UNDETERMINED"
-    assert answers(system(source, **pasted(result.reason))) == {}
+    assert visible_answers(system(source, **pasted(result.reason))) == {}
 
 
 @pytest.mark.parametrize("use", ["__import__('time').strptime(answer, '%Y')", "range(answer.free)"])
@@ -203,7 +203,7 @@ def test_work_that_is_all_behind_anything_is_not_proved(system):
     result = answers(system(source, outside={"program:createdb": "anything"}))["same-end"]
 
     assert result.verdict.name == "UNDETERMINED"
-    assert 'behind "anything", whose state is unknown: program:createdb' in result.reason
+    assert 'behind "anything": program:createdb' in result.reason
 
 
 def test_verdict_names_the_branch_that_anything_hides(system):

@@ -3,7 +3,7 @@
 import textwrap
 
 import pytest
-from support.operators.checking import answers, happened, new
+from support.operators.checking import answers, happened, new, visible_answers
 
 from clusterproof.checker.check import check_system
 from clusterproof.operators import delete, edit
@@ -44,7 +44,7 @@ def test_write_that_a_crash_skips_is_found(system, call):
     skips = f"if name not in maps():\n    ensure(name)\n    {call}"
 
     assert "at operator.py:" in happened(system(skips), ARRIVE)
-    assert answers(system(f"ensure(name)\n{call}")) == {}
+    assert visible_answers(system(f"ensure(name)\n{call}")) == {}
 
 
 @pytest.mark.parametrize("call", CALLS)
@@ -53,7 +53,7 @@ def test_swallowed_failure_of_a_write_is_found(system, call):
     swallows = f"ensure(name)\nwith contextlib.suppress(Exception):\n    {call}"
 
     assert "never arrives" in happened(system(swallows, faults={"lose-request": 1}), ARRIVE)
-    assert answers(system(swallows, faults={"lose-reply": 1})) == {}
+    assert visible_answers(system(swallows, faults={"lose-reply": 1})) == {}
 
 
 @pytest.mark.parametrize("method", ["grant", "update", "replace"])
@@ -86,7 +86,7 @@ def test_write_that_may_be_lost_can_be_ignored(system):
     """The name is that of the trace."""
     body = "with contextlib.suppress(Exception):\n    connect().notify(name)\nconnect().add(name)\nensure(name)"
 
-    assert answers(system(body, faults={"lose-request": 1}, ignore=["connect().notify"])) == {}
+    assert visible_answers(system(body, faults={"lose-request": 1}, ignore=["connect().notify"])) == {}
 
 
 def test_question_with_a_fallback_is_no_write(system):
@@ -97,7 +97,7 @@ def test_question_with_a_fallback_is_no_write(system):
         subprocess.run(["helm", "upgrade" if exists else "install", name], check=True)
     """
 
-    assert answers(system(body, faults={"lose-request": 1})) == {}
+    assert visible_answers(system(body, faults={"lose-request": 1})) == {}
 
 
 def test_user_who_does_not_wait_is_owed_nothing(system):
@@ -170,7 +170,7 @@ def test_guesses_lead_to_the_work(system, condition, otherwise):
 )
 def test_loop_on_an_invented_answer_ends(system, loop):
     """Polling and paging would never end with the usual results."""
-    assert answers(system(f"{loop}\nensure(name)")) == {}
+    assert visible_answers(system(f"{loop}\nensure(name)")) == {}
 
 
 def test_guess_does_not_hide_a_missing_stand_in(system):
@@ -206,7 +206,7 @@ def test_no_call_stands_for_another(system, first, second):
     faults = {"lose-request": 1}
 
     assert "in a fault-free run it does" in happened(system(body.replace("CAUGHT", "Exception"), faults=faults), ARRIVE)
-    assert answers(system(body.replace("CAUGHT", "KeyError"), faults=faults | {"crash": 1})) == {}
+    assert visible_answers(system(body.replace("CAUGHT", "KeyError"), faults=faults | {"crash": 1})) == {}
 
 
 @pytest.mark.parametrize("call", ["asyncio.to_thread(client.add, name)", "asyncio.wait_for(client.add(name), 5)"])
@@ -250,7 +250,7 @@ def test_call_may_arrive_through_another_variable(system):
             client.add(name)
     """
 
-    assert answers(system(body)) == {}
+    assert visible_answers(system(body)) == {}
 
 
 def test_guess_does_not_avoid_work_because_of_a_logged_error(system):
@@ -273,14 +273,14 @@ def test_invented_value_gets_the_type_of_its_field(system, fields):
     """The API server wants a map or a truth value there."""
     body = f'pykube.Secret(api, {{"metadata": {{"name": name}}, {fields}}}).create()'
 
-    assert answers(system(body, faults={})) == {}
+    assert visible_answers(system(body, faults={})) == {}
 
 
 def test_status_code_is_guessed(system):
     """Some services answer a POST with 201."""
     body = "assert requests.post('https://db.example.com/users').status_code == 201\nensure(name)"
 
-    assert answers(system(body, faults={})) == {}
+    assert visible_answers(system(body, faults={})) == {}
 
 
 def test_client_in_a_variable_may_be_anything(kopf_system):
@@ -319,7 +319,7 @@ def test_arguments_may_change_in_a_retry(system):
     """The body then has kopf's record of the failure."""
     body = "connect().add(dict(_['body']), attempt=_['retry'])\nensure(name)"
 
-    assert answers(system(body, faults={"lose-request": 1})) == {}
+    assert visible_answers(system(body, faults={"lose-request": 1})) == {}
 
 
 def test_error_before_any_answer_is_a_finding(system):
@@ -375,7 +375,7 @@ def test_guesses_go_on_until_the_cluster_shows_the_work(system):
             ensure(name)
     """
 
-    assert answers(system(body)) == {}
+    assert visible_answers(system(body)) == {}
 
 
 def test_function_that_only_raises_is_not_proposed_for_replacement(kopf_system):
