@@ -9,6 +9,7 @@ from typing import Any
 from attrs import evolve
 
 from clusterproof.errors import SpecError
+from clusterproof.models.operators.advice import stop
 from clusterproof.models.operators.definitions import Definitions, resources_in
 from clusterproof.models.operators.guessing import with_accepted_answers
 from clusterproof.models.operators.model import Model
@@ -118,7 +119,7 @@ def _refuse_failing_start(m: Model, run: FaultFreeRun) -> None:
     for move in reversed(run.moves) if run.is_endless and run.world.done == 0 else ():
         if move.task and move.task.key == NO_OBJECT and move.ended and move.ended.exits:
             advice = m.runner.container.advice_for(move.ended.error, is_fatal=True) or "a scenario in which it starts"
-            raise SpecError(f"the operator never gets past its start: {move.ended.error}\n  write {advice}")
+            raise SpecError(stop(f"the operator never gets past its start: {move.ended.error}", advice))
 
 
 def _refuse_idle_scenario(m: Model, run: FaultFreeRun) -> None:

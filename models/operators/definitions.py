@@ -14,6 +14,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.kubernetes.api.rest.values import Body
+from clusterproof.models.operators.advice import either, proposal
 from clusterproof.models.operators.api_server import ApiServer, CrdError, Request, Response
 
 DEFINITION = "CustomResourceDefinition"
@@ -150,8 +151,8 @@ def missing_object(path: str) -> str:
         return "its CRD into crds="
     namespace = {"namespace": found[2].rpartition("/")[2]} if found[2] else {}
     metadata = {"name": path[found.end() :].partition("/")[0] or "a", **namespace}
-    manifest = json.dumps({"apiVersion": found["version"], "kind": kinds[0].capitalize(), "metadata": metadata})
-    return f"existing=[{manifest}], with the fields that it reads, or its CRD into crds="
+    manifest = {"apiVersion": found["version"], "kind": kinds[0].capitalize(), "metadata": metadata}
+    return either(proposal("existing", [manifest], ", with the fields that it reads"), "its CRD into crds=")
 
 
 def _sent(request: Request) -> Body:

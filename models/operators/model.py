@@ -11,7 +11,6 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.models.operators.api_server import ApiServer, Fresh, Key, Kind, Objects, Request, Response, Target
-from clusterproof.models.operators.oracle.blind_spots import BlindSpots
 from clusterproof.models.operators.running.operator import Operator
 from clusterproof.models.operators.running.outside import Service
 from clusterproof.models.operators.running.rerun import Runner
@@ -93,7 +92,6 @@ class Model:
     """Whether the end differs if the operator sees several steps as one. Only then states keep `has_waited`."""
     namesakes: frozenset[str] = frozenset()
     """The custom resources whose kind has the name of another one that is in use. Their titles have the group."""
-    blind_spots: BlindSpots = field(init=False, factory=BlindSpots)
     variations: Variations = field(init=False)
     handle: Callable[[Objects, Request, Fresh], tuple[Objects, Response]] = field(init=False)
     target: Callable[[Request], Target] = field(init=False)

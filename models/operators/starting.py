@@ -19,6 +19,7 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError, UserCodeError
+from clusterproof.models.operators.advice import as_stop, leaving_out, stop
 from clusterproof.models.operators.api_server import Kind, Request, Response
 from clusterproof.models.operators.building import Setup, kind_named
 from clusterproof.models.operators.oracle.inputs import advice_for_not_found
@@ -137,7 +138,7 @@ class Loader:
         )
         self._track_variables([function], operator.parameters)
         for name in self._wanted_tasks():
-            raise SpecError(f'the thread {name} is modelled only beside kopf handlers.\n  write without=["{name}"]')
+            raise SpecError(stop(f"the thread {name} is modelled only beside kopf handlers.", leaving_out(name)))
 
     def use_kopf(self) -> Any:
         """Use the kopf handlers as the operator, and return it."""
@@ -222,14 +223,14 @@ class Loader:
                 message = (
                     f"the task {name} shares an object from the start-up with the handlers, which is not modelled."
                 )
-                raise SpecError(f'{message}\n  write without=["{name}"]')
+                raise SpecError(stop(message, leaving_out(name)))
 
     # ---------------------------------------------------------------- the sandbox
     def _answer(self, request: Request | ServiceCall) -> Response:
         try:
             return self.setup.send(request) if isinstance(request, Request) else self.setup.ask(request)
         except Exception as error:  # noqa: BLE001  (the operator must not get it)
-            what, _, advice = str(error).partition("\n  write ")
+            what, advice = as_stop(error).problem, as_stop(error).advice
             entered_sandbox().refuse(f"makes a call that the model cannot answer ({what.rstrip('.')})", advice)
 
     @contextmanager
@@ -241,7 +242,7 @@ class Loader:
             if sandbox.sleeps > _MAX_SLEEPS:
                 refusals.extend(self._raised(who, each) for each in [retried()] if each is not None)
                 if inventions.guesses.asked:
-                    refusals.append(InventedStartError(str(inventions.failure(f"{who} waits in vain"))))
+                    refusals.append(InventedStartError(*inventions.failure(f"{who} waits in vain").args))
                 sandbox.refuse("waits in vain", "what it waits for into crds= or existing=")
 
         def refused(advice: str) -> None:
@@ -250,14 +251,14 @@ class Loader:
 
         sandbox.on_sleep, sandbox.on_refusal, sandbox.on_background = stop_polling, refused, self._note_task
         sandbox.on_undescribed_call = lambda program, _a, _n: inventions.note_answer(program or "a client")
-        inventions.begin_run(lambda failure: refusals.append(InventedStartError(str(failure))))
+        inventions.begin_run(lambda failure: refusals.append(InventedStartError(*failure.args)))
         as_in_kopf_run = [(sys, "argv", ["operator"]), (logging.root, "handlers", [logging.StreamHandler()])]
         arguments = replaced(as_in_kopf_run)
         try:
             with arguments, intercepted(self._answer, self._answer, self.runner.explain), sandbox.entered():
                 yield sandbox
         except (Unwind, NetworkError, SpecError) as error:
-            refusals.append(error if isinstance(error, SpecError) else SpecError(str(error)))
+            refusals.append(error if isinstance(error, SpecError) else SpecError(as_stop(error)))
         except (Exception, SystemExit) as error:  # noqa: BLE001
             refusals.append(self._raised(who, retried() or error))
         if refusals:  # also if the code has caught the exception
@@ -273,13 +274,14 @@ class Loader:
         lack = self.container.advice_for(f"{error!r} {error} {'SystemExit' * is_exit}", is_fatal=True)
         if self.setup.not_found and re.search("404|not found|not exist", error_text(error, self.program)):
             lack = advice_for_not_found(self.setup.server, self.setup.not_found)
-        advice = f"\n  write {lack}" * bool(lack)
         inventions = self.runner.inventions
         if (inventions.latest or inventions.guesses.asked) and not lack and inventions.may_have_caused(repr(error)):
-            return InventedStartError(str(inventions.failure(f"{who} raises {error_text(error, self.program)}")))
+            return InventedStartError(*inventions.failure(f"{who} raises {error_text(error, self.program)}").args)
         if who in (_STARTUP, _MAIN):
-            return SpecError(f"{who} raises {error_text(error, self.program)}{advice}")
-        return UserCodeError(place_of_error(error, self.program) or who, error, advice, is_in_a_spec=False)
+            return SpecError(stop(f"{who} raises {error_text(error, self.program)}", lack))
+        raised = UserCodeError(place_of_error(error, self.program) or who, error, is_in_a_spec=False)
+        raised.args = (stop(str(raised), lack),)
+        return raised
 
 
 def _object_handlers(registry: Any) -> list[Any]:

@@ -19,6 +19,7 @@ from clusterproof.models.operators.actions import (
     other_components,
     state_of,
 )
+from clusterproof.models.operators.advice import as_stop
 from clusterproof.models.operators.assembling import assembled
 from clusterproof.models.operators.assumptions import assumptions_of, errors_without_faults
 from clusterproof.models.operators.building import checked_steps
@@ -29,7 +30,7 @@ from clusterproof.models.operators.oracle.counting import what_is_counted
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun
 from clusterproof.models.operators.oracle.oracle import Oracle
 from clusterproof.models.operators.oracle.waiting import ends_in_errors, misled_loop
-from clusterproof.models.operators.pasting import Stop, with_later_advice
+from clusterproof.models.operators.pasting import Trial, with_later_advice
 from clusterproof.models.operators.scenario import GivenManifests, Scenario, UserStep
 from clusterproof.models.operators.steps.faults import start_process
 from clusterproof.models.operators.steps.reconciling import canonical
@@ -89,19 +90,20 @@ def operator_system(
     try:
         oracle, assumptions = assembled(scenario)
     except (SpecError, UserCodeError) as error:
-        error.args = (with_later_advice(str(error), scenario, _stop),)
+        error.args = (with_later_advice(as_stop(error), scenario, _trial),)
         raise
     obstacle = _obstacle(oracle)
-    advised = type(obstacle)(with_later_advice(obstacle, scenario, _stop))
+    advised = with_later_advice(as_stop(obstacle), scenario, _trial)
+    advised = UnsupportedStep(advised) if isinstance(obstacle, CannotFollowError) else advised
     return _system(oracle, USUAL_FAULTS if faults is None else faults, scenario.invariants, assumptions, advised)
 
 
-def _stop(scenario: Scenario) -> Stop:
+def _trial(scenario: Scenario) -> Trial:
     try:
         oracle = assembled(scenario).oracle
     except (SpecError, UserCodeError) as error:
-        return Stop(str(error), is_refused=isinstance(error, ArgumentError))
-    return Stop(_obstacle(oracle), oracle.model.runner.replays)
+        return Trial(as_stop(error), is_refused=isinstance(error, ArgumentError))
+    return Trial(as_stop(_obstacle(oracle)), oracle.model.runner.replays)
 
 
 def _system(
@@ -135,7 +137,7 @@ def _system(
             Resource: [*dict.fromkeys(each.resource for each in m.server.kinds if m.operator.watches(each.resource))]
         },
         assumptions=[*errors_without_faults(oracle.reference_run), *assumed, *assumptions_of(m, oracle.reference_run)],
-        late_assumptions=lambda: [type(each)(m.masked(each)) for each in m.blind_spots.assumptions()],
+        late_assumptions=lambda: [type(each)(m.masked(each)) for each in oracle.blind_spots.assumptions()],
         narration=Narration(
             describe=lambda s: [", ".join(m.title(each.key) for each in s.packed.world.objects) or "an empty cluster"],
             machinery=[action for each in components for action in each.actions if not action.fault],
@@ -151,12 +153,11 @@ def _may_overlap(m: Model, run: FaultFreeRun) -> bool:
     return m.workers > 1 and len(tasks) > 1
 
 
-def _obstacle(oracle: Oracle) -> str:
+def _obstacle(oracle: Oracle) -> Exception | str:
     """What stops the reference run. No property can be proved without that run."""
     m, run = oracle.model, oracle.reference_run
     reasons = () if run.failure else chain(oracle.awaited.values(), ends_in_errors(m, run), misled_loop(m, run))
-    failure = run.failure or next(map(CannotFollowError, reasons), "")
-    return UnsupportedStep(failure) if isinstance(failure, CannotFollowError) else str(failure)
+    return run.failure or next(map(CannotFollowError, reasons), "")
 
 
 def _first_world(m: Model) -> World:

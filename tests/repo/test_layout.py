@@ -56,7 +56,7 @@ LAYERS = {
         builtin examples topology
     """,
     "models/operators": """
-        api_server
+        advice api_server
         transports world
         running
         definitions model scenario

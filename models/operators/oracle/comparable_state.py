@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import base64
 import re
+from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from typing import Any
 
@@ -43,14 +44,14 @@ def comparable_state(m: Model, w: World) -> tuple[Body, Body]:
     return _without_ignored(things, "", m.ignored), _without_ignored(statuses, "", m.ignored)
 
 
-def note_removed_fields(m: Model, w: World) -> None:
-    """Record the fields of a world at rest that look like bookkeeping, but may be the operator's own work."""
+def removed_fields(m: Model, w: World) -> Iterator[tuple[tuple[str, ...], str]]:
+    """The places in a world at rest that look like bookkeeping but may be the operator's work, each with its kind."""
     for stored in (each for each in w.objects if not is_ignored(m.title(each.key), m.ignored)):
         for name in _ALLOCATED.findall(stored.text):
-            m.blind_spots.note((m.title(stored.key),), f"its {name}")
+            yield (m.title(stored.key),), f"its {name}"
         for name, value in stored.body()["metadata"].get("annotations", {}).items():
             if _looks_like_progress(m, value) and not _KOPF_ANNOTATION.search(name):
-                m.blind_spots.note((m.title(stored.key), "metadata", "annotations", name), "taken for kopf's progress")
+                yield (m.title(stored.key), "metadata", "annotations", name), "taken for kopf's progress"
 
 
 def _looks_like_progress(m: Model, annotation: str) -> bool:

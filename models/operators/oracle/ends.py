@@ -11,7 +11,8 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.models.operators.model import Model
-from clusterproof.models.operators.oracle.comparable_state import comparable_state, note_removed_fields
+from clusterproof.models.operators.oracle.blind_spots import BlindSpots
+from clusterproof.models.operators.oracle.comparable_state import comparable_state, removed_fields
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun, Plan, with_other_ids
 from clusterproof.models.operators.oracle.patterns import Difference, Pattern, differences, pattern_of
 from clusterproof.models.operators.steps.faults import start_process
@@ -35,6 +36,7 @@ class Ends:
     """The ends that an operator may have."""
 
     model: Model
+    blind_spots: BlindSpots = field(factory=BlindSpots)
     _runs: dict[tuple[Plan, int, bool], FaultFreeRun] = field(factory=dict)
     _ends: dict[tuple[Plan, int], End | None] = field(factory=dict)
     _differing: dict[object, list[Difference]] = field(factory=dict)
@@ -49,7 +51,8 @@ class Ends:
         key = w.objects, w.outside, w.done, w.results, w.has_waited
         if key not in self._differing:
             things, statuses = comparable_state(self.model, w)
-            note_removed_fields(self.model, w)
+            for path, what in removed_fields(self.model, w):
+                self.blind_spots.note(path, what)
             self._differing[key] = [
                 *self._differences_from_runs(things, w, 0),
                 *self._differences_from_runs(statuses, w, 1),
@@ -61,7 +64,7 @@ class Ends:
         first: list[Difference] | None = None
         for plan in self._plans(0 if w.has_waited else w.done, restarts=part == 1):
             end = self.end(plan, w.done)
-            differing = self.model.blind_spots.differences(end[part], actual, only_if_equal=True) if end else None
+            differing = self.blind_spots.differences(end[part], actual, only_if_equal=True) if end else None
             if differing == []:
                 return []
             first = first or differing

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import ast
-import json
 import linecache
 import re
 from collections.abc import Iterator, Sequence
 
 from clusterproof.models.kubernetes.api.rest.values import Body
+from clusterproof.models.operators.advice import proposal
 from clusterproof.models.operators.api_server import ApiServer, Kind, Request
 from clusterproof.models.operators.definitions import missing_object
 from clusterproof.models.operators.model import Model
@@ -43,9 +43,9 @@ def advice_for_input(kind: Kind, namespace: str, name: str, keys: Sequence[str],
     manifest: Body = {"apiVersion": kind.api_version, "kind": kind.kind, "metadata": metadata}
     manifest |= {"spec": _SPECS[kind.resource]} if kind.resource in _SPECS else {}
     if kind.resource not in WITH_DATA:
-        return f"existing=[{json.dumps(manifest)}], with the fields that it reads"
+        return proposal("existing", [manifest], ", with the fields that it reads")
     manifest[WITH_DATA[kind.resource]] = {key: value_for(key.upper()) for key in keys or ["key"]}
-    return f"existing=[{json.dumps(manifest)}], whose keys and values are guesses"
+    return proposal("existing", [manifest], ", whose keys and values are guesses")
 
 
 def advice_for_not_found(server: ApiServer, request: Request) -> str:

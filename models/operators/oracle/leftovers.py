@@ -104,7 +104,7 @@ class Leftovers:
         m = self.ends.model
         end = self.ends.required_end(plan, w.done, "a cluster without the deleted objects")
         things, statuses = comparable_state(m, w)
-        differing = m.blind_spots.differences(end.things, things) if end else []
+        differing = self.ends.blind_spots.differences(end.things, things) if end else []
         services = {each.title for each in m.services}
         extra = [
             each
@@ -118,7 +118,9 @@ class Leftovers:
         surplus = added - Counter(_siblings(each) for each in differing if each.actual is None)
         left = [e for e in extra if e.path[0] not in kept and (e.expected is not None or surplus[_siblings(e)])]
         others = [*differing, *(differences(end.statuses, statuses) if end else ())]
-        m.blind_spots.excuse((e for e in others if e not in left and not may_stay(m, e.path)), "after a deletion")
+        self.ends.blind_spots.excuse(
+            (e for e in others if e not in left and not may_stay(m, e.path)), "after a deletion"
+        )
         return [each for each in left if not may_stay(m, each.path)]
 
     def _is_emptied(self, w: World, extra: Difference) -> bool:

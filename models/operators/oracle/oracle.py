@@ -12,7 +12,7 @@ from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.rest.values import Body
 from clusterproof.models.operators.api_server import Key, Objects, Stored
 from clusterproof.models.operators.model import Model, UserCommand
-from clusterproof.models.operators.oracle.blind_spots import location
+from clusterproof.models.operators.oracle.blind_spots import BlindSpots, location
 from clusterproof.models.operators.oracle.comparable_state import comparable_state, is_ignored, may_stay, place_at
 from clusterproof.models.operators.oracle.ends import Ends
 from clusterproof.models.operators.oracle.fault_free import FaultFreeRun, Plan, rest_with
@@ -32,12 +32,13 @@ class Oracle:
     """Compares worlds at rest with fault-free runs."""
 
     model: Model
+    blind_spots: BlindSpots = field(factory=BlindSpots)
     _ends: Ends = field(init=False)
     _leftovers: Leftovers = field(init=False)
     _with_inputs: dict[World, World | None] = field(factory=dict)
 
     def __attrs_post_init__(self) -> None:
-        self._ends = Ends(self.model)
+        self._ends = Ends(self.model, self.blind_spots)
         self._leftovers = Leftovers(self._ends)
 
     @property
@@ -163,14 +164,16 @@ class Oracle:
             return []
         for each in self._deleted_by_the_user(w):
             if self._is_an_input(each.key):
-                m.blind_spots.note((m.title(each.key),), "the effects of edits, once this input is deleted")
+                self.blind_spots.note((m.title(each.key),), "the effects of edits, once this input is deleted")
                 return []
         differing = self._unexplained_history(w, batched, first)
         if not differing and m.has_edits and (fresh := self._ends.end(Plan(batched), w.done)):
             found = (
-                e for part in zip(fresh, comparable_state(m, w), strict=True) for e in m.blind_spots.differences(*part)
+                e
+                for part in zip(fresh, comparable_state(m, w), strict=True)
+                for e in self.blind_spots.differences(*part)
             )
-            m.blind_spots.excuse((each for each in found if not may_stay(m, each.path)), "after an edit")
+            self.blind_spots.excuse((each for each in found if not may_stay(m, each.path)), "after an edit")
         return differing
 
     def _unexplained_history(self, w: World, batched: frozenset[int], first: int) -> list[Difference]:

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from itertools import takewhile
 from typing import NamedTuple
 
+from clusterproof.models.operators.advice import as_stop, framed, stop
 from clusterproof.models.operators.api_server import Key, Request, Stored
 from clusterproof.models.operators.definitions import missing_object
 from clusterproof.models.operators.model import Model
@@ -30,7 +31,7 @@ def lacks_of_the_container(m: Model, moves: Sequence[Move]) -> Iterator[tuple[Ke
         exits = bool(move.ended and move.ended.exits)
         for error in (move.ended.error, *move.ended.mishaps) if move.ended else ():
             if move.task and (advice := m.runner.container.advice_for(error, is_fatal=exits)):
-                yield move.task.key, f"{error}\n  write {advice}"
+                yield move.task.key, stop(error, advice)
 
 
 def makes_something(run: FaultFreeRun) -> bool:
@@ -57,10 +58,10 @@ def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
     for at, move in enumerate(() if retries or run.is_endless else run.moves):
         if move.task and move.ended and move.ended.mishaps and move.task.key in (e.key for e in m.script if e.kind):
             if reason := _awaited_object(m, run.moves[: at + 1], move.task):
-                yield f"{move.ended.mishaps[0]}, and it makes nothing: {reason}"
+                yield framed(f"{move.ended.mishaps[0]}, and it makes nothing: ", reason)
             elif "gives up" in move.ended.error:
                 advice = m.runner.container.advice_for(move.ended.error, is_fatal=True) or "a scenario that it accepts"
-                yield f"only an error branch would be checked: {move.ended.error}\n  write {advice}"
+                yield stop(f"only an error branch would be checked: {move.ended.error}", advice)
 
 
 def hidden_work(m: Model, run: FaultFreeRun) -> str:
@@ -111,7 +112,7 @@ def _expired_work(m: Model, run: FaultFreeRun) -> Iterator[str]:
         is_deleted = old and not is_being_deleted(old) and (new is None or is_being_deleted(new))
         if is_deleted and w.clock_jumps and (key in w.applied or made.isdisjoint(at_rest)):
             advice = f'without=["{task.timer}"], or ' * bool(task.timer) + "an object that does not expire"
-            yield f"{m.title(key)} expires before the operator rests, so its work is never compared\n  write {advice}"
+            yield stop(f"{m.title(key)} expires before the operator rests, so its work is never compared", advice)
 
 
 def _changes_its_object(m: Model, run: FaultFreeRun) -> bool:
@@ -159,11 +160,11 @@ def _missing_inputs(m: Model, run: FaultFreeRun) -> Iterator[str]:
     """Advice for each list that is always empty, and for each exception in a warning that the scenario may cause."""
     for move in run.moves:
         is_list = move.call and move.exchanges and move.reply and move.reply.body().get("items") == []
-        if is_list and move.call and (reason := _lack(m, run.moves, move, is_patient=False)):
-            yield f"the operator changes no other object, and {move.call.place} {reason.replace('waits', 'looks', 1)}"
+        if is_list and move.call and (reason := _lack(m, run.moves, move, is_patient=False, verb="looks")):
+            yield framed(f"the operator changes no other object, and {move.call.place} ", reason)
         for warning in move.ended.warnings if move.ended else ():
             if advice := m.runner.container.advice_for(warning, is_fatal=False):
-                yield f"the operator makes nothing, and warns of {warning}\n  write {advice}"
+                yield stop(f"the operator makes nothing, and warns of {warning}", advice)
 
 
 def what_is_lacking(m: Model, moves: Sequence[Move], stuck: DelayedTask) -> str:
@@ -172,13 +173,13 @@ def what_is_lacking(m: Model, moves: Sequence[Move], stuck: DelayedTask) -> str:
     if reason := _missing_key(m, moves, error):
         return reason
     if reason := _awaited_object(m, moves, stuck.task):
-        return reason.replace("\n", f" ({error})\n", bool(error))
+        return framed("", reason, f" ({error})" * bool(error))
     if reason := error and next(_empty_inputs(m, moves), ""):
         return reason
     if advice := m.runner.container.advice_for(error, is_fatal=True):
-        return f"{error}\n  write {advice}"
+        return stop(error, advice)
     is_doubtful = inventions.may_have_caused(error) and _may_have_an_answer(m, moves, error)
-    return str(inventions.failure(error)) if is_doubtful else ""
+    return as_stop(inventions.failure(error)) if is_doubtful else ""
 
 
 def _may_have_an_answer(m: Model, moves: Sequence[Move], error: str) -> bool:
@@ -198,7 +199,7 @@ def _missing_key(m: Model, moves: Sequence[Move], error: str) -> str:
         keys = [*stored.body().get("data", ())]
         if stored.resource in WITH_DATA and _is_about(m, reads[-1], stored.key) and found[1] not in keys:
             advice = advice_for_input(m.kind_of(stored.key), stored.namespace, stored.name, [*keys, found[1]])
-            return f"{error}, after the operator has read {m.title(stored.key)}\n  write {advice}"
+            return stop(f"{error}, after the operator has read {m.title(stored.key)}", advice)
     return ""
 
 
@@ -219,7 +220,7 @@ def _awaited_object(m: Model, moves: Sequence[Move], task: Task) -> str:
         polls = any(each.call and isinstance(each.call.request, Sleep) for each in calls)
         is_patient = polls or not (calls[0].ended and calls[0].ended.mishaps)
         reason = _lack(m, moves, move, is_patient=is_patient)
-        return reason and f"{move.call.place or 'the operator'} {reason}"
+        return reason and framed(f"{move.call.place or 'the operator'} ", reason)
     return ""
 
 
@@ -228,7 +229,7 @@ def _is_about(m: Model, request: Request, key: Key) -> bool:
     return target.kind is not None and (target.kind.resource, target.namespace, target.name) == key
 
 
-def _lack(m: Model, moves: Sequence[Move], move: Move, *, is_patient: bool) -> str:
+def _lack(m: Model, moves: Sequence[Move], move: Move, *, is_patient: bool, verb: str = "waits") -> str:
     """is_patient: whether the operator asks for a retry or polls, and does not stumble over what it has read."""
     assert move.call is not None
     assert move.reply is not None
@@ -239,7 +240,7 @@ def _lack(m: Model, moves: Sequence[Move], move: Move, *, is_patient: bool) -> s
     ever |= {each.key for each in m.script if each.verb == "apply"}
     if kind is None or (kind.is_custom and reply.code == 404 and name and kind.namespaced != bool(namespace)):
         advice = "it into crds=" if kind else missing_object(request.path)
-        return f"needs {request.path}, for which the cluster has no fitting CRD\n  write {advice}"
+        return stop(f"needs {request.path}, for which the cluster has no fitting CRD", advice)
     if target.verb == "create" and reply.code == 404:
         kind, name, namespace = m.server.kind("Namespace", "v1"), namespace, ""
     elif request.method != "GET" and (reply.code != 404 or any(key[0] == kind.resource for key in ever)):
@@ -248,18 +249,18 @@ def _lack(m: Model, moves: Sequence[Move], move: Move, *, is_patient: bool) -> s
     if (reply.code == 404 or body.get("items") == []) and not namesakes:
         title = m.title((kind.resource, namespace, name)) if name else f"a {kind.kind}"
         advice = advice_for_input(kind, namespace, name, keys_read_near(m, place), request.parameter("labelSelector"))
-        return f"waits for {title}, which the scenario never creates\n  write {advice}"
+        return stop(f"{verb} for {title}, which the scenario never creates", advice)
     if kind.resource == PODS and is_patient and body.get("spec", {}).get("restartPolicy", "Always") != "Always":
         title = m.title((PODS, namespace, name))
         advice = f'edit("{title}", status={{"phase": "Succeeded"}}) into user='
         if any(each.verb == "edit" and each.targets((PODS, namespace, name)) for each in m.script):
             return f"waits for {title}, and still fails after the user has ended that pod"
-        return f"waits for {title}, which runs forever in the model\n  write {advice}"
+        return stop(f"waits for {title}, which runs forever in the model", advice)
     is_driven = kind.resource in BECOME_READY or (kind.is_custom and m.operator.watches(kind.resource))
     if reply.code == 200 and is_patient and not is_driven:
         title = m.title((kind.resource, namespace, name)) if name else f"{kind.kind}/NAME"
         keys = json.dumps(dict.fromkeys(keys_read_near(m, place) or ["key"], "1"))
         change = f"{WITH_DATA[kind.resource]}={keys}" if kind.resource in WITH_DATA else "status={...}"
         advice = f'edit("{title}", {change}) into user=, in place of its controller'
-        return f"waits for a change after `{request_title(m, request)}` that nobody makes\n  write {advice}"
+        return stop(f"waits for a change after `{request_title(m, request)}` that nobody makes", advice)
     return ""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import atexit
-import json
 import os
 import re
 import shutil
@@ -18,10 +17,11 @@ from pathlib import Path, PurePosixPath
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.models.operators.advice import ENVIRONMENT, either, proposal, stand_in_advice
 
 _ACCOUNT = "/run/secrets/kubernetes.io/serviceaccount"
 _ACCOUNT_FOLDER = Path(__file__).with_name("service_account")
-AWS_ADVICE = 'outside={"boto3.client": "anything", "boto3.resource": "anything", "boto3.session.Session": "anything"}'
+AWS_ADVICE = stand_in_advice("boto3.client", "boto3.resource", "boto3.session.Session")
 """Most services of AWS answer with XML, and boto3 looks for a region and credentials first."""
 
 SCRATCH = "<scratch>"
@@ -103,9 +103,7 @@ class Container:
         own = [name for name, is_own in self.unset.items() if is_own]
         named = [name for name, is_own in self.unset.items() if name in words and (is_own or "_" in name)]
         if names := named or own[-1:] * (is_fatal and bool(words & {"None", "NoneType", "SystemExit"})):
-            return (
-                "; ".join(f'os.environ["{each}"] = "{value_for(each)}"' for each in names) + " before operator_system"
-            )
+            return proposal(ENVIRONMENT, {each: value_for(each) for each in names})
         if _REMOVED_FROM_KOPF.search(error):
             return "the operator for a supported version of kopf, because it uses a part that this one lacks"
         if re.search(r"validation errors? for (V\d|\w+Api\.)|ApiClient\.call_api\(\) got", error):
@@ -122,8 +120,6 @@ class Container:
             )
         if "PackageNotFoundError" in error:
             return "pip install -e . in the operator's folder, because it reads the metadata of its package"
-        if error.startswith("SyntaxError"):
-            return "that line correctly or, if it needs a newer Python, run the check with that version"
         for path in reversed(self.missed) if _SAYS_MISSING.search(error) else ():
             if PurePosixPath(path).name in words:
                 return self._mount_for(PurePosixPath(path))
@@ -133,10 +129,12 @@ class Container:
             asked = dict(re.findall(r"'(group|api_version|kind)': '([^']+)'", error))
             version = "/".join(filter(None, [asked.get("group"), asked.get("api_version")]))
             example = {"apiVersion": version * ("/" in version), "kind": asked.get("kind"), "metadata": {"name": "a"}}
-            return f"existing=[{json.dumps(example)}], or " * all(example.values()) + "the CRD of that kind into crds="
+            return either(
+                proposal("existing", [example]) if all(example.values()) else "", "the CRD of that kind into crds="
+            )
         for path in (each for each in reversed(self.missed) if error and is_fatal and self.missed[each]):
-            mount = self._mount_for(PurePosixPath(path))
-            return f'{mount}, because it has looked for that file in vain; "{SCRATCH}" says that there is none'
+            why = f', because it has looked for that file in vain; "{SCRATCH}" says that there is none'
+            return self._mount_for(PurePosixPath(path), why)
         return ""
 
     def _path_for(self, module: str) -> str:
@@ -149,7 +147,7 @@ class Container:
         install = f"the folder of {module} into sys.path, or install it"
         return f'{install}. If it only calls a service, "{module}": "anything" in `outside` replaces it'
 
-    def _mount_for(self, path: PurePosixPath) -> str:
+    def _mount_for(self, path: PurePosixPath, remark: str = "") -> str:
         """A guess: the file beside the scenario whose path ends most like the missing one."""
 
         def shared(local: Path) -> int:
@@ -158,8 +156,8 @@ class Container:
 
         found = sorted(each.relative_to(self.here) for each in self.here.rglob(path.name))
         if not found:
-            return f'files={{"{path}": "a local file"}}'
+            return f'files={{"{path}": "a local file"}}{remark}'
         best = max(found, key=shared)
         up = min(shared(best), len(path.parts) - 1 - path.is_absolute())
         inside, local = ((each, *each.parents)[up] for each in (path, best))
-        return f'files={{"{inside}": "{local}"}}'
+        return proposal("files", {str(inside): str(local)}, remark)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import shutil
 import sys
@@ -10,6 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from clusterproof.models.operators.advice import proposal
 from clusterproof.models.operators.running.container import SCRATCH, scratch_folder
 from clusterproof.models.operators.running.sandbox import Sandbox, entered_sandbox, is_in_a_sandbox, stand_in
 
@@ -44,7 +44,7 @@ def _guard(event: str, arguments: tuple[Any, ...]) -> None:
             continue
         name = os.fsdecode(path)
         if not _is_harmless(event, _resolved(name, folder)):
-            entered_sandbox().refuse(f"{verb} {name} on the real disk", f"files={json.dumps({name: SCRATCH})}")
+            entered_sandbox().refuse(f"{verb} {name} on the real disk", proposal("files", {name: SCRATCH}))
 
 
 def _resolved(path: str, descriptor: int | None) -> Path | None:

@@ -15,6 +15,7 @@ from types import CodeType, FrameType
 from typing import Any, NamedTuple
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.operators.advice import either, leaving_out, proposal, stop
 from clusterproof.models.operators.api_server import Response
 from clusterproof.models.operators.running.loading import place_of
 from clusterproof.models.operators.running.memory import Memory
@@ -86,8 +87,10 @@ def suspension_at(
 
 
 def _cannot_follow(frames: Sequence[FrameType], task: Task, what: str, variable: str = "") -> CannotFollowError:
-    ignore = f'ignore=["{variable}"] if that does not matter, or ' * bool(variable)
-    return CannotFollowError(f'{place_of(frames[0])}: {task.timer} {what}\n  write {ignore}without=["{task.timer}"]')
+    ignore = variable and proposal("ignore", [variable], " if that does not matter")
+    return CannotFollowError(
+        stop(f"{place_of(frames[0])}: {task.timer} {what}", either(ignore, leaving_out(task.timer)))
+    )
 
 
 @cache

@@ -12,6 +12,7 @@ from typing import Any
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.models.operators.advice import stand_in_advice, stop
 from clusterproof.models.operators.running.call_sites import called_name, drops_the_result, is_raising
 from clusterproof.models.operators.running.container import Container
 from clusterproof.models.operators.running.guesses import (
@@ -23,9 +24,7 @@ from clusterproof.models.operators.running.guesses import (
 )
 from clusterproof.models.operators.running.loading import Program, place_of
 from clusterproof.models.operators.running.operator import error_text
-from clusterproof.models.operators.running.sandbox import LIBRARIES, Unwind, stand_in_advice
-
-AFTER_AN_ANSWER = ", after the empty answer of"
+from clusterproof.models.operators.running.sandbox import LIBRARIES, Unwind
 
 _MAX_TESTS = 50
 """Code that makes one test more often in one run is waiting for another answer."""
@@ -58,9 +57,9 @@ class Inventions:
     _failing: list[str] = field(factory=list)
     """The functions in which the first exception after that answer was raised."""
 
-    def begin_run(self, stop: Callable[[Exception], None], timer: str = "") -> None:
-        """Forget the last run. stop: gets the reason why the new one cannot be followed."""
-        self.latest, self._stop, self._timer = "", stop, timer
+    def begin_run(self, on_failure: Callable[[Exception], None], timer: str = "") -> None:
+        """Forget the last run. on_failure: gets the reason why the new one cannot be followed."""
+        self.latest, self._stop, self._timer = "", on_failure, timer
         self._tests, self._earlier_errors, self._failing = Counter(), [], []
 
     def decide(self, test: Test, usual: bool) -> bool:
@@ -137,8 +136,8 @@ class Inventions:
         is_given = name in self.program.replaced_names and name not in self.undescribed
         replacing = self.program.advice([*self._wrappers.get(name, ()), *self._failing], self._timer)
         advice = self.container.advice_for(error, is_fatal=False) or (stand_in_advice(name) if is_given else replacing)
-        what = f"{error}{AFTER_AN_ANSWER} {name}"
-        return InventedAnswerError(f"{what}\n  write {advice or 'a stand-in that answers as the real one does'}")
+        what = f"{error}, after the empty answer of {name}"
+        return InventedAnswerError(stop(what, advice or "a stand-in that answers as the real one does", cause=error))
 
 
 def _names_a_client(frame: FrameType) -> bool:

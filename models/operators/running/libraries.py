@@ -8,7 +8,6 @@ import concurrent.futures
 import contextvars
 import copy
 import math
-import pprint
 import random
 import selectors
 from collections.abc import Callable
@@ -21,7 +20,6 @@ from clusterproof.models.operators.transports.connection import replace
 from clusterproof.models.operators.transports.interception import patch_on_import
 
 _KEYS = "cryptography.hazmat.primitives.asymmetric"
-_MAX_RESULTS = 2**12
 _PRIME_BITS = 512
 _SMALL_FACTORS = math.lcm(*range(2, 2000))
 
@@ -38,26 +36,6 @@ def _patch_yaml(yaml: Any) -> None:
         return copy.deepcopy(_parsed(original, text)) if invention is None else invention
 
     replace(yaml, "safe_load", load)
-
-
-def _pretty(_sandbox: object, value: object, *others: Any, **named: Any) -> str:
-    """The models of the official client print themselves like this, mostly for logs that nobody reads."""
-    return str(_remembered(_REAL_PRETTY, value, *others, **named))
-
-
-def _remembered(function: Callable[..., object], /, *arguments: object, **named: object) -> object:
-    """The result of a slow function that depends only on the text of its arguments."""
-    key = function, repr((arguments, named))
-    if key not in _RESULTS:
-        if len(_RESULTS) == _MAX_RESULTS:
-            _RESULTS.clear()
-        _RESULTS[key] = function(*arguments, **named)
-    return _RESULTS[key]
-
-
-_RESULTS: dict[object, object] = {}
-_REAL_PRETTY = pprint.pformat
-stand_in(pprint, "pformat", _pretty)
 
 
 # ---------------------------------------------------------------- work that would run outside the replay
@@ -130,10 +108,6 @@ class _Forgetful(set[str]):
 
 
 # ---------------------------------------------------------------- hashes of passwords, which are slow on purpose
-def _patch_argon2(argon2: Any) -> None:
-    replace(argon2, "hash_secret", _remembered)
-
-
 def _patch_bcrypt(bcrypt: Any) -> None:
     def salt(_: Any, *__: Any, **___: Any) -> bytes:
         """A salt from the sandbox, for the fewest rounds."""
@@ -180,7 +154,6 @@ patch_on_import("yaml", _patch_yaml)
 patch_on_import("anyio.to_thread", _patch_anyio)
 patch_on_import("prometheus_client.registry", _patch_prometheus)
 patch_on_import("pydantic.class_validators", _patch_validators)
-patch_on_import("argon2.low_level", _patch_argon2)
 patch_on_import("bcrypt", _patch_bcrypt)
 patch_on_import(f"{_KEYS}.ec", _patch_elliptic_curves)
 patch_on_import(f"{_KEYS}.rsa", _patch_rsa)

@@ -21,11 +21,12 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
+from clusterproof.models.operators.advice import either, leaving_out, stand_in_advice
 from clusterproof.models.operators.running.absent_modules import AbsentModules
 from clusterproof.models.operators.running.call_sites import called_name
 from clusterproof.models.operators.running.locks import watchable
 from clusterproof.models.operators.running.masking import Masks
-from clusterproof.models.operators.running.sandbox import STAND_IN_FOR, stand_in_advice
+from clusterproof.models.operators.running.sandbox import STAND_IN_FOR
 
 _INSTALLED = tuple({sysconfig.get_path(name) for name in ("stdlib", "platstdlib", "purelib", "platlib")})
 
@@ -116,7 +117,7 @@ class Program:
         """What to write: a stand-in for one of some functions or, as the last resort, no timer."""
         usable = (each for each in names if not _NEVER_REPLACED.search(each))
         new = [stand_in_advice(each) for each in dict.fromkeys(usable) if each not in self.replaced_names]
-        return ", or ".join([*new[:_MAX_PROPOSALS], *[f'without=["{timer}"]'] * bool(timer)])
+        return either(*new[:_MAX_PROPOSALS], leaving_out(timer))
 
     def _waiting_frames(self) -> list[FrameType]:
         """The operator's frames in an asyncio task that waits, because a library may send from a task of its own."""

@@ -10,7 +10,6 @@ import enum
 import gc
 import inspect
 import io
-import json
 import pickle
 import queue
 import sys
@@ -26,6 +25,7 @@ from typing import Any
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.models.operators.advice import as_stop, proposal, stop
 from clusterproof.models.operators.running.locks import LOCKS, arguments_of
 from clusterproof.models.operators.world import TIME, CannotFollowError
 
@@ -139,9 +139,9 @@ class Memory:
         try:
             return self.pickled(changes) if changes else b""
         except CannotFollowError as error:
-            names = json.dumps([*dict.fromkeys(self._uncopyable_variables(changes))])
-            advice = f"ignore={names} if that decides nothing" if names != "[]" else "a stand-in for what makes it"
-            raise CannotFollowError(f"{error}\n  write {advice}") from None
+            names = [*dict.fromkeys(self._uncopyable_variables(changes))]
+            advice = proposal("ignore", names, " if that decides nothing") if names else "a stand-in for what makes it"
+            raise CannotFollowError(stop(as_stop(error).problem, advice)) from None
 
     def _uncopyable_variables(self, changes: Mapping[int, Content]) -> Iterator[str]:
         for variables in self.modules():
@@ -275,7 +275,7 @@ class Memory:
             pickler.dump(value)
         except (pickle.PicklingError, TypeError, AttributeError) as error:
             message = f"the operator keeps a value in a global variable that cannot be copied ({error})"
-            raise CannotFollowError(f"{message}\n  write that variable into ignore=") from None
+            raise CannotFollowError(stop(message, "that variable into ignore=")) from None
         return written.getvalue()
 
     def unpickled(self, data: bytes) -> Any:

@@ -18,11 +18,12 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
+from clusterproof.models.operators.advice import stand_in_advice, stop
 from clusterproof.models.operators.api_server import Request, Response
 from clusterproof.models.operators.running.anything import RawBody
 from clusterproof.models.operators.running.container import AWS_ADVICE
 from clusterproof.models.operators.running.programs import PROGRAM
-from clusterproof.models.operators.running.sandbox import Sandbox, Unwind, stand_in_advice
+from clusterproof.models.operators.running.sandbox import Sandbox, Unwind
 from clusterproof.models.operators.world import BEGINNING, ServiceCall
 
 RAISED, TIMED_OUT = 500, 504
@@ -218,8 +219,8 @@ def service_for(services: Sequence[Service], request: Request | ServiceCall) -> 
         if service.serves(request.path):
             return service
     origin = "/".join(request.path.split("/")[:3])
-    message = f"{request.method} {request.path} goes to a service outside the cluster.\n"
-    raise SpecError(f"{message}  write {AWS_ADVICE if request.agent.startswith('Boto') else stand_in_advice(origin)}")
+    message = f"{request.method} {request.path} goes to a service outside the cluster."
+    raise SpecError(stop(message, AWS_ADVICE if request.agent.startswith("Boto") else stand_in_advice(origin)))
 
 
 def _data_or_text(argument: object) -> object:

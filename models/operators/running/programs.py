@@ -16,7 +16,8 @@ from pathlib import PurePath
 from traceback import walk_stack
 from typing import Any
 
-from clusterproof.models.operators.running.sandbox import Sandbox, stand_in, stand_in_advice
+from clusterproof.models.operators.advice import stand_in_advice
+from clusterproof.models.operators.running.sandbox import Sandbox, stand_in
 
 PROGRAM = "program:"
 """The prefix of the keys in `outside` that name programs."""
@@ -64,7 +65,7 @@ class _Process(subprocess.Popen[Any]):
                 return code, out, errors
             case _:
                 what = f"gets {result!r} from the stand-in for {self._name}"
-                advice = stand_in_advice(PROGRAM + self._name, 'lambda args: (0, "its output")')
+                advice = f'outside={{"{PROGRAM}{self._name}": lambda args: (0, "its output")}}'
                 return self._sandbox.refuse(what, advice)
 
     def __getattr__(self, name: str) -> Any:

@@ -15,6 +15,7 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, SpecError
+from clusterproof.models.operators.advice import as_stop, leaving_out, stop
 from clusterproof.models.operators.api_server import ApiServer, Fresh, NotModelledError, Request, Response
 from clusterproof.models.operators.running.anything import DOCUMENT
 from clusterproof.models.operators.running.caches import Caches
@@ -201,7 +202,7 @@ class Runner:
     def explain(self, what: str, advice: str = "", *, by_a_client: bool = False) -> str:
         """The message about something that the running code does, with its line and what to write in the scenario."""
         place, general = self._caller(by_a_client=by_a_client)
-        return f"{place or 'the operator'} {what}\n  write {advice or general or _OWN_FUNCTION}"
+        return stop(f"{place or 'the operator'} {what}", advice or general or _OWN_FUNCTION)
 
     def _caller(self, *, by_a_client: bool = False) -> tuple[str, str]:
         """The line of the running code, and the ways to keep that code from running."""
@@ -251,7 +252,7 @@ class Runner:
             if attempt.is_over:
                 return
             if isinstance(error, NetworkError):
-                attempt.failure = SpecError(str(error))
+                attempt.failure = SpecError(as_stop(error))
             elif isinstance(error, CannotFollowError):
                 attempt.failure = error
             else:
@@ -376,7 +377,7 @@ class Runner:
             shared = {name: value for _, name, value in live_variables(frames) if not daemon.is_given(value)}
             if name := self.memory.switch_to(start.memory, shared):
                 message = f"shares {name} with the handlers while it sleeps, which is not modelled"
-                raise CannotFollowError(self.explain(message, f'without=["{start.task.timer}"]'))
+                raise CannotFollowError(self.explain(message, leaving_out(start.task.timer)))
         self._watch_errors("")
         attempt.sandbox.restart(start.seed, start.now)
         daemon.after_sleep(start.task)
@@ -433,10 +434,7 @@ def _impure(before: Sequence[Call], now: Sequence[Call], timer: str) -> ImpureEr
     changed = next((old for old, new in zip(before, now, strict=False) if old.request != new.request), before[-1])
     message = (
         f"{changed.place or 'the operator'} did something else the second time, although it had the same replies.\n"
-    )
-    return ImpureError(
-        message + "  look for state in files or in a library, an iterator in a global variable, or a generator of "
+        "  look for state in files or in a library, an iterator in a global variable, or a generator of "
         "random numbers other than random, secrets, uuid and os.urandom"
-        + f'\n  write without=["{timer}"]'
-        * bool(timer)
     )
+    return ImpureError(stop(message, leaving_out(timer)))

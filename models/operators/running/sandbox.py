@@ -30,6 +30,7 @@ import time_machine
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.models.operators.advice import stand_in_advice
 from clusterproof.models.operators.running.container import Container, scratch_folder
 from clusterproof.models.operators.running.guesses import Test
 
@@ -336,11 +337,6 @@ def replaced(replacements: Sequence[tuple[object, str, object]]) -> Generator[No
     finally:
         for owner, name, value in before:
             setattr(owner, name, value)
-
-
-def stand_in_advice(name: str, function: str = '"anything"') -> str:
-    """The argument of `operator_system` that replaces a function, a program or a service."""
-    return f'outside={{"{name}": {function}}}'
 
 
 # ---------------------------------------------------------------- stand-ins for functions of the standard library

@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from attrs import field
 
 from clusterproof.data_classes import define
+from clusterproof.models.operators.advice import either, leaving_out, stop
 from clusterproof.models.operators.api_server import Request, Response
 from clusterproof.models.operators.running.rerun import Progress, Replies, Runner
 from clusterproof.models.operators.running.sandbox import HIGHEST, LOWEST
@@ -90,11 +91,9 @@ class Variations:
         repeated = [self.runner.run_variant(start, replies) for _ in range(2)]  # state in a file may alternate
         requests = [each.request for each in found.calls]
         if any(again.ended != found.ended or [each.request for each in again.calls] != requests for again in repeated):
+            what = f"the operator does something else each time{near}, although it gets the same replies"
             advice = "the function that keeps state in a file or in a library into outside="
-            advice += f', or without=["{start.task.timer}"]' * bool(start.task.timer)
-            return (
-                f"the operator does something else each time{near}, although it gets the same replies\n  write {advice}"
-            )
+            return stop(what, either(advice, leaving_out(start.task.timer)))
         what = f"the operator orders or hashes resourceVersions{near}; the model only knows whether they are equal"
         return f"{what}\n  write a test with == or !=, or one of metadata.generation"
 

@@ -6,6 +6,7 @@ import json
 import zlib
 
 from clusterproof.errors import SpecError
+from clusterproof.models.operators.advice import as_stop, stop
 from clusterproof.models.operators.api_server import Key, Request, Response
 from clusterproof.models.operators.model import Model
 from clusterproof.models.operators.running.outside import service_for
@@ -160,8 +161,9 @@ def call(m: Model, w: World, at: int, lost: Lost = "") -> list[Move]:
     try:
         after, answer = (w, None) if lost == "request" else _answer(m, w, at, asked)
     except SpecError as error:
-        advice = f"\n  write {asked.advice}" * bool(asked.advice and "\n" not in str(error))
-        raise SpecError(f"{asked.place or 'kopf'}: {error}{advice}") from None
+        known = as_stop(error)
+        advice = known.advice or ("" if "\n" in known else asked.advice)
+        raise SpecError(stop(f"{asked.place or 'kopf'}: {known.problem}", advice)) from None
     is_api = isinstance(request, Request) and "://" not in request.path
     exchanges = (Exchange(request, answer, is_cached(m, asked)),) if isinstance(request, Request) and is_api else ()
     if is_api and after.objects is not w.objects:

@@ -54,7 +54,7 @@ def test_excused_difference_is_named(kopf_system, source, place):
 
 
 def test_random_part_that_swallows_more_is_named(kopf_system):
-    """After a crash, the list has a second token. A password of the usual length is no blind spot."""
+    """After a crash, the list has a second token, while a password of the usual length is no blind spot."""
     source = "import secrets\n" + HANDLER + APPENDS.replace("ENTRY", "' ' + secrets.token_hex(8)")
     password = "import secrets\n" + once("ConfigMap", '"data": {"a": secrets.token_hex(8)}')
 
@@ -82,7 +82,7 @@ def test_changed_value_is_a_leftover(kopf_system):
 
 
 def test_write_to_anything_allows_no_proof_about_the_state(kopf_system):
-    """One visible object beside the call is not enough. A function says that the effect does not matter."""
+    """One visible object beside the call is not enough, but a function as the stand-in is."""
     source = f"def make_bucket(): ...\n{HANDLER}make_bucket()\n    ensure(name)"
     user = [new(), delete("Thing/x")]
     found = answers(kopf_system(source, user, outside={"make_bucket": "anything"}, faults={}))
