@@ -15,6 +15,7 @@ from clusterproof.processes.labels import DONE
 from clusterproof.processes.source import Source
 from clusterproof.processes.steps import StepWriter
 from clusterproof.processes.variables import Variables
+from clusterproof.runtime.external_inputs import external_inputs_of
 from clusterproof.runtime.ordered_sets import has_no_order
 from clusterproof.runtime.recorder import Disabled
 from clusterproof.runtime.rewriting import definition, outer_names
@@ -92,6 +93,8 @@ class Process(Component, Generic[S, *Me]):
 
     def _first_records(self, begin: Callable[..., None]) -> dict[tuple[Any, ...], Any]:
         """Run the code before the first label for each id. It may only set variables."""
+        if call := external_inputs_of(begin).nondeterministic:
+            self._source.refuse(self._source.tree, f"{call} is called before the first label", "choose(...) after it")
         found = {}
         for me in [()] if self.ids is None else [(each,) for each in self.ids]:
             record = SimpleNamespace()

@@ -8,13 +8,17 @@ from types import FunctionType
 from typing import Any
 
 from clusterproof.action_functions import require
+from clusterproof.errors import SpecError
 from clusterproof.processes.labels import DONE
 from clusterproof.processes.live_variables import Names, assigned_in
 from clusterproof.processes.source import Source
-from clusterproof.processes.syntax import Block, blocks_of, generated, is_default, is_endless, jumps, label_of
+from clusterproof.processes.syntax import Block, blocks_of, generated, has, is_default, is_endless, jumps, label_of
 from clusterproof.processes.variables import Variables, fixed_items, kept_value
 from clusterproof.runtime.rewriting import function_like
 from clusterproof.values import Timer
+
+MAX_TURNS = 10_000
+"""The most turns of `while` loops in one step. A loop that waits for others without a label would never end."""
 
 
 class StepWriter:
@@ -25,6 +29,7 @@ class StepWriter:
         self._state, *me = source.parameters
         self._record = f"{self._state}.{source.name}" + "".join(f"[{each}]" for each in me)
         self._require, self._kept, self._timer = map(source.new_name, ("require", "kept_value", "Timer"))
+        self._turns, self._next_turn = map(source.new_name, ("turns", "next_turn"))
 
     def beginning(self) -> FunctionType:
         """The code before the first label. Raises SpecError if it uses the state."""
@@ -87,10 +92,20 @@ class StepWriter:
     def _function(self, name: str, place: Any, body: Block) -> FunctionType:
         (tree,) = generated(place, f"def step({', '.join(self._source.parameters)}): pass")
         tree.name, tree.body = self._source.new_name(f"{self._source.name}_{name}"), body
-        names = {self._require: require, self._kept: kept_value, self._timer: Timer}
+        for loop in [each for each in ast.walk(tree) if isinstance(each, ast.While)]:
+            loop.body[:0] = generated(loop, f"{self._turns} = {self._next_turn}({self._turns})")
+        tree.body[:0] = generated(place, f"{self._turns} = 0") if has(tree, ast.While) else []
+        names = {self._require: require, self._kept: kept_value, self._timer: Timer, self._next_turn: _next_turn}
         made = function_like(tree, self._source.function, {**names, self._variables.fixed_items: fixed_items})
         made.__name__, made.__annotations__ = name, dict(self._source.parameters)
         return made
+
+
+def _next_turn(turns: int) -> int:
+    if turns >= MAX_TURNS:
+        message = f"this loop repeats {MAX_TURNS:,} times within one step, in which nobody else acts.\n"
+        raise SpecError(message + "  write require(...) to wait, or a label on every way through the loop")
+    return turns + 1
 
 
 def _holds(statement: ast.stmt, name: str) -> bool:

@@ -9,11 +9,14 @@ import types
 from itertools import count
 from typing import TYPE_CHECKING, Any
 
+import attrs
 import pytest
+from support.harness.cuts import cutting_early
 from support.harness.effort import scaled
 from support.systems.processes import module_with
 
-from clusterproof import System, process
+from clusterproof import Bounds, System, process
+from clusterproof.checker.check import check_system
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
@@ -139,10 +142,24 @@ def compare_one_run(module: Any, made: Any, draw: random.Random) -> None:
 
 
 @pytest.mark.parametrize("seed", range(scaled(60)))
-def test_steps_are_those_of_the_coroutine(tmp_path: Path, seed: int) -> None:
+def test_steps_are_those_of_the_coroutine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, seed: int) -> None:
     """Two processes stand at the same labels as their coroutines, wait where these do, and leave the same state."""
+    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_VARIED", 0)  # it would repeat every step
     module = module_with(tmp_path, Program(seed).text(), "s: World, me: int")
     made = process(ids=IDS)(module.p)
 
     for run in range(2):
         compare_one_run(module, made, random.Random(run))
+
+
+@pytest.mark.parametrize("seed", range(scaled(6)))
+def test_the_engines_find_the_same_states(tmp_path: Path, seed: int) -> None:
+    """The learned engine, which cuts the generated functions into statements, counts as the reference engine does."""
+    module = module_with(tmp_path, Program(seed).text(), "s: World, me: int")
+    system = System(module.World(), components=[process(ids=IDS)(module.p)], properties=[module.anything])
+    bounded = attrs.evolve(system, bounds=Bounds(depth=5))
+
+    with cutting_early():
+        learned = check_system(bounded, engine="learned")
+
+    assert learned.states == check_system(bounded, engine="reference").states > 1

@@ -26,6 +26,8 @@ class World:
     box: Box = Box()
     members: SetOf[str] = SetOf("ab", "ab")
     counts: Map[str, int] = Map({"a": 0, "b": 0})
+@always
+def anything(s: World): yield claim(s.x >= 0, "x is a count")
 async def other(s): ...
 def labelled(): label("inner")
 """
