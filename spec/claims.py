@@ -123,6 +123,23 @@ class StepInfo:
     fault: bool = False
 
 
+@frozen
+class Image:
+    """The result of a refinement mapping: a state of the abstract system, as a row."""
+
+    row: str
+
+
+@frozen(eq=False)
+class Through:
+    """The two halves of a property that sees states only through a refinement mapping."""
+
+    mapping: Property[Any]
+    """Its function returns the `Image` of a state."""
+    claims: Callable[..., Claims]
+    """Takes the row of each image."""
+
+
 @define(eq=False, kw_only=True)
 class Property(Generic[S_contra]):
     """A statement about all executions, for `System(properties=[...])`. Decorators such as `@always` create it.
@@ -145,6 +162,8 @@ class Property(Generic[S_contra]):
     """
     strong: bool = False
     """For the kind "promise": whether the fairness is strong."""
+    through: Through | None = None
+    """If `function` is composed of these halves, a search can share the first among properties."""
     obstacle: str = ""
     """Why a search that finds no counterexample proves nothing. The verdict is then UNDETERMINED."""
     untested: str = ""

@@ -17,7 +17,7 @@ from typing import Any, TypeVar
 import attrs
 from attrs import field
 
-from clusterproof.claims import Claims, Property, claim
+from clusterproof.claims import Claims, Image, Kind, Property, Through, claim
 from clusterproof.components import unbounded
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError, impure
@@ -25,6 +25,8 @@ from clusterproof.fairness import Fairness, FairnessGroup
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.external_inputs import calls_user_code, external_inputs_of, function_behind
 from clusterproof.runtime.instances import Instance
+from clusterproof.runtime.records import SIMPLE
+from clusterproof.runtime.shapes import assign
 from clusterproof.system import System
 
 S = TypeVar("S")
@@ -69,6 +71,7 @@ class _Behaviour:
     name: str
     compiled: Compiled = field(init=False)
     _after: dict[str, dict[str, frozenset[int]]] = field(init=False, factory=dict)
+    _texts: dict[str, str] = field(init=False, factory=dict)
 
     def __attrs_post_init__(self) -> None:
         if self.abstract.has_processes:
@@ -83,11 +86,16 @@ class _Behaviour:
 
     def row_of(self, state: Any) -> str:
         """The abstract state of a state, as a row."""
-        return self.compiled.schema.row(copy.deepcopy(self.seen_as(state)))
+        schema, values = self.compiled.schema, dict[int, Any]()
+        assign(schema.root, self.seen_as(state), values)
+        plain = (values[n] if type(values[n]) in SIMPLE else copy.deepcopy(values[n]) for n in range(len(values)))
+        return "".join([schema.encode(slot, value) for slot, value in enumerate(plain)])  # a value may hold views
 
     def text(self, row: str) -> str:
         """An abstract state, for messages."""
-        return str(self.compiled.schema.state(row))
+        if row not in self._texts:
+            self._texts[row] = str(self.compiled.schema.state(row))
+        return self._texts[row]
 
     def after(self, row: str) -> dict[str, frozenset[int]]:
         """The abstract successors of a row, each with the numbers of the instances and groups that lead there."""
@@ -107,32 +115,49 @@ class _Behaviour:
         """Yield one property about all steps, and one for each fairness condition of the abstract system."""
 
         @calls_user_code
-        def steps(before: Any, after: Any) -> Claims:
-            here, there = self.row_of(before), self.row_of(after)
+        def image(state: Any) -> Image:
+            return Image(self.row_of(state))
+
+        def steps(here: str, there: str) -> Claims:
             fits = here == there or there in self.after(here)
             both = () if fits else (f"{self.name} before: {self.text(here)}", f"{self.name} after: {self.text(there)}")
             yield claim(fits, f"every step is one of {self.name}, or changes nothing there", *both)
 
-        steps.__doc__ = f"Every step is one of {self.name}, or changes nothing there."
-        yield Property(kind="step", function=steps, called=f"implements-{self.name}")
+        name = f"implements-{self.name}"
+        mapping: Property[Any] = Property(kind="always", function=image, called=name)
+        doc = f"Every step is one of {self.name}, or changes nothing there."
+        yield self._composed("step", Through(mapping, steps), name, doc)
         for promised in self.compiled.promised:
             if promised.fairness is not None and promised is not self.compiled.clock:
-                yield self._promise(promised, promised.fairness)
+                yield self._promise(mapping, promised)
 
-    def _promise(self, promised: Instance | FairnessGroup, fairness: Fairness) -> Property[Any]:
-        @calls_user_code
-        def idle(state: Any) -> Claims:
-            here = self.row_of(state)
+    def _promise(self, mapping: Property[Any], promised: Instance | FairnessGroup) -> Property[Any]:
+        happens, when_possible = f"{promised} happens", f"{promised} happens when it is possible in {self.name}"
+
+        def idle(here: str) -> Claims:
             possible = any(promised.number in kept for kept in self.after(here).values())
             seen = (f"{self.name}: {self.text(here)}",) if possible else ()
-            yield claim(not possible, f"{promised} happens when it is possible in {self.name}", *seen)
+            yield claim(not possible, when_possible, *seen)
 
-        @calls_user_code
-        def taken(before: Any, after: Any) -> Claims:
-            kept = self.after(self.row_of(before)).get(self.row_of(after), frozenset())
-            yield claim(promised.number in kept, f"{promised} happens")
+        def taken(here: str, there: str) -> Claims:
+            yield claim(promised.number in self.after(here).get(there, ()), happens)
 
-        idle.__doc__ = f"{promised} happens, as {self.name} promises."
-        kept_by: Property[Any] = Property(kind="step", function=taken)
-        name = f"{self.name}-keeps-{promised}"
-        return Property(kind="promise", function=idle, called=name, kept_by=kept_by, strong=fairness is Fairness.STRONG)
+        name, doc = f"{self.name}-keeps-{promised}", f"{happens}, as {self.name} promises."
+        return attrs.evolve(
+            self._composed("promise", Through(mapping, idle), name, doc),
+            kept_by=self._composed("step", Through(mapping, taken), name, doc),
+            strong=promised.fairness is Fairness.STRONG,
+        )
+
+    def _composed(self, kind: Kind, through: Through, name: str, doc: str) -> Property[Any]:
+        """The property that maps its states, and makes its claims about their images."""
+
+        def of_state(state: Any) -> Claims:
+            yield from through.claims(self.row_of(state))
+
+        def of_step(before: Any, after: Any) -> Claims:
+            yield from through.claims(self.row_of(before), self.row_of(after))
+
+        function: Callable[..., Claims] = of_step if kind == "step" else of_state
+        function.__doc__ = doc
+        return Property(kind=kind, function=calls_user_code(function), called=name, through=through)

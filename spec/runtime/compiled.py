@@ -29,6 +29,8 @@ from clusterproof.runtime.timers import expiries, reads_time_left
 from clusterproof.system import System
 from clusterproof.values import Timer
 
+Evaluate = Callable[[str, Instance], Evaluation]
+
 Observer = Callable[[str, Instance | PropertyInstance, Evaluation | Judgement], None]
 """Receives the row, the function that was evaluated, and the result."""
 
@@ -55,7 +57,7 @@ class Compiled:
     """The slots that a step may change without writing them: serial numbers and deadlines."""
     next_serial: int = field(init=False)
     """The value of `fresh`. With n held numbers, no renumbered number is above 2n."""
-    evaluate_with: Callable[[str, Instance], Evaluation] = field(init=False)
+    evaluate_with: Evaluate = field(init=False)
     """Evaluates one instance on a row. A cache may replace this function and the next two."""
     enabled_with: Callable[[str], Iterable[tuple[Instance, Evaluation]]] = field(init=False)
     """Evaluates all instances on a row, and yields the enabled ones."""
@@ -396,22 +398,24 @@ class Compiled:
         """
         if not self._with_deadline:
             return row
-        writes = []
-        for instance in self._with_deadline:
-            evaluation = self.evaluate_with(row, instance)
-            enabled = self._changes(row, instance, evaluation)
-            left = self.schema.value_at(row, instance.deadline_slot)
-            if not (enabled or self._renews_timer(row, instance, evaluation)):
-                left = None
-            elif left is None or taken is instance or not enabled:
-                left = instance.action.within_seconds if instance.action else None
-            writes.append((instance.deadline_slot, self.schema.encode(instance.deadline_slot, left)))
-        return patch(row, tuple(writes))
+        evaluate, timed = self.evaluate_with, self._with_deadline
+        return patch(row, tuple([(i.deadline_slot, self.deadline_in(row, i, evaluate, i is taken)) for i in timed]))
+
+    def deadline_in(self, row: str, instance: Instance, evaluate: Evaluate, is_taken: bool = False) -> str:
+        """The character for the deadline of one instance; see `with_deadlines`."""
+        evaluation = evaluate(row, instance)
+        enabled = self._changes(row, instance, evaluation)
+        left = self.schema.value_at(row, instance.deadline_slot)
+        if not (enabled or self._renews_timer(row, instance, evaluation, evaluate)):
+            left = None
+        elif left is None or is_taken or not enabled:
+            left = instance.action.within_seconds if instance.action else None
+        return self.schema.encode(instance.deadline_slot, left)
 
     def _changes(self, row: str, instance: Instance, evaluation: Evaluation) -> bool:
         return any(self.apply(row, instance, outcome) is not None for outcome in evaluation.outcomes)
 
-    def _renews_timer(self, row: str, instance: Instance, evaluation: Evaluation) -> bool:
+    def _renews_timer(self, row: str, instance: Instance, evaluation: Evaluation, evaluate: Evaluate) -> bool:
         """Whether an instance changes nothing only because the timer that it starts has just been started."""
         if not (evaluation.outcomes and self.schema.is_own):
             return False
@@ -420,7 +424,7 @@ class Compiled:
         if not any(slot in running for outcome in evaluation.outcomes for slot, _ in outcome.writes):
             return False
         later = patch(row, tuple((slot, self.schema.encode(slot, Timer(left - 1))) for slot, left in running.items()))
-        again = self.evaluate_with(later, instance)
+        again = evaluate(later, instance)
         return again.reads == evaluation.reads and self._changes(later, instance, again)  # engines know these reads
 
     def advance_clock(self, row: str, at_most: int | None = None) -> tuple[str, str] | None:

@@ -13,7 +13,7 @@ from typing import Any, TypeVar
 
 from attrs import evolve, field
 
-from clusterproof.claims import RESPONSES, Claim, Property, StepInfo, Whenever
+from clusterproof.claims import RESPONSES, Claim, Image, Property, StepInfo, Whenever
 from clusterproof.data_classes import define, frozen
 from clusterproof.declared_action import DeclaredAction
 from clusterproof.errors import DroppedClaimError, MissingIdError, SpecError, UserCodeError
@@ -88,6 +88,8 @@ class Judgement:
     """The reads whose values do not matter, except that they are equal before and after the step."""
     step: StepInfo | None = None
     """The action that took the step, if the property has a parameter for it."""
+    image: str = ""
+    """The result of a refinement mapping."""
 
     def also_reading(self, slots: tuple[int, ...]) -> Judgement:
         """A copy with additional reads at the end."""
@@ -95,7 +97,7 @@ class Judgement:
 
     def verdict(self) -> object:
         """The truth values, to compare judgements regardless of wording and order."""
-        return self.response, sorted(made.holds for made, _ in self.claims)
+        return self.response, self.image, sorted(made.holds for made, _ in self.claims)
 
     @property
     def holds(self) -> bool:
@@ -411,6 +413,8 @@ class Evaluator:
         return Judgement(self.recorder.all_reads(), (), made, self.recorder.recorded_folds())
 
     def _claims(self, prop: Property[Any], made: Any, step: StepInfo | None) -> Judgement:
+        if isinstance(made, Image):
+            return Judgement(self.recorder.all_reads(), image=made.row)
         if made is None or isinstance(made, (bool, Claim)):
             message = f"{prop.name} returned {made!r}.\n"
             raise SpecError(message + "  a property yields its clauses: yield claim(condition, 'what it says', who)")

@@ -106,4 +106,4 @@ def _effect(outcome: ActionOutcome, row: str) -> object:
 
 
 def _summary(judgement: Judgement) -> object:
-    return judgement.response, [(made.holds, made.says) for made, _ in judgement.claims]
+    return judgement.response, judgement.image, [(made.holds, made.says) for made, _ in judgement.claims]

@@ -2,19 +2,29 @@
 
 from __future__ import annotations
 
+import random
+from collections import Counter
+from functools import partial
 from itertools import combinations
 from typing import Any
 
+import attrs
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from support.harness.effort import repeated
+from support.harness.cuts import cutting_early
+from support.harness.effort import repeated, scaled
 from support.harness.fair_runs import is_fair
 
-from clusterproof import Component, System, choose, require, state, strong, weak
+from clusterproof import Component, Property, System, choose, require, state, strong, weak
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.engines.choice import ENGINES
 from clusterproof.checker.search.graphs.fairness import Fairness
+from clusterproof.checker.search.shared.options import Options
 from clusterproof.refinement import implements
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
 
 KINDS = {weak: Fairness.WEAK, strong: Fairness.STRONG}
 
@@ -81,9 +91,10 @@ jumps = st.lists(st.tuples(st.integers(0, 3), st.integers(0, 3)), min_size=1, ma
 promises = st.lists(st.sampled_from((None, weak, strong)), min_size=3, max_size=3)
 
 
+@pytest.mark.parametrize("engine", ["reference", pytest.param("learned", marks=pytest.mark.slow)])
 @repeated(80)
 @given(some=st.lists(jumps, min_size=3, max_size=3), promised=promises, wanted=st.sampled_from((weak, strong)))
-def test_promises_of_an_abstract_system(some, promised, wanted):
+def test_promises_of_an_abstract_system(engine, some, promised, wanted):
     """A system implements its fair version exactly if all of its own fair runs satisfy that fairness.
 
     As in TLA+, every step between the same states counts, whichever action took it.
@@ -96,7 +107,52 @@ def test_promises_of_an_abstract_system(some, promised, wanted):
     )
     system = implements(jumping(some, promised), jumping(some, [wanted, None, None]), lambda s: Place(at=s.at))
 
-    steps, promise = check_system(system).properties
+    with cutting_early():
+        steps, promise = check_system(system, engine=engine).properties
 
     assert steps.verdict in (Verdict.PROVED, None)
     assert promise.verdict is (Verdict.REFUTED if broken else Verdict.PROVED)
+
+
+def without_images(prop: Property[Any]) -> Property[Any]:
+    """Return a property that calls the mapping each time."""
+    return attrs.evolve(prop, through=None, kept_by=prop.kept_by and without_images(prop.kept_by))
+
+
+@pytest.mark.slow
+def test_mapping_once_changes_no_answer() -> None:
+    """With mappings that join states or fail, both engines answer as if each property had mapped its states itself."""
+    verdicts: Counter[object] = Counter()
+    for seed in range(scaled(30)):
+        draw = random.Random(seed)
+        concrete = [[(draw.randrange(6), draw.randrange(6)) for _ in range(4)] for _ in range(3)]
+        seen = (0, *(draw.randrange(3) for _ in range(draw.choice([4, 5, 5]))))
+        abstract = [[(seen[a % len(seen)], seen[b % len(seen)]) for a, b in some[seed % 2 :]] for some in concrete]
+        fair = [draw.choices((None, weak, strong), k=3) for _ in range(2)]
+        mapping = partial(lambda seen, s: Place(at=seen[s.at]), seen)
+        system = implements(jumping(concrete, fair[0]), jumping(abstract, fair[1]), mapping)
+        plain = attrs.evolve(system, properties=[*map(without_images, system.properties)])
+
+        with cutting_early():
+            results = [check_system(plain, engine="reference"), *(check_system(system, engine=e) for e in ENGINES)]
+
+        expected, *others = ([one.verdict for one in result.properties] for result in results)
+        assert others == [expected, expected], seed
+        verdicts.update(expected)
+
+    assert min(verdicts[each] for each in (Verdict.PROVED, Verdict.REFUTED, Verdict.ERROR)) > 2
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+def test_a_state_is_mapped_once(engine: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The calls of the mapping do not grow with the steps or with the promises."""
+    monkeypatch.setattr("clusterproof.runtime.purity_check.MAX_VARIED", 0)
+    everywhere, calls = [[(a, b) for a in range(5) for b in range(5)]] * 3, list[int]()
+    system = implements(*[jumping(everywhere, [weak] * 3)] * 2, lambda s: calls.append(s.at) or s)
+    compiled = Compiled(system)
+    calls.clear()
+
+    with cutting_early():
+        ENGINES[engine](compiled, [PropertyInstance(prop=prop) for prop in system.properties], Options())
+
+    assert sorted(calls) == [0, 1, 2, 3, 4]

@@ -180,7 +180,7 @@ def run_learned(compiled: Compiled, properties: Sequence[PropertyInstance], opti
 
     Raises MemoryError if there is not enough memory for the learned engine.
     """
-    if not _may_learn(properties, options):
+    if not _may_learn(options):
         return run_reference(compiled, properties, options)
     from clusterproof.checker.search.engines.learned.engine import run  # noqa: PLC0415  (numpy is slow to import)
     from clusterproof.checker.search.engines.learned.machine_code.code_store import CompilerMissingError  # noqa: PLC0415
@@ -194,7 +194,7 @@ def run_learned(compiled: Compiled, properties: Sequence[PropertyInstance], opti
 
 def _run_split(compiled: Compiled, properties: Sequence[PropertyInstance], options: Options) -> EngineRun | None:
     """Search with the learned engine and split sets; None if that is not possible."""
-    if not _may_learn(properties, options):
+    if not _may_learn(options):
         return None
     from clusterproof.checker.search.engines.learned.machine_code.code_store import CompilerMissingError  # noqa: PLC0415
     from clusterproof.checker.search.engines.learned.splitting import run_split  # noqa: PLC0415  (numpy is slow to import)
@@ -204,13 +204,12 @@ def _run_split(compiled: Compiled, properties: Sequence[PropertyInstance], optio
     return None
 
 
-def _may_learn(properties: Sequence[PropertyInstance], options: Options) -> bool:
+def _may_learn(options: Options) -> bool:
     """Whether the learned engine can answer. Raises MemoryError if there is not enough memory for it."""
     limit = address_limit()
     if limit is not None and limit < MIN_ADDRESS_BYTES:  # numpy would end the process
         raise MemoryError
-    refines = any(instance.prop.kind == "promise" for instance in properties)  # needs the states behind the graph
-    return options.machine_code and not refines
+    return options.machine_code
 
 
 ENGINES: dict[str, Engine] = {"reference": run_reference, "learned": run_learned}

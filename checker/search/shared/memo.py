@@ -15,6 +15,7 @@ from operator import itemgetter
 from attrs import Factory, field
 
 from clusterproof.checker.results.stop_reason import calls_bound
+from clusterproof.checker.search.shared.images import Images
 from clusterproof.checker.search.shared.stopping import Cut
 from clusterproof.claims import StepInfo
 from clusterproof.data_classes import define
@@ -93,8 +94,10 @@ class Memo:
     _actions: list[Tree] = field(init=False)
     groups: list[Group] = field(init=False)
     _properties: dict[tuple[PropertyInstance, object], Tree] = field(init=False, factory=dict)
+    _images: Images = field(init=False)
 
     def __attrs_post_init__(self) -> None:
+        self._images = Images(self.compiled)
         by_object: dict[object, list[Instance]] = {}
         for instance in self.compiled.instances:
             by_object.setdefault(instance.arguments[-1:] or instance.component, []).append(instance)
@@ -135,6 +138,8 @@ class Memo:
 
     def judge(self, instance: PropertyInstance, row: str, after: str = "", step: StepInfo | None = None) -> Judgement:
         """Evaluate a property on a row, or on the step to `after`."""
+        if instance.prop.through is not None and (seen := self._images.judge(instance, row, after)) is not None:
+            return seen
         key = (instance, step)
         root, both = self._properties.get(key), row + after
         node: Judgement | None = find(root, both)

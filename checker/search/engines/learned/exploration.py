@@ -54,6 +54,8 @@ def explore(
     Raises SymmetryLost if they are not interchangeable, or SpecError if they were declared to be.
     """
     findings = [Finding(instance) for instance in properties]
+    if any(finding.kind == "promise" for finding in findings):  # it needs the states behind the graph
+        options = attrs.evolve(options, keep_rows=True)
     wants_graph = options.find_ends or has_clock(compiled) or any(finding.kind in LIVENESS for finding in findings)
     try:
         search = LearnedSearch(compiled, findings, options, wants_graph, classes, constraint_findings(compiled))

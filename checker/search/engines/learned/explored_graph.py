@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, partial
 from itertools import islice
+from typing import Any
 
 import numpy as np
+from attrs import field
 from numpy.typing import NDArray
 
 from clusterproof.checker.search.engines.learned.array_files import ArrayFile, in_parts, release_pages
@@ -28,8 +30,11 @@ from clusterproof.checker.search.shared.answers import FairRun, fairness_of, has
 from clusterproof.checker.search.shared.monitor import Finding
 from clusterproof.checker.search.shared.rows import Rows
 from clusterproof.checker.search.shared.stopping import Cut
-from clusterproof.claims import RESPONSES
+from clusterproof.claims import RESPONSES, Property, Through
 from clusterproof.data_classes import define, frozen
+
+_AbstractSteps = tuple[list[tuple[str, str]], NDArray[np.int64]]
+"""The distinct pairs of abstract rows, which are empty for an unknown state, and the index of each edge's pair."""
 
 
 @define(eq=False, slots=False)
@@ -41,6 +46,7 @@ class ExploredGraph:
     """
 
     search: LearnedSearch
+    _abstract_steps: dict[Property[Any], _AbstractSteps] = field(init=False, factory=dict)
 
     def find_loop(self, finding: Finding) -> FairLoop | FairRun | None:
         """A fair run that breaks a liveness property, if there is one.
@@ -55,6 +61,9 @@ class ExploredGraph:
             given = self._given(finding) if finding.kind == "leads_to" else None
             found = quotient_liveness.find_violation(finding.kind, graph, full, fairness, good, given)
             return None if found is None else FairRun(found.stem_state, found.path, found.loop, found.starved)
+        if (kept_by := finding.instance.prop.kept_by) is not None and kept_by.through is not None:
+            promised, strong = self._edges_where(kept_by.through), finding.instance.prop.strong
+            return compiled_liveness.find_broken_promise(graph, fairness, good, promised, strong=strong)
         if finding.kind in RESPONSES:
             given = self._given(finding)
             if finding.kind == "leads_to":
@@ -63,6 +72,27 @@ class ExploredGraph:
         if finding.kind == "eventually_always":
             return compiled_liveness.find_eventually_always_violation(graph, fairness, good)
         return compiled_liveness.find_always_eventually_violation(graph, fairness, good)
+
+    def _edges_where(self, through: Through) -> NDArray[np.bool_]:
+        """The mask of the edges on which a step property of a refinement holds."""
+        if through.mapping not in self._abstract_steps:
+            self._abstract_steps[through.mapping] = self._mapped_edges(through.mapping)
+        steps, step_of_edge = self._abstract_steps[through.mapping]
+        holds = [
+            bool(here and there) and all(made.holds for made in through.claims(here, there)) for here, there in steps
+        ]
+        return np.array(holds, np.bool_)[step_of_edge]
+
+    def _mapped_edges(self, mapping: Property[Any]) -> _AbstractSteps:
+        search, graph, numbers = self.search, self.graph, {"": 0}
+        images = (
+            search.learner.images.of(mapping, row).row for row in KeptRows(search.learner.columns, search.kept_rows)
+        )
+        known = np.fromiter((numbers.setdefault(image, len(numbers)) for image in images), np.int64)
+        of_state, rows = np.append(known, np.zeros(graph.states - len(known), np.int64)), [*numbers]
+        pairs = np.repeat(of_state, np.diff(graph.offsets)) * len(rows) + of_state[graph.targets]
+        distinct, step_of_edge = np.unique(pairs, return_inverse=True)
+        return [(rows[pair // len(rows)], rows[pair % len(rows)]) for pair in distinct.tolist()], step_of_edge
 
     def may_be_violated(self, findings: Sequence[Finding]) -> bool:
         """Whether a run may break a liveness property about one of the merged ids."""

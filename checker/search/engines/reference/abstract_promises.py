@@ -8,49 +8,49 @@ no loop contains them.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
+
+import attrs
 
 from clusterproof.checker.search.graphs import liveness
 from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.shared.breadth_first import Search
-from clusterproof.checker.search.shared.monitor import Finding
+from clusterproof.checker.search.shared.monitor import Finding, JudgeFunction
+from clusterproof.runtime.instances import PropertyInstance
 
 
 def broken_promise(
-    search: Search, graph: Graph, fairness: Mapping[int, Fairness], finding: Finding
+    search: Search, graph: Graph, fairness: Mapping[int, Fairness], finding: Finding, judge: JudgeFunction
 ) -> liveness.FairLoop | None:
     """A fair run that breaks a promise, if there is one."""
-    without = _redirected(search, graph, finding)
+    without = _redirected(search, graph, finding, judge)
     idle = [*map(bool, finding.good), *[True] * (without.states - len(finding.good))]
     if finding.instance.prop.strong:
         return liveness.find_eventually_always_violation(without, fairness, idle)
     return liveness.find_always_eventually_violation(without, fairness, idle)
 
 
-def _redirected(search: Search, graph: Graph, finding: Finding) -> Graph:
+def _redirected(search: Search, graph: Graph, finding: Finding, judge: JudgeFunction) -> Graph:
     """The graph in which promised steps lead to a sink."""
     part = Graph()
     for state in range(graph.states):
         part.add_state(initial=state < graph.initial_states)
-    sink = part.add_state()
+    sink, kept_by = part.add_state(), finding.instance.prop.kept_by
+    assert kept_by is not None
+    is_promised = partial(_is_promised_step, search, judge, attrs.evolve(finding.instance, prop=kept_by))
     for state in range(graph.expanded):
         possible = not finding.good[state]
-        part.expand(
-            state,
-            [
-                (label, sink if possible and _is_promised_step(search, finding, state, target) else target)
-                for label, target in graph.edges(state)
-            ],
-        )
+        edges = graph.edges(state)
+        part.expand(state, [(label, sink if possible and is_promised(state, to) else to) for label, to in edges])
     if graph.complete:
         part.expand(sink, ())
     return part
 
 
-def _is_promised_step(search: Search, finding: Finding, source: int, target: int) -> bool:
+def _is_promised_step(
+    search: Search, judge: JudgeFunction, kept_by: PropertyInstance, source: int, target: int
+) -> bool:
     """Whether a step is the promised one."""
     before, after = search.rows[source], search.rows[target]
-    kept_by = finding.instance.prop.kept_by
-    if kept_by is None or not after:
-        return False
-    return search.compiled.evaluator.judge(kept_by, (), before, after).holds
+    return bool(after) and judge(kept_by, before, after).holds

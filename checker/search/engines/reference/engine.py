@@ -19,7 +19,7 @@ from clusterproof.checker.search.graphs.strongly_connected import nontrivial_com
 from clusterproof.checker.search.shared.answers import EngineRun, answers, error_of, fairness_of, has_clock
 from clusterproof.checker.search.shared.breadth_first import Search
 from clusterproof.checker.search.shared.memo import Memo
-from clusterproof.checker.search.shared.monitor import Finding, Monitor
+from clusterproof.checker.search.shared.monitor import Finding, JudgeFunction, Monitor
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.rows import ListedRows
 from clusterproof.runtime.compiled import Compiled
@@ -43,7 +43,7 @@ def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Opt
         search.run()
         if memo is not None:
             memo.max_calls = None  # it bounds only the search
-        found = answers(search, findings, partial(_find_loop, search, fairness_of(compiled)))
+        found = answers(search, findings, partial(_find_loop, search, fairness_of(compiled), judge))
     finally:
         compiled.evaluate_with, compiled.enabled_with, compiled.judge_with = before
     return EngineRun(
@@ -66,13 +66,15 @@ def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Opt
     )
 
 
-def _find_loop(search: Search, fairness: dict[int, Fairness], finding: Finding) -> liveness.FairLoop | None:
+def _find_loop(
+    search: Search, fairness: dict[int, Fairness], judge: JudgeFunction, finding: Finding
+) -> liveness.FairLoop | None:
     """A fair run that breaks a liveness property, if the graph has one."""
     graph = search.graph
     if graph is None:
         raise AssertionError("a liveness property needs the graph")
     if finding.kind == "promise":
-        return broken_promise(search, graph, fairness, finding)
+        return broken_promise(search, graph, fairness, finding, judge)
     if finding.kind == "leads_to":
         return liveness.find_leads_to_violation(graph, fairness, finding.given, finding.good)
     if finding.kind == "again_and_again":

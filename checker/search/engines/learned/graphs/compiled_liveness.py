@@ -100,6 +100,27 @@ def find_leads_to_violation(
     return evolve(found, stem_state=states[0], path=steps_along(graph, states))
 
 
+def find_broken_promise(
+    graph: CompressedGraph,
+    fairness: Mapping[int, Fairness],
+    idle: NDArray[np.uint8],
+    promised: NDArray[np.bool_],
+    *,
+    strong: bool,
+) -> FairLoop | None:
+    """Find a fair run that avoids the `promised` edges although one is possible; see `reference/abstract_promises`."""
+    redirected = evolve(
+        unreduced(graph),
+        offsets=np.append(graph.offsets, graph.offsets[-1]),
+        targets=np.where(promised, np.uint32(graph.states), graph.targets),
+        expanded=np.append(graph.expanded, np.uint8(1)),
+    )
+    possible = np.append(states_where(graph, idle, False), np.uint8(0))
+    cycles = nontrivial_components(redirected) if strong else cycles_among(redirected, possible)
+    costs = np.append(depths(graph), np.int32(-1))
+    return find_fair_run(LoopQuery(graph=redirected, fairness=fairness, cycles=cycles, wanted=possible, costs=costs))
+
+
 def unreduced(graph: CompressedGraph) -> CompressedGraph:
     """Return the graph. Raises ValueError if it is a symmetry quotient."""
     if graph.renamed.size:

@@ -22,7 +22,9 @@ from clusterproof.checker.search.engines.learned.loops import kernel_pieces as p
 from clusterproof.checker.search.engines.learned.orbits import SymmetryLost
 from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little
 from clusterproof.checker.search.engines.learned.pieces.cache import OutdatedError, PieceCache
+from clusterproof.checker.search.engines.learned.pieces.consequences import Consequences
 from clusterproof.checker.search.engines.learned.pieces.following import Followed, Follower
+from clusterproof.checker.search.engines.learned.pieces.mappings import Mappings
 from clusterproof.checker.search.engines.learned.pieces.statements import Statements, can_be_cut
 from clusterproof.checker.search.engines.learned.trees.effects import PassingEffects
 from clusterproof.checker.search.engines.learned.trees.forest import Forest
@@ -32,6 +34,7 @@ from clusterproof.components import Action
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, impure
 from clusterproof.runtime.evaluation import Judgement, numbered
+from clusterproof.runtime.instances import Instance
 from clusterproof.runtime.recorder import recording
 
 CALLS, CALLS_PER_INSTANCE, STATES_PER_CALL = 128, 8, 128
@@ -60,6 +63,9 @@ FAILED = -1
 Pause = Callable[[int], None]
 """Is called before a function runs, with the index of the row. It may raise Cut."""
 
+Sample = list[tuple[int, int]]
+"""The row and the root of each result that is to be compared with that of the whole function."""
+
 
 @define(eq=False)
 class Cuts:
@@ -74,17 +80,23 @@ class Cuts:
     """The first piece and the whole function of each property that was cut."""
     _actions: dict[int, tuple[int, int]] = field(init=False, factory=dict)
     """The same for each root of an action."""
+    _mappings: Mappings = field(init=False)
+    _consequences: Consequences | None = field(init=False, default=None)
     _follower: Follower = field(init=False)
-    _names: dict[tuple[int, int, int], int] = field(init=False, factory=dict)
-    """The effect that stands for a root, the index of an outcome, and its marks."""
+    _completer: Follower = field(init=False)
+    """Follows the consequences, in which every write counts."""
+    _names: dict[tuple[int, int, int, int], int] = field(init=False, factory=dict)
+    """The effect that stands for a root, the index of an outcome, its marks and its flags."""
     _leaves: dict[tuple[Finding, int], int] = field(init=False, factory=dict)
     """The leaf in the judgements for a property and its notes."""
 
     def __attrs_post_init__(self) -> None:
         compiled = self.learner.compiled
         self.cache = PieceCache(len(compiled.schema.slots))
-        self.statements = Statements(compiled, self.cache)
-        self._follower = Follower(self.cache, sum(slot.role != "budget" for slot in compiled.schema.slots))
+        self.statements = Statements(compiled, self.cache, is_completed=True)
+        self._mappings = Mappings(self.statements, self.learner.images)
+        state_slots = sum(slot.role not in ("budget", "deadline") for slot in compiled.schema.slots)
+        self._follower, self._completer = Follower(self.cache, state_slots), Follower(self.cache, self.cache.slots)
 
     # ---------------------------------------------------------------- deciding
     def takes_action(self, root: int, states: int) -> bool:
@@ -110,7 +122,8 @@ class Cuts:
         first = CALLS_IF_MERGING if self.renamings else CALLS
         first = first if gives_up_merging or self._can_cut(function) else CALLS_IF_WHOLE * weight
         allowed = (first + CALLS_PER_INSTANCE * learner.roots_of[function] + states // STATES_PER_CALL) // weight
-        is_tested = function is None or compiled.evaluator.purity.has_finished(function.function)
+        is_mapped = isinstance(function, Property) and function.through is not None  # its pieces make all tests
+        is_tested = function is None or is_mapped or compiled.evaluator.purity.has_finished(function.function)
         is_due = root in forest.too_wide or (learner.calls_of[function] > allowed and is_tested)
         if is_due and gives_up_merging:
             raise SymmetryLost(self._undeclared, "testing it takes longer than searching all states")
@@ -134,8 +147,14 @@ class Cuts:
     def cut_action(self, root: int) -> None:
         """Drop the tree of an action, and run it in pieces."""
         self.learner.record(journal.CUT_ACTION, root)
-        instance = self.learner.instances[root]
-        first = self.statements.of_action(instance) if self._can_cut(instance.action) else pieces.WHOLE
+        instance, compiled, first = self.learner.instances[root], self.learner.compiled, pieces.WHOLE
+        if self._may_cut:
+            self._consequences = self._consequences or Consequences(compiled, self.cache)
+            self._consequences.add(instance)
+            if instance is compiled.clock:
+                first = self._consequences.clock
+            elif self._can_cut(instance.action):
+                first = self.statements.of_action(instance)
         self._actions[root] = first, self.cache.add(WholeAction(self.learner, root, self.cache.notes))
         self.learner.actions.abandon(root)
 
@@ -143,7 +162,11 @@ class Cuts:
         """Run the property with this index among the learner's findings in pieces."""
         self.learner.record(journal.CUT_PROPERTY, number)
         finding = self.learner.findings[number]
-        first = self.statements.of_property(finding.instance) if self._can_cut(finding.instance.prop) else pieces.WHOLE
+        prop, first = finding.instance.prop, pieces.WHOLE
+        if self._can_cut(prop) and prop.through is not None:
+            first = self._mappings.of_property(prop, prop.through)
+        elif self._can_cut(prop):
+            first = self.statements.of_property(finding.instance)
         self.findings[finding] = first, self.cache.add(WholeProperty(self.learner, finding, self.statements))
 
     # ---------------------------------------------------------------- actions
@@ -155,20 +178,40 @@ class Cuts:
         rows: [rows, slots]. Raises the exceptions of the functions.
         """
         starts = np.array([self._actions[root] for root in roots], np.int32)
-        sample: list[tuple[int, int]] = []
-        found = self._follow(rows, starts, pause, sample)
+        sample = Sample()
+        instances, compiled = [self.learner.instances[root] for root in roots], self.learner.compiled
+        found, flags = self._completed(self._follow(rows, starts, pause, sample), rows, instances, pause, sample)
         found = Followed(*(each.copy() for each in found)) if sample else found
         for row, root in sample:
+            if compiled.derived_slots and (instances[root].last or instances[root] is compiled.clock):
+                continue  # it may have to wait here, and an action may raise an exception in the state after it
             whole = self._whole_result(rows, row, starts[root], pause)
             is_same_leaf = found.results[row, root] == whole
             if not is_same_leaf and self._outcomes(found, row, root) != self._learned(-2 - whole, rows[row]):
-                raise impure(str(self.learner.instances[roots[root]]))
+                raise impure(str(instances[root]))
         self._fit(found.writes)
         effects, columns = self.learner.effects, np.array(self.learner.columns.column_of, np.int32)
-        names = self._names_of(found.effects, roots)
+        names = self._names_of(found.effects, roots, flags)
         found.writes[:, 0] = columns[found.writes[:, 0]]
         passing = PassingEffects(found.leaves, found.effects[:, pieces.FIRST_WRITE], names, found.writes)
         return np.where(found.results > 0, -1 - effects.leaf_count - found.results, found.results), passing
+
+    def _completed(
+        self, found: Followed, rows: NDArray[np.int32], instances: Sequence[Instance], pause: Pause, sample: Sample
+    ) -> tuple[Followed, NDArray[np.int32]]:
+        """The effects with their consequences, and their flags."""
+        if self._consequences is None:
+            return found, np.zeros(len(found.effects), np.int32)
+
+        def follow(
+            after: NDArray[np.int32], piece: int, effects: NDArray[np.int64], of_rows: NDArray[np.int64]
+        ) -> Followed:
+            starts, own = np.array([[piece, pieces.WHOLE]], np.int32), Sample()
+            more = self._follow(after, starts, lambda index: pause(int(of_rows[index])), own, self._completer)
+            sample.extend((int(of_rows[index]), int(found.effects[effects[index], pieces.ROOT])) for index, _ in own)
+            return more
+
+        return self._consequences.completed(found, rows, instances, follow)
 
     def _outcomes(self, found: Followed, row: int, root: int) -> list[object]:
         """The changes and marks of each outcome, by statements."""
@@ -200,30 +243,33 @@ class Cuts:
         self.learner.record(journal.FIT, slot, effect=value)
         self.learner.make_room([(slot, chr(value))])
 
-    def _names_of(self, effects: NDArray[np.int32], roots: Sequence[int]) -> NDArray[np.int32]:
+    def _names_of(
+        self, effects: NDArray[np.int32], roots: Sequence[int], flags: NDArray[np.int32]
+    ) -> NDArray[np.int32]:
         """For each effect, the lasting one that stands for it in traces."""
         outcomes, marks = int(effects[:, pieces.OUTCOME].max(initial=0)) + 1, len(self.statements.marks.of)
         keys = (effects[:, pieces.ROOT].astype(np.int64) * outcomes + effects[:, pieces.OUTCOME]) * marks
-        keys += effects[:, pieces.NOTES]
+        keys = (keys + effects[:, pieces.NOTES]) << 2 | flags
         names = np.bincount(keys).astype(np.int32)
         for key in np.flatnonzero(names).tolist():
-            names[key] = self.name(roots[key // marks // outcomes], key // marks % outcomes, key % marks)
+            rest = key >> 2
+            names[key] = self.name(roots[rest // marks // outcomes], rest // marks % outcomes, rest % marks, key & 3)
         return names[keys]
 
-    def name(self, root: int, outcome: int, marks: int) -> int:
-        """The effect that stands for the outcome of a root with this index, and with the marks of this number."""
-        key = root, outcome, marks
+    def name(self, root: int, outcome: int, marks: int, flags: int) -> int:
+        """The effect that stands for the outcome of a root with this index, these marks and flags."""
+        key = root, outcome, marks, flags
         if key not in self._names:
-            self.learner.record(journal.NAME, root, effect=marks << 32 | outcome)
+            self.learner.record(journal.NAME, root, effect=marks << 32 | outcome << 2 | flags)
             instance = self.learner.instances[root]
-            self._names[key] = self.learner.effects.add_name(instance, outcome, self.statements.marks.of[marks])
+            self._names[key] = self.learner.effects.add_name(instance, outcome, self.statements.marks.of[marks], flags)
         return self._names[key]
 
     # ---------------------------------------------------------------- properties
     def judge(self, findings: Sequence[Finding], rows: NDArray[np.int32], pause: Pause) -> Iterator[NDArray[np.int32]]:
         """For each property, its leaf on each row, or FAILED. rows: [rows, any], their first registers."""
         starts = np.array([self.findings[finding] for finding in findings], np.int32)
-        sample: list[tuple[int, int]] = []
+        sample = Sample()
         notes, made = -2 - self._follow(rows, starts, pause, sample).results, self.statements.claims.of
         for row, root in sample:
             whole = -2 - self._whole_result(rows, row, starts[root], pause)
@@ -251,7 +297,12 @@ class Cuts:
 
     # ---------------------------------------------------------------- following
     def _follow(
-        self, rows: NDArray[np.int32], starts: NDArray[np.int32], pause: Pause, sample: list[tuple[int, int]]
+        self,
+        rows: NDArray[np.int32],
+        starts: NDArray[np.int32],
+        pause: Pause,
+        sample: Sample,
+        follower: Follower | None = None,
     ) -> Followed:
         """Follow the pieces of some roots. sample: gets the row and root of the results that are to be compared."""
         every = COMPARED_EVERY * (1 + self.renamings)
@@ -267,7 +318,7 @@ class Cuts:
 
         if self.cache.is_full():
             self.clear()
-        return self._follower.follow(rows, starts, learn)
+        return (follower or self._follower).follow(rows, starts, learn)
 
     def _whole_result(self, rows: NDArray[np.int32], row: int, start: NDArray[np.int32], pause: Pause) -> int:
         """The result of a whole function on one row."""

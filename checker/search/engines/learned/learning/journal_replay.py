@@ -48,7 +48,7 @@ def replay(
             case journal.FIT:
                 cuts.fit(root, effect)
             case journal.NAME:
-                cuts.name(root, effect & 0xFFFFFFFF, effect >> 32)
+                cuts.name(root, effect >> 2 & 0x3FFFFFFF, effect >> 32, effect & 3)
             case journal.JUDGE:
                 cuts.leaf(learner.findings[root], effect)
 

@@ -23,6 +23,7 @@ from clusterproof.checker.search.engines.learned.trees.judgements import Judgeme
 from clusterproof.checker.search.engines.learned.trees.transitions import Transition, Transitions
 from clusterproof.checker.search.engines.reference.purity import functions_of
 from clusterproof.checker.search.shared.answers import has_clock
+from clusterproof.checker.search.shared.images import Images
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, Finding, JudgeFunction
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.claims import Property
@@ -79,13 +80,14 @@ class Learner:
     """Verifies that merged ids are interchangeable."""
     distinguished: dict[Property[Any], frozenset[Any]] = field(init=False, factory=dict)
     """The id types that each property distinguishes. Its results on merged states are invalid."""
+    images: Images = field(init=False)
     _unfolded: set[object] = field(init=False, factory=set)
     _transitions: Transitions = field(init=False)
     _judge: JudgeFunction = field(init=False)
     _step_roots: list[tuple[Finding, Instance | None]] = field(init=False, factory=list)
 
     def __attrs_post_init__(self) -> None:
-        compiled = self.compiled
+        compiled, self.images = self.compiled, Images(self.compiled)
         evaluate, self._judge = functions_of(self.options, compiled.evaluate, compiled.judge)
         if self.classes is not None:
             max_renamings = 6 if compiled.system.recomputes else 24  # functions of clusters are many, and slow
@@ -209,7 +211,8 @@ class Learner:
     def judgement(self, finding: Finding, row: str, after: str | None = None, by: Instance | None = None) -> Judgement:
         """Evaluate a property on a state, or on the step of an instance. Raises its exceptions."""
         self._count(finding.instance.prop.name, finding.instance.prop)
-        judgement = self._judge(finding.instance, row, after, by.info if by and finding.wants_step else None)
+        seen = None if self.options.verify else self.images.judge(finding.instance, row, after)
+        judgement = seen or self._judge(finding.instance, row, after, by.info if by and finding.wants_step else None)
         return self._check_symmetry(judgement, finding, row, after, by)
 
     def _check_symmetry(

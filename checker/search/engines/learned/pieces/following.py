@@ -11,6 +11,7 @@ from numpy.typing import NDArray
 
 from clusterproof.checker.search.engines.learned.loops.kernel_pieces import (
     EFFECTS,
+    FIRST_WRITE,
     LEAVES,
     MISSED_REGISTERS,
     MISSES,
@@ -36,6 +37,22 @@ class Followed(NamedTuple):
     leaves: NDArray[np.int32]
     effects: NDArray[np.int32]
     writes: NDArray[np.int32]
+
+    def rows_of_effects(self) -> NDArray[np.int64]:
+        """The index of the row from which each effect leads."""
+        rows, roots = np.nonzero(self.results > 0)
+        of_leaf = np.empty(len(self.leaves), np.int64)
+        of_leaf[self.results[rows, roots] - 1] = rows
+        return np.repeat(of_leaf, np.diff(self.leaves, append=len(self.effects)))
+
+    def applied(self, rows: NDArray[np.int32], effects: NDArray[np.int64]) -> NDArray[np.int32]:
+        """The rows after some consecutive effects, one for each row."""
+        after = rows.copy()
+        if len(effects):
+            ends = np.append(self.effects[effects[0] : effects[-1] + 2, FIRST_WRITE], len(self.writes))[: len(rows) + 1]
+            slots, values = self.writes[ends[0] : ends[-1]].T
+            after[np.repeat(np.arange(len(rows)), np.diff(ends)), slots] = values
+        return after
 
 
 @define(eq=False)

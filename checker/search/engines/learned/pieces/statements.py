@@ -55,9 +55,8 @@ class Notes:
 
 
 def can_be_cut(compiled: Compiled) -> bool:
-    """Whether statements are enough for a system. A deadline depends on all reads of an action, as reductions do."""
-    has_deadlines = any(instance.deadline_slot >= 0 for instance in compiled.instances)
-    return not (compiled.system.recomputes or has_deadlines or compiled.observe or compiled.evaluator.pushdown)
+    """Whether statements are enough for a system. Reductions depend on all reads of an action."""
+    return not (compiled.system.recomputes or compiled.observe or compiled.evaluator.pushdown)
 
 
 @define(eq=False)
@@ -68,6 +67,8 @@ class Statements:
     cache: PieceCache
     warns_once: bool = True
     """Whether a value outside its type is plain once it has a warning. Then leaves depend on earlier calls."""
+    is_completed: bool = False
+    """Whether the caller adds the `Consequences` of each step."""
     marks: Notes = field(init=False, factory=Notes)
     claims: Notes = field(init=False, factory=Notes)
     actors: dict[int, Instance] = field(init=False)
@@ -77,7 +78,8 @@ class Statements:
 
     def __attrs_post_init__(self) -> None:
         self.actors = {each.number: each for each in (*self.compiled.instances, self.compiled.clock)}
-        self._can_be_cut = can_be_cut(self.compiled)
+        has_deadlines = any(instance.deadline_slot >= 0 for instance in self.compiled.instances)
+        self._can_be_cut = can_be_cut(self.compiled) and (self.is_completed or not has_deadlines)
 
     def of_action(self, instance: Instance) -> int:
         """Add the first piece of an instance, and return its number; WHOLE if it cannot run in statements."""

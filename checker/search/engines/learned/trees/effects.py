@@ -130,10 +130,11 @@ class Effects:
             self._add(instance, transition, row, changes)
         return known
 
-    def add_name(self, instance: Instance, outcome: int, marks: tuple[str, ...]) -> int:
-        """Add an effect that stands for all passing ones of an instance with this index and these marks."""
+    def add_name(self, instance: Instance, outcome: int, marks: tuple[str, ...], flags: int) -> int:
+        """Add an effect that stands for all passing ones of an instance with this index, these marks and flags."""
         self._add_leaf(0, self._effect.size)
         self._add_effect(instance, Effect(outcome, "", (), marks=marks, awaited=instance.urgent), "", (), ())
+        self._effect.array[self._effect.size - 1, FLAGS] |= flags
         self.max_effects[instance] = max(self.max_effects.get(instance, 0), outcome + 1)
         self.names.add(self._effect.size - 1)
         return self._effect.size - 1

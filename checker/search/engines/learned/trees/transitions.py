@@ -86,8 +86,14 @@ class Transitions:
 
     def of(self, row: str, instance: Instance) -> Transition:
         """The transition of an instance on a row. Raises the exceptions of its function."""
-        if instance is self.compiled.clock:
-            return self._of_clock(row)
+        compiled, before = self.compiled, self.compiled.evaluate_with
+        compiled.evaluate_with = self._memo.evaluate  # each step evaluates all actions that have a deadline
+        try:
+            return self._of_clock(row) if instance is compiled.clock else self._of_action(row, instance)
+        finally:
+            compiled.evaluate_with = before
+
+    def _of_action(self, row: str, instance: Instance) -> Transition:
         evaluation = self.evaluate(row, instance)
         folds = evaluation.folds
         reads = dict.fromkeys(evaluation.reads if folds is None else folds.exact)
@@ -137,8 +143,7 @@ class Transitions:
     def _deciding_deadlines(self, after: str, written: set[int]) -> Iterable[int]:
         """The slots that decide which deadlines run after a step, except the slots that it has written."""
         for timed in self._with_deadline:
-            footprint = _footprint(self._memo.evaluate(after, timed))
-            yield from (slot for slot in footprint if slot not in written)
+            yield from (slot for slot in footprint(self._memo.evaluate(after, timed)) if slot not in written)
             yield timed.deadline_slot
 
     def _raw(self, step: Step, outcome: ActionOutcome) -> Writes:
@@ -154,7 +159,7 @@ def _differences(before: str, after: str, slots: Iterable[int]) -> Writes:
     return tuple((slot, after[slot]) for slot in sorted({*slots, *differing_slots(before, after)}))
 
 
-def _footprint(evaluation: Evaluation) -> Iterable[int]:
+def footprint(evaluation: Evaluation) -> Iterable[int]:
     """The slots that decide whether an evaluation gives a step: its reads and its writes."""
     yield from evaluation.reads
     for outcome in evaluation.outcomes:
