@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Set as AbstractSet
 from typing import Any
 
 import attrs
@@ -19,6 +20,7 @@ from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
 from clusterproof.checker.drill.outcomes.feared import with_feared
 from clusterproof.checker.drill.outcomes.merging import INTERRUPTED
 from clusterproof.checker.drill.outcomes.player import Player
+from clusterproof.checker.drill.outcomes.remedies import with_remedies
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.result import DrillResult
@@ -96,19 +98,20 @@ class DrillPlan:
         *,
         has_scenes: bool = False,
         has_fixes: bool = True,
-        before_fixes: Callable[[DrillResult], None] | None = None,
+        before_fixes: Callable[[DrillResult], AbstractSet[str] | None] | None = None,
     ) -> DrillResult:
         """Drill, by default on all cores. Raises KeyboardInterrupt if that comes before any answer.
 
         has_scenes: add pictures.
         has_fixes: search for fixes.
-        before_fixes: a callback that gets the answers before this search begins.
+        before_fixes: a callback that gets the answers before this search begins. It may return the only workloads
+            that need fixes.
         """
         runner, player, simulated = runner or Runner(cores=cores()), Player(self.cluster), self.cluster.applications
         drill = self.drill(self.events, runner)
         found = drill.run(player) if simulated else ClusterResult(rows={})
         by_name = with_scenes(player, found.rows, runner) if has_scenes else found.rows
-        by_name = with_feared(self.cluster, by_name, drill)
+        by_name = with_feared(self.cluster, with_remedies(self.cluster, by_name, runner), drill)
         complete = {row.name: row for row in self.cluster.unsimulated} | dict(by_name)
         shown = self.events if self.are_named else shown_events(self.events, complete.values())
         rows = [with_only((by_name[s.name] for s in subjects_of(each)), shown) for each in simulated]
@@ -121,10 +124,10 @@ class DrillPlan:
         unfixed = [*map(application_result, simulated, rows)]
         if not has_fixes:
             return result(unfixed)
-        if before_fixes is not None:
-            before_fixes(result(unfixed))
+        wanted = before_fixes(result(unfixed)) if before_fixes else None
+        wanted = {*map(full_name, self.facts.workloads)} if wanted is None else wanted
         drill = attrs.evolve(drill, events=shown)
-        tried = with_memory_requests(self.cluster, with_fixes(player, rows, drill), found.evictions, drill)
+        tried = with_memory_requests(self.cluster, with_fixes(player, rows, drill, wanted), found.evictions, drill)
         return result(confirmed(self.cluster, tried, drill))
 
     def with_notes(self, result: DrillResult, notes: Sequence[Note]) -> DrillResult:

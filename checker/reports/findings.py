@@ -66,7 +66,7 @@ def _merged_changes(changes: Iterable[str]) -> Iterator[str]:
     """The fixes as lines. Those for one field of several objects are told once, even if their values differ."""
     alike: dict[object, list[SuggestedChange]] = {}
     for change in map(SuggestedChange.of, changes):
-        kinds = tuple((fix.cause, fix.question) for fix in change.fixes)  # no question may get lost
+        kinds = tuple((fix.what_to_do if fix.shown else change.field, fix.question) for fix in change.fixes)
         alike.setdefault(kinds or (change.place and change.field) or change.text, []).append(change)
 
     def named(found: Iterable[SuggestedChange]) -> str:

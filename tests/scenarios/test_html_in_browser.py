@@ -50,7 +50,7 @@ def test_a_story_opens_in_a_browser(tmp_path: Path, capsys: pytest.CaptureFixtur
 
     text = shown(f"{page.as_uri()}#story-0-1", tmp_path / "profile")
 
-    assert "Findings, the worst first 1. cart has one pod" in text
+    assert "Findings, the most surprising first 1. cart has one pod" in text
     assert "Step 1 of 4. 0s: worker-" in text
     assert "cart-a dead kubectl still says 1/1 Running" in text
 

@@ -44,11 +44,12 @@ from clusterproof.checker.render.maps.mermaid import map_markdown
 from clusterproof.checker.reports.baseline import read_baseline
 from clusterproof.checker.reports.comment import Summary
 from clusterproof.checker.reports.delivery import deliver
-from clusterproof.checker.reports.destinations import check_destinations, inputs_of
+from clusterproof.checker.reports.destinations import check_destinations, destinations_of, inputs_of
 from clusterproof.checker.reports.output import NOT_WRITTEN, is_written
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.workflow_log import is_github
 
 MAX_COLUMN = 60
 MAX_SEED, MAX_PLACEMENTS = 999_999_999, 10_000
@@ -72,7 +73,7 @@ def run(options: argparse.Namespace) -> int:
         explained = [row for name in options.explain for row in plan.rows_called(name, "--explain")]
         if options.out:
             refuse_large(plan.cluster)
-        found = _drilled(planned, options, workers, progress)
+        found = _drilled(planned, options, explained, workers, progress)
     finally:
         progress.close()
     if isinstance(found, ChangeResult):
@@ -147,12 +148,21 @@ def _save_traces(plan: DrillPlan, result: DrillResult, directory: Path) -> None:
 
 
 def _drilled(
-    plan: DrillPlan | ChangePlan, options: argparse.Namespace, workers: int, progress: ProgressLine
+    plan: DrillPlan | ChangePlan,
+    options: argparse.Namespace,
+    explained: Sequence[str],
+    workers: int,
+    progress: ProgressLine,
 ) -> DrillResult | ChangeResult:
     """The result. SIGTERM, with which CI ends a job that takes too long, counts as Ctrl-C."""
 
-    def show_table(result: DrillResult) -> None:
-        progress.preview(lambda terminal: Screen(result=result, terminal=terminal).preview())
+    def before_fixes(result: DrillResult) -> set[str] | None:
+        """Show the table. If the screen is the only output, limit the search to the fixes that it has space for."""
+        if progress.stream.isatty():
+            progress.preview(lambda terminal: Screen(result=result, terminal=terminal).preview())
+        if destinations_of(options) or options.verbose or options.write_fixes or options.baseline or is_github():
+            return None
+        return Screen(result=result, terminal=Terminal(), about=explained).needs_fixes()
 
     is_main = threading.current_thread() is threading.main_thread()
     before = signal.signal(signal.SIGTERM, signal.default_int_handler) if is_main else None
@@ -164,8 +174,7 @@ def _drilled(
                 scenes = options.html is not None
                 return plan.run(runner, has_scenes=scenes, needs_fixes=is_asked, is_whole=bool(options.explain))
             has_fixes = not (options.node or options.zone) or bool(options.write_fixes)
-            preview = show_table if progress.stream.isatty() else None
-            return plan.run(runner, has_scenes=options.html is not None, has_fixes=has_fixes, before_fixes=preview)
+            return plan.run(runner, has_scenes=options.html is not None, has_fixes=has_fixes, before_fixes=before_fixes)
     finally:
         if before is not None:
             signal.signal(signal.SIGTERM, before)

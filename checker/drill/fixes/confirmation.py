@@ -4,6 +4,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 
 import attrs
 
+from clusterproof.checker.drill.fixes.causes import cause_of
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, Reach
 from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
@@ -47,14 +48,15 @@ def with_memory_requests(
     if after is None:
         return results
 
-    def helping(one: ApplicationResult, own: Iterable[tuple[str, Fix]]) -> Iterator[ProposedFix]:
+    def helping(written: Application, one: ApplicationResult, own: Iterable[tuple[str, Fix]]) -> Iterator[ProposedFix]:
         before = [row.own for row in one.rows]
         for name, fix in own:
             seen = [after[row.name].own for row in before if name in row.workloads and row.broken is None]
             if (effects := tuple(filter(helps, effects_between(before, seen)))) and not fix.question:
-                yield ProposedFix.of(fix, rule.name, name, effects)
+                yield ProposedFix.of(fix, rule.name, name, cause_of(fix, name, written, written), effects)
 
-    return [attrs.evolve(one, fixes=(*helping(one, own), *one.fixes)) for one, own in zip(results, fixes, strict=True)]
+    together = zip(cluster.applications, results, fixes, strict=True)
+    return [attrs.evolve(one, fixes=(*helping(each, one, own), *one.fixes)) for each, one, own in together]
 
 
 def confirmed(cluster: DrilledCluster, results: Sequence[ApplicationResult], drill: Drill) -> list[ApplicationResult]:

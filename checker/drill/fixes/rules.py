@@ -76,7 +76,7 @@ _NODES = Kind.DRAIN, Kind.REBOOT, *_LOSSES
 FIX_RULES: Sequence[FixRule] = (
     FixRule("own-webhook", starts.leave_out_own_namespace, (*_RELEASES, Kind.RESTART, *_NODES)),
     FixRule("no-hook", rollouts.keep_in_releases, _RELEASES),
-    FixRule("parallel-start", starts.start_in_parallel, (Kind.RESTART,)),
+    FixRule("parallel-start", starts.start_in_parallel, (Kind.RESTART, Kind.DRAIN)),
     FixRule("pull-policy", starts.pull_if_not_present, (Kind.REGISTRY,)),
     FixRule("readiness-probe", readiness.add_readiness_probe, (*_RELEASES, Kind.DRAIN)),
     FixRule("memory-request", resources.request_memory, (), Reach.CAPACITY),  # it is tried in the whole cluster

@@ -1,11 +1,12 @@
 """A greedy search for fixes that end the outages of an application. Each fix is tested with a drill."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Container, Mapping, Sequence
 from functools import partial
 
 import attrs
 from attrs import Factory
 
+from clusterproof.checker.drill.fixes.causes import cause_of
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule
 from clusterproof.checker.drill.model.events import EVENTS, Event
@@ -24,7 +25,9 @@ MUCH_SHORTER = 0.5
 """An outage is clearly shorter when no more than this part of it is left."""
 
 
-def find_fixes(application: Application, rows: Rows, drill: Try) -> tuple[list[ProposedFix], Rows]:
+def find_fixes(
+    application: Application, rows: Rows, drill: Try, wanted: Container[str]
+) -> tuple[list[ProposedFix], Rows]:
     """Return the fixes that end or clearly shorten outages and make nothing worse, and the rows with all of them.
 
     The first pass accepts fixes that end an outage or a stuck event. The second accepts fixes that shorten the
@@ -32,11 +35,12 @@ def find_fixes(application: Application, rows: Rows, drill: Try) -> tuple[list[P
 
     rows: the rows without fixes.
     drill: a function that drills a fixed application.
+    wanted: the workloads that may get fixes.
     """
-    search = _Search(application, rows, drill)
+    search = _Search(application, application, rows, drill)
     for only_ends in (True, False):
         for rule in FIX_RULES:
-            for workload in map(full_name, application.workloads):
+            for workload in (name for name in map(full_name, application.workloads) if name in wanted):
                 search.consider(rule, workload, only_ends=only_ends)
     return search.found, search.rows
 
@@ -45,6 +49,7 @@ def find_fixes(application: Application, rows: Rows, drill: Try) -> tuple[list[P
 class _Search:
     """An application with the fixes that were found so far, and its rows."""
 
+    written: Application
     application: Application
     rows: Rows
     drill: Try
@@ -71,7 +76,9 @@ class _Search:
         if result is None or _repeats_question(fix, result[0], self.found):
             self._rejected.add(key)
             return
-        self.found.append(ProposedFix.of(fix, rule.name, workload, result[0]))
+        cause = cause_of(fix, workload, self.written, fixed)
+        proposed = ProposedFix.of(fix, rule.name, workload, cause, result[0])
+        self.found.append(attrs.evolve(proposed, is_stacked=self.application is not self.written))
         if not fix.question:
             self.application, self.rows = fixed, result[1]
 

@@ -6,16 +6,17 @@ Equal applications share their trials. Other applications are included only if t
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from collections.abc import Set as AbstractSet
 from functools import partial
 
 import attrs
 
-from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
 from clusterproof.checker.drill.fixes.search import Rows, find_fixes, is_harm
 from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.proposals import ApplicationResult, ProposedFix
+from clusterproof.checker.drill.model.scripts.releases import recreated_by
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.outcomes.player import Player
@@ -30,7 +31,7 @@ from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, replicas_of, template_of
 
 SMALL_CLUSTER = 12
 """Up to this many nodes, a trial always includes the neighbours if capacity is short. With more, that is slow."""
@@ -46,19 +47,20 @@ class _Part:
     rows: Rows
 
 
-def with_fixes(player: Player, rows: Sequence[Rows], drill: Drill) -> list[ApplicationResult]:
-    """The result for each application of a cluster, given its rows. After Ctrl-C some have no fixes."""
+def with_fixes(player: Player, rows: Sequence[Rows], drill: Drill, wanted: AbstractSet[str]) -> list[ApplicationResult]:
+    """The result for each application of a cluster, given its rows. Only the wanted workloads get fixes."""
     cluster, alike = player.cluster, dict[object, list[_Part]]()
     for number, (application, own) in enumerate(zip(cluster.applications, rows, strict=True)):
         for part in _parts(number, application, tuple(row.own for row in own)):
             cells = [each for row in part.rows for each in row.outcomes.values()]
             is_down_now = all(row.broken and row.broken.kind is Why.FAILING_NOW for row in part.rows)
-            if any(map(is_harm, cells)) and not is_down_now:  # no manifest shows why, so no patch helps
+            is_wanted = not wanted.isdisjoint(map(full_name, part.application.workloads))
+            if is_wanted and any(map(is_harm, cells)) and not is_down_now:  # no manifest shows why, so no patch helps
                 harm = tuple((each.grade, bool(each.stuck), is_harm(each)) for each in cells)
                 shape = cluster.shape(part.application, has_sizes=not cluster.has_ample_capacity)
                 alike.setdefault((shape, harm), []).append(part)
     groups = sorted(alike.values(), key=lambda parts: _size(parts[0].application), reverse=True)
-    search = _Search(player, [event.name for event in drill.events], drill.seed)
+    search = _Search(player, [event.name for event in drill.events], drill.seed, wanted)
     fixes: dict[int, list[ProposedFix]] = {}
     fixed: dict[str, ServiceResult] = {}
     for position, results in drill.runner.results(search.fixes, groups, "searches for fixes").items():
@@ -104,8 +106,8 @@ def _size(application: Application) -> int:
 class _Search:
     """Searches the fixes of one group of equal parts after the other."""
 
-    def __init__(self, player: Player, events: Sequence[str], seed: int) -> None:
-        self._player, self._events, self._seed = player, events, seed
+    def __init__(self, player: Player, events: Sequence[str], seed: int, wanted: AbstractSet[str]) -> None:
+        self._player, self._events, self._seed, self._wanted = player, events, seed, wanted
         self._alone = _SmallCluster(player.cluster, seed, has_neighbours=False)
 
     def fixes(self, parts: Sequence[_Part]) -> list[tuple[list[ProposedFix], Rows]]:
@@ -122,7 +124,7 @@ class _Search:
             return _extrapolated_rows(small.rows(changed, some), baselines[part], part.rows)
 
         baselines = {part: small.rows(part.application, events) for part in parts}
-        return [find_fixes(part.application, part.rows, partial(tried, part)) for part in parts]
+        return [find_fixes(part.application, part.rows, partial(tried, part), self._wanted) for part in parts]
 
     def _small_cluster(self, part: _Part, events: Sequence[Event]) -> _SmallCluster:
         """The cluster for the trials. It has the other pods if the outages depend on them. Raises LimitError."""
@@ -225,13 +227,18 @@ def application_result(
     application: Application, rows: tuple[ServiceResult, ...], found: Sequence[ProposedFix] = ()
 ) -> ApplicationResult:
     """The result of an application whose fixes are yet to be confirmed."""
-    grown = {each.workload for each in found if RULES_BY_NAME[each.rule].is_for_operators}
-    single = (each for each in application.workloads if replicas_of(each) == 1 and full_name(each) not in grown)
+    single = (each for each in application.workloads if replicas_of(each) == 1)
     return ApplicationResult(
         rows=rows,
         fixed_rows=rows,
         fixes=tuple(each for each in found if not each.question),
         questions=tuple(each for each in found if each.question),
         sources={full_name(each): each.source for each in application.workloads},
-        single_pods={full_name(each): why for each in single if (why := may_run_twice(application, each)).is_against},
+        single_pods={full_name(each): may_run_twice(application, each) for each in single},
+        unprobed={full_name(each) for each in application.workloads if _lacks_only_a_probe(application.written(each))},
     )
+
+
+def _lacks_only_a_probe(workload: Workload) -> bool:
+    stops_first = getattr(workload, "strategy", "") == "Recreate" or recreated_by(workload)
+    return not stops_first and not any(each.readiness_probe for each in template_of(workload).spec.containers)

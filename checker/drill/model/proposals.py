@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 
 import attrs
 from attrs import Factory
@@ -34,17 +34,19 @@ class ProposedFix(Fix):
     """The name of its `FixRule`."""
     workload: str
     """The full name of the workload."""
+    cause: str
+    """The fields that it changes, as the user has written them."""
     effects: tuple[Effect, ...]
     """The outcomes that it changed in the trial."""
+    is_stacked: bool = False
+    """Whether it was tried on top of other fixes."""
     doubt: Reason | None = None
     """Why the drill of the whole cluster has made a question of it."""
 
     @classmethod
-    def of(cls, fix: Fix, rule: str, workload: str, effects: tuple[Effect, ...]) -> ProposedFix:
+    def of(cls, fix: Fix, rule: str, workload: str, cause: str, effects: tuple[Effect, ...]) -> ProposedFix:
         """A fix with the result of its trial."""
-        is_endless = any(each.before.stuck or each.before.was_forced for each in effects)
-        proposed = cls(**attrs.asdict(fix, recurse=False), rule=rule, workload=workload, effects=effects)
-        return attrs.evolve(proposed, cause=fix.cause_if_endless) if is_endless and fix.cause_if_endless else proposed
+        return cls(**attrs.asdict(fix, recurse=False), rule=rule, workload=workload, cause=cause, effects=effects)
 
 
 @frozen(kw_only=True)
@@ -72,6 +74,8 @@ class ApplicationResult:
     sources: Mapping[str, api.Source] = Factory(dict)
     """The file and line of each workload."""
     single_pods: Mapping[str, Evidence] = Factory(dict)
-    """The workloads that have one pod and should not get another, each with the reason."""
+    """The workloads that have one pod, each with what is known about a second one."""
+    unprobed: Collection[str] = ()
+    """The workloads whose releases would keep the old pods until the new ones answer, if they had a readiness probe."""
     questions: tuple[ProposedFix, ...] = ()
     """Fixes that help but may do harm, so the user has to decide. `fixed_rows` does not include them."""

@@ -1,5 +1,7 @@
 """The records of which stories and explanations consist. Their words are in report/story.py."""
 
+from __future__ import annotations
+
 from enum import Enum, auto
 from typing import Any
 
@@ -107,6 +109,7 @@ class Why(Enum):
     BUDGET_BLOCKS = auto()
     DRAIN_WAITS = auto()
     NO_NODE = auto()
+    PENDING = auto()
     POD_REFUSED = auto()
     NOT_MOUNTED = auto()
     FAILING_NOW = auto()
@@ -137,30 +140,25 @@ class Why(Enum):
     NO_ANSWER_TOGETHER = auto()
     WORSE_TOGETHER = auto()
 
-    # What the user has to do
-    CREATE_POD = auto()
+    # What ended an outage when it was tried
+    ACT = auto()
+    """Nothing did, or nothing was tried."""
     ROLL_BACK = auto()
     ROLL_BACK_AND_DELETE = auto()
     REPAIR_RELEASE = auto()
-    START_IN_PARALLEL = auto()
-    START_ONE_ALONE = auto()
-    RESTORE_BACKUP = auto()
-    RETURN_ANY_WORKER = auto()
-    RETURN_ZONE = auto()
-    RETURN_DATA = auto()
-    RETURN_CAPACITY = auto()
-    DELETE_WEBHOOK = auto()
     DELETE_NODE = auto()
+    CREATE_POD = auto()
+    DELETE_WEBHOOK = auto()
+    RETURN_WORKER = auto()
+    RETURN_WORKERS = auto()
     DELETE_PODS = auto()
+    # What removes a defect of the manifests
     ALLOW_SLOW_START = auto()
     CHANGE_LIMITS = auto()
     CORRECT_SELECTOR = auto()
     RESTORE_ACCESS = auto()
     RENEW = auto()
     REPAIR_SERVICE = auto()
-    REPAIR_PODS = auto()
-    ADD_MEMORY = auto()
-    INVESTIGATE = auto()
 
 
 @frozen
@@ -178,3 +176,8 @@ class Reason:
     """The numbers, labels and events that its words need."""
     source: api.Source | None = None
     """The place of the first object, if that is the one to change."""
+    obstacle: Reason | None = None
+    """For a remedy, what keeps the cluster from recovering by itself."""
+
+
+ACT = Reason(Why.ACT)

@@ -132,7 +132,7 @@ def with_scenes(player: Player, rows: Mapping[str, ServiceResult], runner: Runne
     runs: dict[Origin, dict[str, Outcome]] = {}
     for row in rows.values():
         for outcome in row.outcomes.values() if row.broken is None else ():
-            if outcome.origin is not None:
+            if outcome.origin is not None and (outcome.partly_seconds or outcome.stuck):
                 runs.setdefault(outcome.origin, {})[row.name] = outcome
     tasks = sorted(runs.items(), key=lambda each: repr(each[0]))
     found = dict(rows)

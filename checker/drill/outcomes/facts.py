@@ -7,10 +7,9 @@ import attrs
 
 from clusterproof.checker.drill.model.cuts import Defect
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, Stuck, permanent_outage
-from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.model.story import ACT, Reason, Why
 from clusterproof.checker.drill.simulate.calls import Share
 from clusterproof.checker.drill.simulate.obstacles import (
-    remedy_for,
     why_lacking,
     why_never_answered,
     why_not_ready,
@@ -107,12 +106,9 @@ class RunOutcomes:
         return Outcome(partly_seconds=partly if subject.takes_requests else 0, remedy=remedy)
 
     def _remedy(self, workloads: Sequence[str]) -> Reason:
-        cluster = self.world.cluster
-        if cluster.transition:
-            return Reason(Why.REPAIR_RELEASE)
-        if missing := next(filter(None, map(cluster.unstartable.get, workloads)), None):
-            return missing.remedy
-        return remedy_for(self.run.event, self.world.part(workloads))
+        """Remedies are tried later, and only for the runs that the report shows."""
+        missing = next(filter(None, map(self.world.cluster.unstartable.get, workloads)), None)
+        return missing.remedy if missing and not self.world.cluster.transition else ACT
 
     def _why_waiting(self, workloads: Sequence[str]) -> Reason | None:
         """Why the rollout of workloads that lack pods does not end. A change is stuck only on what it applies."""

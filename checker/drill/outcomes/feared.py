@@ -14,7 +14,8 @@ def with_feared(cluster: DrilledCluster, rows: Mapping[str, ServiceResult], dril
     """Set `Outcome.feared` in the rows of the applications that use an invented fact. Only these are drilled again."""
     found = dict(rows)
     affected = tuple(one for one in cluster.applications if any(map(cluster.invented.of, one.workloads)))
-    likely = drill.rows(attrs.evolve(cluster, applications=affected, invented=Invented())) if affected else None
+    worst = attrs.evolve(drill, placements=drill.placements or 0)  # random ones would only tell how often
+    likely = worst.rows(attrs.evolve(cluster, applications=affected, invented=Invented())) if affected else None
     for name, other in (likely or {}).items():
         outcomes = {event: _compared(each, other.outcomes[event]) for event, each in rows[name].outcomes.items()}
         found[name] = attrs.evolve(rows[name], outcomes=outcomes)

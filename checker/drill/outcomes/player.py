@@ -219,7 +219,7 @@ class _AssignmentRun:
         by_strike = event.strikes in ("worker", "zone") and not self.world.cluster.is_coupled
         for name, fact, outcome in outcomes.facts():
             key = name, event.name, fact
-            if not (outcome.partly_seconds or outcome.stuck):
+            if not (outcome.partly_seconds or outcome.stuck or outcome.remedy):
                 found.keep(key, outcome)
                 continue
             together = bool(outcome.seconds) and strike.exposed.issuperset(outcomes.culprits(name, fact, outcome))

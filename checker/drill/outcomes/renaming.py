@@ -49,4 +49,4 @@ def _refs_of(application: Application) -> list[Ref]:
 
 def quotes_the_model(outcome: Outcome) -> bool:
     """Whether a copy of an outcome would lack sentences of the model, which have names and places in them."""
-    return any(why and why.quoted != Diagnosis() for why in (outcome.remedy, outcome.stuck and outcome.stuck.why))
+    return outcome.stuck is not None and outcome.stuck.why.quoted != Diagnosis()

@@ -9,6 +9,7 @@ from clusterproof.checker.drill.model.scripts.releases import recreated_by
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import ContainerPort, ServicePort
+from clusterproof.models.kubernetes.decisions.scheduler import NODE_FIELDS
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of
 
@@ -46,7 +47,7 @@ _NO_DIFFERENCE = {
 _PORTS = {"port", "target_port", "container_port", "host_port", "environment"}
 """The fields that contain ports. A simplified environment has only the variable that names a port."""
 
-_OF_NODES = {"node_selector", "required_node_affinity", "preferred_node_affinity", "tolerations"}
+_OF_NODES = {*NODE_FIELDS, "preferred_node_affinity"}
 """The fields about nodes. Their names stay, even if the application gives the same ones."""
 
 

@@ -46,6 +46,7 @@ def undeclared_ports(
     spec, known = template_of(workload).spec, _declared(workload)
     if not known:  # such containers listen wherever a Service leads, unless another program declares that port
         others = [each for each in others if _declared(each) and _programs(each).isdisjoint(_programs(workload))]
+    numbers = {(port.container_port, port.protocol) for each in spec.containers for port in each.ports}
     asked = [(service, _targets(service)) for service in services if selects(service, workload)]
     is_reached = any(port in known or port in asked_by_probes(spec) for _, ports in asked for port in ports)
     for service, ports in asked:
@@ -59,7 +60,8 @@ def undeclared_ports(
             continue  # the variable says more than the declaration
         else:
             guess = PortGuess.MISMATCH
-        missing = (port for port in ports if isinstance(port, int) and port not in known)
+        wanted = zip(ports, (each.protocol for each in service.ports), strict=True)
+        missing = (port for port, protocol in wanted if isinstance(port, int) and (port, protocol) not in numbers)
         yield from (UndeclaredPort(service=service, port=port, guess=guess) for port in missing)
 
 

@@ -84,7 +84,7 @@ class _Answers:
             state="finding",
             text=text,
             rule="never-answers" if broken else fix.rule if fix else "outage",
-            cause="Never answers" if broken else fix.cause if fix else "Outage",
+            cause="Never answers" if broken else _title(fix),
             help=what_to_do,
             change="; ".join(broken.change) if broken else whose + what_to_do,
             change_has_place=any(SuggestedChange.of(each).place for each in (broken.change[:1] if broken else ())),
@@ -96,6 +96,13 @@ class _Answers:
             is_stuck=bool(fact.stuck),
             seconds=fact.seconds or inf,
         )
+
+
+def _title(fix: ProposedFix | None) -> str:
+    """The words before a finding in a comment or an annotation."""
+    if fix is None:
+        return "Outage"
+    return "One pod" if fix.rule == "second-pod" else f"Outage ({fix.cause})"
 
 
 def fix_for(result: DrillResult, row: str, event: Event, *, is_stuck: bool = False) -> ProposedFix | None:

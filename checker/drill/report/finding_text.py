@@ -1,44 +1,45 @@
-"""The words for a finding: its cause, what it takes down, and what to do."""
+"""The words for a finding: what happens, what it takes down, its cause, and what to do.
+
+Each sentence is a fact of the input, a fact of the run, or the result of a trial. Anything else is a question.
+"""
 
 from collections.abc import Iterator, Sequence
 
+import attrs
+
 from clusterproof.checker.drill.model.notes import Note
-from clusterproof.checker.drill.model.outcome import FOREVER, HOUR, Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, HOUR, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, MissingPause, ProposedFix
-from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.report.findings import Finding, Harm, Ranking
+from clusterproof.checker.drill.model.story import Why
+from clusterproof.checker.drill.report.findings import UNCHANGED, Cell, Finding, Rank, Ranking, left_by
 from clusterproof.checker.drill.report.needs import NEEDED_FOR
 from clusterproof.checker.drill.report.notes import says
-from clusterproof.checker.drill.report.story import diagnosis_of, question_of
+from clusterproof.checker.drill.report.story import diagnosis_of, question_of, reason_text
 from clusterproof.checker.drill.report.values_to_set import values_to_set
-from clusterproof.checker.drill.report.words import duration, length, outage_text, short_names, some_names
+from clusterproof.checker.drill.report.words import duration, length, outage_text, pods_text, short_names, some_names
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
 from clusterproof.checker.reports.accepted import FOR_GOOD
-from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.explain.catalogue.target import Evidence, Twice
+from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 from clusterproof.models.kubernetes.setup.workloads import bare_name
 from clusterproof.suggested_changes import SuggestedChange
-from clusterproof.wording import counted, series
+from clusterproof.wording import series
 
 MAX_NAMED = 2
 """More addresses or Services than this are counted."""
+GENERAL_FIX = "leave-lost-nodes-early"
+"""The fix that shortens an outage of almost every workload, so that its field is the cause of none."""
 
-_HAS = {
-    "second-pod": "has one pod",
-    "more-instances": "has one pod",
-    "readiness-probe": "has no readiness probe",
-    "readiness-gate": "has no readiness gate, so old pods go before new ones get requests",
-}
-"""The causes that are no sentences, by the rule of their fix."""
-_NO_SECOND_POD = {
-    Twice.FORBIDDEN: ".",
-    Twice.STOPS_FIRST: ". If old and new pods may run side by side, remove that and drill again.",
-    Twice.OF_AN_OPERATOR: ": raise the number of pods in the operator's object.",
-    Twice.HAS_DATA: ", so more pods help only if it replicates its data.",
-}
-"""What follows the evidence against a second pod."""
-_BAD_RELEASE = "old pods have to stay until a readiness probe of the application itself finds that new ones work."
+
+@frozen
+class Advice:
+    """One step of what to do about a finding."""
+
+    heading: str
+    place: str
+    text: str
+    fix: ProposedFix | None = None
 
 
 class Wording:
@@ -48,59 +49,76 @@ class Wording:
         self._result, self._names = ranking.result, ranking.names
         self._workloads = short_names(name for row in self._result.all_rows for name in row.workloads)
 
-    def who(self, harm: Harm) -> str:
+    def who(self, finding: Finding) -> str:
         """The workload, or the row if the problem is the row's."""
-        if isinstance(harm.cause, ProposedFix | Evidence):
-            return self._workloads[harm.workload].partition("/")[2]
-        return self._names[harm.row.name]
+        if finding.defect or len(finding.row.workloads) > 1:
+            return self._names[finding.row.name]
+        return self._workloads[finding.workload].partition("/")[2]
 
-    def title(self, harm: Harm) -> str:
-        """The cause in a sentence, without its full stop."""
-        who, row = self.who(harm), harm.row
-        match harm.cause:
-            case ProposedFix(rule=rule, cause=cause):
-                return f"{who} {_HAS[rule]}" if rule in _HAS else f"{who}: {cause[0].lower()}{cause[1:]}"
-            case Evidence():
-                return f"{who} has one pod"
-            case Reason(kind=Why.FAILING_NOW):
-                return f"{who} is down now"
-            case Reason() if row.broken:
-                return f"{who} never {'answers' if row.takes_requests else 'runs'}"
-            case Reason() if row.is_address:
-                return f"{who} may never answer"
-            case Reason(placements=placements):
-                return f"{who} {'may have' if placements else 'has'} too few pods"
-        event = " ".join(harm.event.heading)
-        return f"{who} blocks the {event}" if harm.outcome.stuck else f"{who} goes down ({event})"
+    def title(self, finding: Finding) -> str:
+        """The finding in a few words, without a full stop."""
+        who, row, defect = self.who(finding), finding.row, finding.defect
+        if defect and defect.kind is Why.FAILING_NOW:
+            return f"{who} is down now"
+        if defect and row.broken:
+            return f"{who} never {'answers' if row.takes_requests else 'runs'}"
+        if defect:
+            may = "may have" if defect.placements else "has"
+            return f"{who} may never answer" if row.is_address else f"{who} {may} too few pods"
+        cell = finding.cells[0]
+        event = " ".join(cell.event.heading).strip()
+        if cell.outcome.stuck and cell.outcome.grade is not Grade.NEVER:
+            return f"{who} blocks the {event}"
+        if finding.rank in (Rank.ENDLESS, Rank.NO_OUTAGE):
+            return f"{who} {'stays down' if cell.outcome.is_outage else 'does not recover fully'} ({event})"
+        has = [pods_text(row)] * (row.pods == 1 or not finding.is_unprobed)
+        return f"{who} has {series([*has, *['no readiness probe'] * finding.is_unprobed])}"
 
-    def summary(self, harm: Harm) -> str:
-        """The cause, and what it takes down."""
-        title, shown = self.title(harm) + f" ({harm.expected})" * bool(harm.expected), self._names[harm.row.name]
-        if isinstance(harm.cause, Reason):
-            first = f"{title}: {'; '.join(diagnosis_of(harm.cause).happened).rstrip('.')}."
-            return " ".join([first, *self._reach(harm)]) if harm.row.broken else first
-        if harm.cause and (harm.outcome.stuck or Ref.named(harm.row.name).name == bare_name(harm.workload)):
-            shown = "It"
-        elif harm.cause and harm.row.sort == "Service":
-            shown = f"Its Service {shown}"
-        found = [*[f"{title}."] * bool(harm.cause), f"{outage_text(shown, harm.event, harm.outcome)}."]
-        if harm.row.needed > 1 and harm.outcome.seconds:
-            found.append(f"It is assumed to need a quorum of {harm.row.needed} pods.")
-        return " ".join([*found, *self._reach(harm)])
+    def summary(self, finding: Finding) -> str:
+        """What happens, what it takes down, and the cause."""
+        title = self.title(finding) + f" ({finding.expected})" * bool(finding.expected)
+        found = [f"{title}."]
+        if finding.defect:
+            found = [f"{title}: {'; '.join(diagnosis_of(finding.defect).happened).rstrip('.')}."]
+        elif finding.rank in (Rank.ENDLESS, Rank.NO_OUTAGE) and not finding.expected:
+            found = [f"{self.who(finding)} has {pods_text(finding.row)}."] * (finding.row.pods != 1)
+        for cell in finding.cells[:1]:
+            found += self._outage(finding, cell, "It" if found else self.who(finding))
+        found += self._reach(finding)
+        for cell in finding.cells[1:]:
+            found += self._outage(finding, cell, self.who(finding) if finding.down or finding.guessed else "It")
+        helping = (each for each in finding.steps for cell in finding.cells if left_by(each, cell) != UNCHANGED)
+        cause = next((each.cause for each in helping if each.rule != GENERAL_FIX), "")
+        return " ".join([*found, *[f"Cause: {cause}."] * bool(cause and finding.rank is not Rank.OBVIOUS)])
 
-    def _reach(self, harm: Harm) -> Iterator[str]:
+    def _outage(self, finding: Finding, cell: Cell, who: str) -> Iterator[str]:
+        row, outcome = cell.row, cell.outcome
+        is_namesake = self._names[row.name].rpartition("/")[2] == self.who(finding).rpartition("/")[2]
+        if row.is_address or not (is_namesake or outcome.stuck):
+            who = f"Its {row.sort} {self._names[row.name]}" if who == "It" else self._names[row.name]
+        yield f"{outage_text(who, cell.event, outcome)}."
+        if obstacle := reason_text(outcome.remedy and outcome.remedy.obstacle).rstrip("."):
+            yield f"{obstacle[0].upper()}{obstacle[1:]}."
+        if row.needed > 1 and outcome.seconds:
+            yield f"It is assumed to need a quorum of {row.needed} pods."
+        whole = row.outcomes[cell.event.name]
+        if whole.fails_with and (outcome.fails_with or whole.seconds > outcome.seconds):
+            yield f"It also fails with {some_names(self._names[name] for name in whole.fails_with)}."
+
+    def _reach(self, finding: Finding) -> Iterator[str]:
         """The rows that go down with it, with the evidence of one that needs it directly."""
-        for rows, is_certain in ((harm.down, True), (harm.guessed, False)):
+        for rows, is_certain in ((finding.down, True), (finding.guessed, False)):
             workloads = {name for row in rows if not row.is_address for name in row.workloads}
-            edges = (e for e in self._result.dependencies if e.service == harm.row.name and e.workload in workloads)
+            edges = (e for e in self._result.dependencies if e.service == finding.row.name and e.workload in workloads)
             why = next((f" ({_evidence(each)})" for each in edges if each.is_certain == is_certain), "")
             if rows:
-                yield f"That {'takes' if is_certain else 'probably takes'} down {self._rows(rows)}{why}."
-        yield from map(says, self.blocked(harm))
+                yield f"That {'takes' if is_certain else 'may take'} down {self._rows(rows)}{why}."
+        yield from map(says, self.blocked(finding))
 
-    def blocked(self, harm: Harm) -> list[Note]:
+    def blocked(self, finding: Finding) -> list[Note]:
         """The notes on the webhooks that go down with it."""
-        own = {row.name for row in self._result.rows if row.workloads == harm.row.workloads and harm.outcome.seconds}
+        is_down = finding.row.broken or any(each.outcome.seconds for each in finding.cells)
+        own = {row.name for row in self._result.rows if row.workloads == finding.row.workloads and is_down}
         return [each for each in self._result.notes if each.rule == "blocking-webhook" and str(each.objects[0]) in own]
 
     def _rows(self, rows: Sequence[ServiceResult]) -> str:
@@ -111,59 +129,69 @@ class Wording:
             parts += [f"{len(names)} {many}"] if len(names) > MAX_NAMED or len("".join(names[1:])) > 20 else names
         return series(parts)
 
-    def advice(self, harm: Harm, *, with_template: bool = True) -> list[tuple[str, str, str]]:
-        """What to do: each with a heading, the place to edit, and a text."""
-        if isinstance(harm.cause, Reason):
-            fixes = [*map(SuggestedChange.of, diagnosis_of(harm.cause).change)]
-            whose = (f"{each.object_name}: " * (each.object_name not in ("", harm.row.name)) for each in fixes)
-            return [
-                ("Fix", each.place, f"{who}{each.text.rstrip('.')}.") for each, who in zip(fixes, whose, strict=True)
-            ]
-        heading, text = self._advice(harm)
-        return [(heading, self.place(harm, with_template=with_template), text)] if text else []
+    def advice(self, finding: Finding, *, with_template: bool = True) -> list[Advice]:
+        """What to do, the most helpful first."""
+        changes = [*map(SuggestedChange.of, diagnosis_of(finding.defect).change)] if finding.defect else []
+        whose = (f"{each.object_name}: " * (each.object_name not in ("", finding.row.name)) for each in changes)
+        found = [Advice("Fix", e.place, f"{who}{e.text.rstrip('.')}.") for e, who in zip(changes, whose, strict=True)]
+        ending = [fix for fix in finding.steps for cell in finding.cells[:1] if left_by(fix, cell)[0] == 0]
+        if finding.cells and not (ending or finding.defect):
+            found += (Advice(heading, self.place(finding), text) for heading, text in self._without_fix(finding))
+        for fix in finding.steps:
+            heading = "Question" if question_of(fix) else "Then" if _has_fix(found) else "Fix"
+            place = self.place(finding, fix, with_template=with_template)
+            found.append(Advice(heading, place, self._step(finding, fix), fix))
+        return found
 
-    def _advice(self, harm: Harm) -> tuple[str, str]:
-        twice = f"--twice {self.who(harm)}"
-        match harm.cause:
-            case ProposedFix() as fix if _asks_for_a_second_pod(fix):
-                return "Question", f"may two pods run at once? If so, add a pod. {twice} drills it with two."
-            case ProposedFix() as fix if question_of(fix):
-                return "Question", f"{question_of(fix)} If so, {fix.what_to_do}."
-            case ProposedFix() as fix:
-                return "Fix", fix.what_to_do + (f". That is safe, because {fix.evidence}." if fix.evidence else ".")
-            case Evidence(answer=answer, reason=reason, detail=detail):
-                more = f" If it keeps no data, pass {twice}." * bool(detail)
-                return "No simple fix", reason + f" ({detail})" * bool(detail) + _NO_SECOND_POD[answer] + more
-        if harm.row.lacks is not None and harm.row.lacks.kind is Why.FAILING_NOW:
-            return "Fix", "repair its pods that are not ready. --healthy shows what remains then."
-        if self._result.only_nodes:  # fixes are searched only on request, because the answer has to be quick
-            return "", ""
-        if harm.event.release == "bad":
-            return "No simple fix", _BAD_RELEASE
-        return "No fix", "none was tried." if self._result.is_interrupted else "no known patch ends this."
+    def _step(self, finding: Finding, fix: ProposedFix) -> str:
+        who = self._workloads[fix.workload].partition("/")[2]
+        if _asks_for_a_second_pod(fix):
+            facts = f" ({finding.single.reason})" if finding.single and finding.single.reason else ""
+            return f"may two pods run at once{facts}? If so, add a pod. --twice {who} drills it with two."
+        whose = f"in {who}, " * (who != self.who(finding) and len(finding.row.workloads) > 1)
+        text = f"{question_of(fix)} If so, " * bool(question_of(fix)) + f"{whose}{fix.what_to_do}."
+        left = [left_by(fix, cell) for cell in finding.cells[:1]]
+        return text + "".join(
+            f" The outage then lasts {duration(seconds)}." for level, seconds, _ in left if level == 1
+        )
 
-    def place(self, harm: Harm, *, with_template: bool = True) -> str:
-        """The place to edit; empty for input from a program, and for a defect, whose advice names its own places."""
-        source, field = self._result.places(harm.workload, harm.fix)
-        if source.file.startswith("-") or isinstance(harm.cause, Reason):
+    def _without_fix(self, finding: Finding) -> Iterator[tuple[str, str]]:
+        """A heading and a text, if no step ends the outage."""
+        single, lacks = finding.single, finding.row.lacks
+        if lacks is not None and lacks.kind is Why.FAILING_NOW:
+            yield "Fix", "repair its pods that are not ready. --healthy shows what remains then."
+        elif single and single.is_against and finding.rank is not Rank.ENDLESS:
+            twice = f" If two may run, pass --twice {self.who(finding)}." * single.is_guess
+            yield "No simple fix", f"a second pod was not tried, because {single.reason}.{twice}"
+        elif not (finding.steps or self._result.only_nodes):  # --node searches for fixes only on request
+            yield "No fix", "none was tried." if self._result.is_interrupted else "no known patch helped."
+
+    def place(self, finding: Finding, fix: ProposedFix | None = None, *, with_template: bool = True) -> str:
+        """The place to edit for a step, or that of the workload; empty for input from a program."""
+        source, field = self._result.places(fix.workload if fix else finding.workload, fix)
+        if source.file.startswith("-"):
             return ""
         template = f", for {field}" * (with_template and field.file != source.file)
         return f"{source.key} in {source}{template}" if source.key else str(source)
 
-    def others(self, finding: Finding, *, with_places: bool) -> list[str]:
-        """The other workloads with the same cause."""
-        found = {who: each for each in finding if (who := self.who(each)) != self.who(finding[0])}
-        return [f"{who} ({at})" if with_places and (at := self.place(each)) else who for who, each in found.items()]
+    def others(self, group: Sequence[Finding], *, with_places: bool) -> list[str]:
+        """The workloads of a group of findings, without the first."""
+        places = (with_places and not e.defect and self.place(e, next(iter(e.steps), None)) for e in group[1:])
+        return [self.who(each) + f" ({at})" * bool(at) for each, at in zip(group[1:], places, strict=True)]
 
     def tried(self, fix: ProposedFix) -> str:
-        """What a fix does in each event, and whether anything gets worse; empty if it works only with others."""
+        """What a step does to the cells of the table, and whether anything gets worse; empty if it changes none."""
         gains: dict[tuple[str, str], list[str]] = {}
+        rows = self._result.by_name
         for event in self._result.events:
-            if own := [effect for effect in fix.effects if effect.event == event.name]:
-                gains.setdefault(_gain(own, [*map(self._result.after, own)]), []).append(" ".join(event.heading))
+            own = (each for each in fix.effects if each.event == event.name)
+            if found := [attrs.evolve(each, before=rows[each.service].own.outcomes[event.name]) for each in own]:
+                gain = _gain(found, [*map(self._result.after, found)])
+                gains.setdefault(gain, []).append(" ".join(event.heading).strip())
         parts = [f"{gain} ({', '.join(names)}){but}" for (gain, but), names in gains.items()]
         is_complete = not question_of(fix) and all(each.after.badness <= each.before.badness for each in fix.effects)
-        return f"it {'; '.join(parts)}.{' Nothing gets worse.' * is_complete}" if parts else ""
+        together = "with the other fixes, " * fix.is_stacked
+        return f"{together}it {'; '.join(parts)}.{' Nothing gets worse.' * is_complete}" if parts else ""
 
     def yaml(self, fix: ProposedFix) -> str:
         """The fix as YAML to paste: into the values of a chart if they can make it, else into the manifest."""
@@ -174,9 +202,13 @@ class Wording:
         return yaml_text(fix.shown, "compact")
 
 
+def _has_fix(advice: Sequence[Advice]) -> bool:
+    return any(each.heading == "Fix" and each.fix for each in advice)
+
+
 def _asks_for_a_second_pod(fix: ProposedFix) -> bool:
-    """Whether nothing says that a second pod is safe. Then the report shows no YAML that somebody might paste."""
-    return fix.rule == "second-pod" and not fix.evidence and bool(fix.question)
+    """Whether the user has not allowed a second pod. Then the report shows no YAML that somebody might paste."""
+    return fix.rule == "second-pod" and bool(fix.question)
 
 
 def _evidence(edge: Dependency) -> str:
@@ -200,22 +232,19 @@ def _gain(effects: Sequence[Effect], left: Sequence[Outcome]) -> tuple[str, str]
     return "brings all pods back" if all(each.before.lacks_pods for each in effects) else "ends the outages", ""
 
 
-def acceptance(harm: Harm) -> str:
+def acceptance(row: ServiceResult) -> str:
     """The option that accepts all outages of a row."""
-    longest = max(FOREVER if each.stuck else each.seconds for each in harm.row.outcomes.values() if each.is_outage)
-    return f'--accept "{harm.row.name}: any<={duration(longest) if longest < HOUR else FOR_GOOD}"'
+    longest = max(FOREVER if each.stuck else each.seconds for each in row.outcomes.values() if each.is_outage)
+    return f'--accept "{row.name}: any<={duration(longest) if longest < HOUR else FOR_GOOD}"'
 
 
-def general_advice(harms: Sequence[Harm], pauses: Sequence[MissingPause]) -> Iterator[str]:
-    """One line for each fix that helps almost everywhere."""
-    harms = [each for each in harms if each.is_general and not each.expected]
-    for harm in harms[:1]:
-        after = (e.after for e in (harm.fix.effects if harm.fix else ()) if e.before == harm.outcome)
-        gain = f"{length(harm.outcome)} to {length(next(after, harm.outcome))}"
-        yield f"For {_who(harms)}: leaving a lost node sooner (tolerationSeconds: 30) shortens {gain}."
-    if pauses:
+def pause_summary(result: DrillResult) -> Iterator[str]:
+    """One line on the missing pauses of the workloads whose requests fail in the table."""
+    rows = (row for row in result.all_rows if any(each.grade is Grade.SOME for each in row.own.outcomes.values()))
+    failing = {name for row in rows for name in row.workloads}
+    if pauses := [each for each in result.pauses if each.workload in failing]:
         seconds = duration(pauses[0].failing_seconds)
-        yield f"For {_who(pauses)}: a preStop pause ends the errors (up to {seconds}) whenever a pod stops."
+        yield f"{pause_facts(pauses)[0][:-1]}: requests fail for up to {seconds} when a pod stops (-v)."
 
 
 def pause_facts(pauses: Sequence[MissingPause]) -> tuple[str, list[tuple[str, str]]]:
@@ -223,12 +252,9 @@ def pause_facts(pauses: Sequence[MissingPause]) -> tuple[str, list[tuple[str, st
     worst, seconds = pauses[0], duration(pauses[0].failing_seconds)
     short = "" if all(each.failing_seconds == each.sender.delay for each in pauses) else ", or a short one"
     others = ", ".join(f"{bare_name(each.workload)} ({each.source}, {each.pause_seconds}s)" for each in pauses[1:])
-    return f"{_who(pauses)} {'have' if others else 'has'} no preStop pause{short}.", [
+    who = some_names(bare_name(each.workload) for each in pauses)
+    return f"{who} {'have' if others else 'has'} no preStop pause{short}.", [
         ("Why", f"a proxy or load balancer sends requests to a stopped pod for up to {seconds}. This fails no build."),
         *[("Also", f"{others}.")] * bool(others),
         ("Fix", f"{worst.what_to_do}, in {bare_name(worst.workload)} ({worst.source})."),
     ]
-
-
-def _who(found: Sequence[Harm] | Sequence[MissingPause]) -> str:
-    return bare_name(found[0].workload) if len(found) == 1 else counted(len(found), "workload")

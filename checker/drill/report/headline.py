@@ -1,14 +1,14 @@
-"""The first sentences of a drill. They are about the first finding, and count all that its event takes down."""
+"""The first sentences of a drill. They are about the first findings, which are the most surprising."""
 
 from collections.abc import Mapping, Sequence
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
-from clusterproof.checker.drill.model.story import Reason
-from clusterproof.checker.drill.report.findings import Harm, Ranking
+from clusterproof.checker.drill.report.findings import Rank, Ranking
 from clusterproof.checker.drill.report.notes import warns
-from clusterproof.checker.drill.report.words import circumstances, how_long, plural, some_names
+from clusterproof.checker.drill.report.table import table_rows
+from clusterproof.checker.drill.report.words import circumstances, how_long, pods_text, some_names
 from clusterproof.wording import counted
 
 
@@ -21,54 +21,48 @@ def headline(ranking: Ranking) -> str:
         is_now = any(note.rule == "down-now" for note in result.notes)
         words = ("do not answer", "does not answer") if is_now else ("never answer", "never answers")
         found.append(f"{some_names(broken)} {words[len(broken) == 1]}.")
-    elif defects := {names[h.row.name]: h.cause for h in ranking.harms if isinstance(h.cause, Reason)}:
+    elif defects := {names[each.row.name]: each.defect for each in ranking.findings if each.defect}:
         may = "may " * any(each.placements is not None for each in defects.values())
         found.append(f"Some pods of {some_names(defects)} {may}never run.")
     if any(note.rule == "certificate-expired" and note.severity is Severity.ERROR for note in result.notes):
         found.append("The rest assumes valid certificates.")
     if rows := [row for row in result.all_rows if not row.broken]:
-        harms = [each for each in ranking.harms if not isinstance(each.cause, Reason) and each.outcome.is_outage]
-        outage = _outage(rows, harms, ranking)
-        if outage and harms and harms[0].outcome.stuck:
-            found.append(f"The {' '.join(harms[0].event.heading)} never ends.")
-        found.append(outage or _no_outage(rows, ranking, other="other " * bool(broken)))
+        found.append(_outage(rows, ranking) or _no_outage(rows, ranking, other="other " * bool(broken)))
     return " ".join(found)
 
 
-def _outage(rows: Sequence[ServiceResult], harms: Sequence[Harm], ranking: Ranking) -> str:
-    """The sentence on the first event that takes rows down: addresses if it can, else Services; empty without one."""
-    addresses, names = [row for row in rows if row.is_address], ranking.names
-    # Cells without a harm of their own come last, so that no outage is ever denied.
-    hits = [(harm.event, [harm.row, *harm.down]) for harm in harms if harm.outcome.seconds]
-    for event, hit in (*hits, *((event, rows) for event in ranking.result.events)):
-        for sort in ("address", "Service", "workload"):
-            equals = [row for row in rows if row.sort == sort]
-            down = [row for row in equals if row.outcomes[event.name].is_outage and row.outcomes[event.name].seconds]
-            if down and any(row.sort == sort for row in hit):
-                text = _down(down, equals, event, names)
-                cells = [each for row in addresses for each in row.outcomes.values()]
-                if not addresses or any(each.seconds or each.unknown for each in cells):
-                    return f"When {text}."
-                if guess := _may_fail(addresses, names):  # a guess never comes first
-                    return f"When {text}; {guess}."
-                return (
-                    f"{_who(addresses, names)} {'keeps' if len(addresses) == 1 else 'keep'} answering, but when {text}."
-                )
+def _outage(rows: Sequence[ServiceResult], ranking: Ranking) -> str:
+    """The sentences on the first findings: an event that never ends, and an outage. Empty if nothing goes down."""
+    told = [(each, cell) for each in ranking.findings for cell in each.cells[:1] if cell.outcome.is_outage]
+    stuck = "".join(f"{_never_ends(rows, c.event, ranking.names)}. " for _, c in told[:1] if c.outcome.stuck)
+    lines = table_rows(rows)
+    # Cells without a finding of their own come last, so that no outage is ever denied.
+    hits = [(each, cell.event) for each, cell in told if cell.outcome.seconds]
+    for finding, event in (*hits, *((None, event) for event in ranking.result.events)):
+        is_one = finding is not None and finding.rank is not Rank.OBVIOUS
+        candidates = [*finding.down, finding.row] if finding and is_one else lines
+        if down := [row for row in candidates if (each := row.outcomes[event.name]).is_outage and each.seconds]:
+            down = [max(down, key=lambda row: row.pods != 1)] if is_one else down
+            return f"{stuck}When {_down(down, event, ranking.names, is_alone=len(lines) == 1)}."
     return ""
 
 
-def _down(down: Sequence[ServiceResult], of: Sequence[ServiceResult], event: Event, names: Mapping[str, str]) -> str:
-    """An event and the rows that it takes down, to follow "when". of: all rows of their sort."""
-    every = "both" if len(of) == 2 else f"all {len(of)}" if event.strikes == "all" else f"each of the {len(of)}"
-    who = f"{every if len(down) == len(of) else f'{len(down)} of {len(of)}'} {plural(down[0].sort)}"
-    verb = "can be" if len(of) > 1 and event.strikes != "all" else "are" if len(down) > 1 else "is"
+def _never_ends(rows: Sequence[ServiceResult], event: Event, names: Mapping[str, str]) -> str:
+    blocking = (names[row.name] for row in rows if not row.is_address and row.outcomes[event.name].stuck)
+    return f"The {' '.join(event.heading)} never ends for {some_names(blocking)}"
+
+
+def _down(down: Sequence[ServiceResult], event: Event, names: Mapping[str, str], *, is_alone: bool) -> str:
+    """An event and the rows that it takes down, to follow "when". is_alone: whether the table has no other row."""
+    verb = "can be" if event.strikes != "all" and not is_alone else "are" if len(down) > 1 else "is"
     outcomes = [row.outcomes[event.name] for row in down]
     seconds, until = how_long(outcomes)
     endless = f", and {sum(each.grade is Grade.NEVER for each in outcomes)} of them" if seconds and until else ""
-    shared = outcomes[0].fails_with if down[0].is_address and len({each.fails_with for each in outcomes}) == 1 else ()
-    why = f", together with {some_names(names[name] for name in shared)}" * bool(shared)
-    who = who if len(down) > 1 else names[down[0].name]
-    return f"{circumstances(event, outcomes)}, {who} {verb} down{seconds}{endless}{until}{why}"
+    who = some_names(names[row.name] for row in down)
+    text = f"{circumstances(event, outcomes)}, {who} {verb} down{seconds}{endless}{until}"
+    if len(down) == 1 and outcomes[0].fails_with:
+        text += f", together with {some_names(names[name] for name in outcomes[0].fails_with)}"
+    return text + f", although it has {pods_text(down[0])}" * (len(down) == 1 and down[0].pods != 1)
 
 
 def _who(addresses: Sequence[ServiceResult], names: Mapping[str, str]) -> str:
@@ -95,7 +89,7 @@ def _no_outage(rows: Sequence[ServiceResult], ranking: Ranking, other: str) -> s
     well = f"{' and '.join(who)} {keep} answering" if who else f"{counted(len(rows), 'workload')} {keep} running"
     guess = _may_fail(rows, ranking.names)
     if stuck := next((e for e in result.events if any(row.outcomes[e.name].is_outage for row in rows)), None):
-        return f"The {' '.join(stuck.heading)} never ends; {guess or well}."
+        return f"{_never_ends(rows, stuck, ranking.names)}; {guess or well}."
     if any(each.unknown for each in cells):
         return f"No {other}outage{scope} was found, but some answers are missing."
     if not any(each.is_possible for each in cells):

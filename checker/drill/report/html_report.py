@@ -8,7 +8,7 @@ from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.report.answers import fix_for
 from clusterproof.checker.drill.report.coverage import coverage_lines, coverage_notes, missing_part
 from clusterproof.checker.drill.report.finding_text import Wording, pause_facts
-from clusterproof.checker.drill.report.findings import Ranking, findings_of
+from clusterproof.checker.drill.report.findings import Rank, Ranking, joined_findings
 from clusterproof.checker.drill.report.headline import headline
 from clusterproof.checker.drill.report.legend import harmless_events, missing_pods
 from clusterproof.checker.drill.report.needs import dependency_lines
@@ -56,7 +56,7 @@ def drill_document(result: DrillResult) -> Document:
         table=_table(ranking, drawn, stories),
         map=drawn,
         map_stories=stories,
-        heading="Findings, the worst first",
+        heading="Findings, the most surprising first",
         cards=(*_notes_that_come_first(result), *_findings(ranking, stories), *_pauses(result)),
         facts=(
             ("Covered", tuple(coverage_lines(result.coverage))),
@@ -75,7 +75,7 @@ def _story(ranking: Ranking, row: ServiceResult, event: Event, asked: Request) -
     return Story(
         title=outage_text(ranking.names[row.name], event, outcome.facts[0]),
         frames=frames,
-        facts=(("Reason", (fix.cause,)), ("Fix", (fix.what_to_do,))) if fix else (),
+        facts=(("Cause", (fix.cause,)), ("Fix", (fix.what_to_do,))) if fix else (),
         replay=command_of(asked, "drill", "--event", event.name, "-v"),
         shown=len(frames) - 1 if outcome.grade is Grade.UNFINISHED else frames.index(max(frames, key=_badness)),
     )
@@ -133,21 +133,23 @@ def _notes_that_come_first(result: DrillResult) -> Iterator[Card]:
 def _findings(ranking: Ranking, stories: Stories) -> Iterator[Card]:
     """Every finding with its fix and the story of a typical outage, in the order of the terminal."""
     wording = Wording(ranking)
-    for number, finding in enumerate(findings_of(ranking.harms, by_advice=True), 1):
-        harm = finding[0]
-        story = stories.get((harm.row.name, harm.event.name))
-        advice = (each for heading, place, text in wording.advice(harm) for each in ((heading, text), ("Where", place)))
-        texts = [("Why", wording.summary(harm)), *advice, ("Tried", wording.tried(harm.fix) if harm.fix else "")]
-        facts = [(heading, (text,)) for heading, text in texts if text]
-        others = wording.others(finding, with_places=True)
-        more = f" (and {len(others)} more)" * bool(others) + f" ({harm.expected})" * bool(harm.expected)
+    shown = (each for each in ranking.findings if each.rank is not Rank.NO_OUTAGE or each.steps)
+    for number, group in enumerate(joined_findings(shown, by_advice=True), 1):
+        finding, others = group[0], wording.others(group, with_places=True)
+        facts: list[tuple[str, tuple[str, ...]]] = [("Why", (wording.summary(finding),))]
+        for each in wording.advice(finding):
+            tried = wording.tried(each.fix) if each.fix else ""
+            texts = (each.heading, each.text), ("Where", each.place), ("Tried", tried)
+            facts += ((heading, (text,)) for heading, text in texts if text)
+        more = f" (and {len(others)} more)" * bool(others) + f" ({finding.expected})" * bool(finding.expected)
+        codes = {each.workload: "---\n".join(filter(None, map(wording.yaml, each.steps))) for each in group}
         yield Card(
-            title=f"{number}. {wording.title(harm)}{more}",
+            title=f"{number}. {wording.title(finding)}{more}",
             facts=(*facts, *[("Also", tuple(others))] * bool(others)),
-            grade="accepted" if harm.expected else "bad" if harm.outcome.badness[0] else "waiting",
-            code=wording.yaml(harm.fix) if harm.fix else "",
-            code_by_workload=_by_workload({each.workload: wording.yaml(each.fix) for each in finding if each.fix}),
-            stories=(story,) if story else (),
+            grade="accepted" if finding.expected else "waiting" if finding.rank is Rank.NO_OUTAGE else "bad",
+            code=codes[finding.workload],
+            code_by_workload=_by_workload(codes),
+            stories=tuple(filter(None, (stories.get((each.row.name, each.event.name)) for each in finding.cells))),
         )
 
 

@@ -1,19 +1,20 @@
 """The report for the terminal. By default it fits one screen; `-v` and `--explain` leave nothing out."""
 
-import re
 import sys
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from functools import cache, cached_property
+from itertools import chain
 from textwrap import wrap
 
 from attrs import evolve
 
 from clusterproof.checker.drill.model.notes import Note, Severity
+from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.report.commands import commands_for
 from clusterproof.checker.drill.report.coverage import coverage_notes, coverage_text, missing_part
-from clusterproof.checker.drill.report.finding_text import Wording, acceptance, general_advice, pause_facts
-from clusterproof.checker.drill.report.findings import Finding, Ranking, findings_of
+from clusterproof.checker.drill.report.finding_text import Wording, acceptance, pause_facts, pause_summary
+from clusterproof.checker.drill.report.findings import Finding, Rank, Ranking, joined_findings
 from clusterproof.checker.drill.report.headline import headline
 from clusterproof.checker.drill.report.legend import harmless_events, legend, missing_pods
 from clusterproof.checker.drill.report.needs import dependency_lines
@@ -34,22 +35,27 @@ MAX_LINES = 40
 SMALL = 4
 """Up to this number of Services, the default report tells stories and shows YAML."""
 INDENT = 3
-_LONG_WORD = re.compile(r"(\S{10})\S{4,}(\S{80})")
-"""A word that is longer than a line keeps its end, where a path has the file and the line."""
 ALWAYS_SHOWN = ("defaults", "date", "memory-headroom")
 """The rules whose assumptions the default report has, too."""
+RISKS = ("near-memory-limit", "drain-pace")
+"""The warnings that have a place of their own, so that no others crowd them out."""
+UNREAD = "unread-kind"
+"""The rule whose objects are named at the top, because they may be addresses."""
+_WARNINGS = Severity.WARNING, Severity.QUESTION
+MAX_SURPRISING, MAX_FINDINGS = 3, 4
+"""The most findings of the default report: above the table, and in all."""
 
 LEAST = {"rows": 2} | dict.fromkeys(
-    ("lines", "findings", "advice", "now", "refused", "mistakes", "read", "accepted"), 1
+    ("lines", "findings", "advice", "now", "refused", "mistakes", "read", "accepted", "risks", "unread"), 1
 )
 """The limits with which any report fits: for the lines of a paragraph, and for the items of each list; else 0."""
 WISHES = (
     *({"lines": each} for each in (2, 3, 6)),
-    {"findings": 2, "rows": 3},
-    {"findings": 3, "rows": 4, "now": 3, "refused": 3, "read": 2, "general": 2, "lines": MAX_LINES, "mistakes": 2},
-    {"rows": 6, "advice": 3, "now": 6, "mistakes": 4, "warnings": 1, "read": 4, "accepted": 4, "remarks": 1},
-    {"warnings": 2, "read": 9, "rows": 8},
-    {"warnings": 3, "harmless": 1, "remarks": 4},
+    {"findings": 2, "rows": 3, "risks": 3},
+    {"findings": 3, "rows": 4, "now": 3, "refused": 3, "read": 2, "lines": MAX_LINES, "mistakes": 2, "warnings": 1},
+    {"rows": 6, "advice": 2, "now": 6, "mistakes": 4, "read": 4, "accepted": 4, "remarks": 1, "findings": MAX_FINDINGS},
+    {"warnings": 2, "read": 9, "rows": 8, "pauses": 1, "risks": 6},
+    {"warnings": 3, "advice": 3, "harmless": 1, "remarks": 4},
 )
 """Higher limits, the most important first. Each is granted if the report still fits."""
 FOR_SMALL_INPUTS = ({"fixes": 1, "stories": 1}, {"fixes": 3, "stories": 3})
@@ -71,11 +77,21 @@ class Screen:
         self._rows = [row for row in result.all_rows if row.broken is None and (not about or row.name in about)]
         self._width = terminal.width if self._is_full else min(terminal.width, PLAIN_WIDTH)
         self._limits = defaultdict(lambda: sys.maxsize) if self._is_full else defaultdict(int, LEAST)
-        explained = (h for h in ranking.harms if any(row.name in about for row in (h.row, *h.down, *h.guessed)))
-        found = findings_of(explained if about else ranking.harms, by_advice=self._is_full)
-        self._findings = [each for each in found if self._is_full or not (each[0].is_general or each[0].expected)]
-        told = [each[0] for each in self._findings[:3]]
+        explained = (e for e in ranking.findings if any(row.name in about for row in self._rows_of(e)))
+        found = explained if about else (each for each in ranking.findings if self._is_full or not each.expected)
+        self._groups = joined_findings(found, by_advice=self._is_full)
+        self._findings = [each for each in self._groups if each[0].rank is not Rank.NO_OUTAGE or each[0].steps]
+        told = [cell for each in _first(self._findings) for cell in each[0].cells]
         self._table = cache(lambda rows: table_of(self._rows, result.events, ranking.names, rows, told))
+
+    def _rows_of(self, finding: Finding) -> Iterator[ServiceResult]:
+        own = (row for row in self._result.all_rows if finding.workload in row.workloads)
+        return chain(own, finding.down, finding.guessed)
+
+    def needs_fixes(self) -> set[str]:
+        """The workloads whose fixes it may show."""
+        findings = chain(*self._groups) if self._is_full else (each[0] for each in _first(self._groups))
+        return {name for each in findings if each.cells or self._is_full for name in each.row.workloads}
 
     def text(self) -> str:
         """The whole report. A narrow terminal gets the same contents in more lines."""
@@ -94,21 +110,34 @@ class Screen:
         return [*self._paragraph(self._headline), "", *self._table(self._limits["rows"]).lines, ""]
 
     def _report(self) -> str:
-        findings = [[*self._finding(number, each)] for number, each in enumerate(self._shown, 1)]
+        findings = [(each[0], [*self._finding(number, each)]) for number, each in enumerate(self._shown, 1)]
+        above = [lines for each, lines in findings if _is_surprising(each)]
+        below = [lines for each, lines in findings if not _is_surprising(each)] or [[]]
+        below[0][:0] = self._heading_of_obvious()
         if not self._limits["fixes"]:
-            findings = [[line for each in findings for line in each]]
-        sections = [self._opening(), *self._answers(), *findings, self._pauses(), self._ending()]
+            above, below = [[*chain(*above)]], [[*chain(*below)]]
+        sections = [self._opening(), *above, *self._answers(), *below, self._pauses(), self._ending()]
         return "\n\n".join("\n".join(lines) for lines in map(list, sections) if lines) + "\n"
 
+    def _heading_of_obvious(self) -> list[str]:
+        """The line above the findings that one pod or a missing probe explains, if there are several."""
+        obvious = [each for group in self._findings for each in group if each.rank is Rank.OBVIOUS]
+        if any(each[0].rank is Rank.OBVIOUS for each in self._shown):
+            left = len(obvious) - sum(len(each) for each in self._shown if each[0].rank is Rank.OBVIOUS)
+            more = f"; -v has {left} more" * bool(left)
+            return [f"One pod, or no readiness probe ({len(obvious)} workloads{more}):"] * (len(obvious) > 1)
+        names = some_names(map(self._wording.who, obvious))
+        return self._paragraph(f"One pod, or no readiness probe (-v): {names}." * bool(obvious))
+
     def _paragraph(self, text: str, first: str = "", indent: int = 0, last: str = "") -> list[str]:
-        """A text in lines, between `first` and `last`. Only the full report keeps very long paths whole."""
+        """A text in lines, between `first` and `last`. A word stays whole, because it may be a path."""
         return wrap(
-            (printable(text) if self._is_full else _LONG_WORD.sub(r"\1...\2", printable(text))) + last,
+            printable(text) + last,
             max(self._width, 40),
             initial_indent=first.ljust(indent),
             subsequent_indent=" " * indent,
             break_on_hyphens=False,
-            break_long_words=not self._is_full,
+            break_long_words=False,
             max_lines=self._limits["lines"] * (1 if self._width >= PLAIN_WIDTH else 3),
             placeholder=f" ...{last}",
         )
@@ -129,9 +158,11 @@ class Screen:
         always = [says(note).strip() for rule in ALWAYS_SHOWN for note in result.notes if note.rule == rule]
         assumed = " ".join(["Assumed:", *always]) if always and not full else ""
         answers = sorted(result.answers, key=lambda answer: answer.state != "finding")  # expired acceptances first
+        unchecked = self._notes(Severity.UNCHECKED)
         of_all = {
             "scope": [both] if len(both := f"{drilled} {assumed}".strip()) <= PLAIN_WIDTH else [drilled, assumed],
             "read": [text for each in coverage.folders for text in choices(each)],
+            "unread": [] if full else [self._note(each) for each in unchecked if each[0].rule == UNREAD],
             "refused": [f"Refused: {sentence(each)}" for each in coverage.refused],
             "remarks": [*missing_pods(self._rows, names), *coverage_notes(coverage, verbose=full)],
             "accepted": [*accepted_lines(answers), *(f"{n.rule}, {n.accepted}" for n in result.notes if n.accepted)],
@@ -141,7 +172,8 @@ class Screen:
             "mistakes": [*map(self._note, self._notes(Severity.ERROR, Severity.MISTAKE))],
             "harmless": [" ".join(harmless_events(self._rows, result.events, names))],
             "needs": [*dependency_lines(result, names, self._about)] if full else [],
-            "general": [] if full else [*general_advice(self._ranking.harms, result.pauses)],
+            "risks": [self._note(each) for each in self._notes(*_WARNINGS) if each[0].rule in RISKS],
+            "pauses": [] if full else [*pause_summary(result)],
             "assumptions": [*map(self._note, self._notes(Severity.ASSUMPTION, Severity.UNCHECKED))] if full else [],
         }
         return {key: [*dict.fromkeys(filter(None, texts))] for key, texts in lists.items()}
@@ -175,7 +207,12 @@ class Screen:
         yield from self._paragraph(missing_part(self._result.coverage))
         yield from self._list("now")
         yield from (line for text in (self._headline, *self._lists["scope"]) for line in self._paragraph(text))
-        yield from (*self._list("read", flows=True), *self._list("refused"), *self._list("mistakes"))
+        yield from (
+            *self._list("read", flows=True),
+            *self._list("unread"),
+            *self._list("refused"),
+            *self._list("mistakes"),
+        )
 
     def _answers(self) -> tuple[Sequence[str], Sequence[str]]:
         """The table, and the lines below it."""
@@ -185,33 +222,37 @@ class Screen:
         return table.lines, [*self._paragraph(" ".join(words)), *self._list("harmless"), *self._list("needs")]
 
     @property
-    def _shown(self) -> list[Finding]:
-        return self._findings[: self._limits["findings"]]
+    def _shown(self) -> list[list[Finding]]:
+        return self._findings if self._is_full else _first(self._findings)[: self._limits["findings"]]
 
-    def _finding(self, number: int, finding: Finding) -> Iterator[str]:
-        harm, wording, limits = finding[0], self._wording, self._limits
-        others = wording.others(finding, with_places=self._is_full)
+    def _finding(self, number: int, group: Sequence[Finding]) -> Iterator[str]:
+        finding, wording, limits = group[0], self._wording, self._limits
+        others = wording.others(group, with_places=self._is_full)
         earlier = [each[0] for each in self._shown[: number - 1]]
-        same = f" The same cause affects {some_names(others)}." if others and not self._is_full else ""
-        yield from self._paragraph(wording.summary(harm) + same, f"{number}. ", INDENT)
-        is_new = all(each.event != harm.event for each in earlier) or self._about
-        for line in harm.outcome.story if is_new and number <= limits["stories"] and not harm.row.broken else ():
-            yield from self._paragraph(line_text(line), f"{duration(line.seconds):>9}", 11)
-        for heading, place, text in wording.advice(harm, with_template=limits["fixes"] > 0)[: limits["advice"]]:
-            yield from self._paragraph(f"{heading}{f' ({place})' * bool(place)}: {text}", indent=INDENT)
-        may_be_fine = harm.outcome.is_outage and not (harm.expected or harm.row.broken or harm.row.lacks)
-        if number <= limits["fixes"] and harm.fix is not None:
-            yield from self._code(wording.yaml(harm.fix))
-            yield from self._paragraph((tried := wording.tried(harm.fix)) and f"Tried: {tried}", indent=INDENT)
-        elif number <= limits["fixes"] and may_be_fine:
-            yield from self._paragraph(f"If its outages are fine, pass {acceptance(harm)}.", indent=INDENT)
+        same = f" The same outage hits {some_names(others)}." if others and not self._is_full else ""
+        yield from self._paragraph(wording.summary(finding) + same, f"{number}. ", INDENT)
+        for cell in finding.cells[:1] if number <= limits["stories"] else ():
+            is_new = self._about or all(cell.event != other.event for each in earlier for other in each.cells[:1])
+            for line in cell.outcome.story if is_new else ():
+                yield from self._paragraph(line_text(line), f"{duration(line.seconds):>9}", 11)
+        advice = wording.advice(finding, with_template=limits["fixes"] > 0)
+        for each in [each for each in advice if self._is_full or finding.cells or not each.fix][: limits["advice"]]:
+            place = f" ({each.place})" * bool(each.place)
+            yield from self._paragraph(f"{each.heading}{place}: {each.text}", indent=INDENT)
+            if each.fix and number <= limits["fixes"]:
+                tried = wording.tried(each.fix)
+                yield from self._code(wording.yaml(each.fix))
+                yield from self._paragraph(tried and f"Tried: {tried}", indent=INDENT)
+        may_be_fine = finding.rank not in (Rank.BROKEN, Rank.NO_OUTAGE) and not (finding.expected or finding.row.lacks)
+        if number <= limits["fixes"] and may_be_fine and any(each.fix is None for each in advice):
+            yield from self._paragraph(f"If its outages are fine, pass {acceptance(finding.row)}.", indent=INDENT)
         # The default report says how to repeat a rollout or a drain only for a real cluster.
         is_real = any(note.rule == "date" for note in self._result.notes) and number <= limits["stories"]
-        is_wanted = (self._is_full or is_real) and all(each.row != harm.row for each in earlier)
-        if is_wanted and (code := self._code("\n".join(commands_for(harm.row, self._result.only_nodes)))):
+        commands = commands_for(finding.row, self._result.only_nodes) if self._is_full or is_real else ()
+        if code := self._code("\n".join(commands)):
             yield from (*self._paragraph("To repeat it on staging:", indent=INDENT), *code)
         if others and self._is_full:
-            yield from self._paragraph(f"The same cause affects {series(others)}.", indent=INDENT)
+            yield from self._paragraph(f"The same holds for {series(others)}.", indent=INDENT)
 
     def _code(self, yaml: str) -> list[str]:
         """YAML cannot be broken into lines, so the default report leaves it out if it is too wide."""
@@ -229,13 +270,13 @@ class Screen:
 
     @cached_property
     def _warnings(self) -> list[list[Note]]:
-        return self._notes(Severity.WARNING, Severity.QUESTION)
+        return [each for each in self._notes(*_WARNINGS) if each[0].rule not in RISKS]
 
     def _ending(self) -> Iterator[str]:
-        """The lesser findings, the general advice, the warnings, and what was not checked."""
-        if left := self._findings[len(self._shown) :]:
-            yield from self._more(len(left), "more finding", f"{self._wording.title(left[0][0])}.")
-        yield from self._list("general")
+        """The lesser findings, the warnings, and what was not checked."""
+        if left := [each[0] for each in self._findings if each not in self._shown and each[0].rank is not Rank.OBVIOUS]:
+            yield from self._more(len(left), "more finding", f"{self._wording.title(left[0])}.")
+        yield from (*self._list("risks"), *self._list("pauses"))
         told = [note for each in self._shown for note in self._wording.blocked(each[0])]
         groups = [group for group in self._warnings if not all(note in told for note in group)]
         shown, rest = groups[: self._limits["warnings"]], groups[self._limits["warnings"] :]
@@ -245,7 +286,8 @@ class Screen:
             yield from self._more(len(rest), "more warning" if shown else "warning", title)
         yield from (*self._list("remarks"), *self._list("accepted"), *self._list("assumptions"))
         if not self._is_full:
-            unchecked = dict.fromkeys(RULES[group[0].rule].title for group in self._notes(Severity.UNCHECKED))
+            rules = (group[0].rule for group in self._notes(Severity.UNCHECKED))
+            unchecked = dict.fromkeys(RULES[rule].title for rule in rules if rule != UNREAD)
             yield from self._paragraph(f"Not checked: {', '.join(unchecked)}." * bool(unchecked))
             name = self._ranking.names[self._shown[0][0].row.name] if self._shown and not self._limits["fixes"] else ""
             explain = f"--explain {name if len(name) <= 30 else 'NAME'} shows the timeline and the YAML. "
@@ -253,3 +295,13 @@ class Screen:
 
     def _more(self, count: int, noun: str, first: str) -> list[str]:
         return self._paragraph(f"{counted(count, noun)} (-v){', such as' * (count > 1)}: {first}")
+
+
+def _is_surprising(finding: Finding) -> bool:
+    return finding.rank < Rank.OBVIOUS and not finding.expected
+
+
+def _first(groups: Sequence[list[Finding]]) -> list[list[Finding]]:
+    """The findings that the default report has if there is space."""
+    surprising = [each for each in groups if _is_surprising(each[0])][:MAX_SURPRISING]
+    return [*surprising, *(each for each in groups if not _is_surprising(each[0]))][:MAX_FINDINGS]

@@ -30,7 +30,7 @@ _ROLES: Mapping[str, Role] = {"address": "address", "Service": "service", "workl
 def service_map(result: DrillResult) -> ServiceMap:
     """A box for each row, with the events that can happen here."""
     rows, ranking = result.all_rows, Ranking(result)
-    names, ranks = ranking.names, {harm.row.name: rank for rank, harm in reversed([*enumerate(ranking.harms)])}
+    names, ranks = ranking.names, {each.row.name: rank for rank, each in reversed([*enumerate(ranking.findings)])}
     possible = [e for e in result.events if any(row.outcomes[e.name].grade is not Grade.NOT_POSSIBLE for row in rows)]
     events = possible or result.events
     proxies = {name for row in result.entry_points for name in row.controllers}
@@ -42,7 +42,7 @@ def service_map(result: DrillResult) -> ServiceMap:
             pods="" if row.is_address else "on each node" if row.pods is None else counted(row.pods, "pod"),
             statuses=tuple(_status(row, event.name, ranking) for event in events),
             single_point=_single_point(row, events),
-            rank=ranks.get(row.name, len(ranking.harms)),
+            rank=ranks.get(row.name, len(ranking.findings)),
         )
         for row in rows
     )

@@ -84,6 +84,7 @@ REASONS: Mapping[Why, str] = {
     Why.BUDGET_BLOCKS: "the PodDisruptionBudget {0} forbids an eviction",
     Why.DRAIN_WAITS: "the pods of {0} never leave their worker",
     Why.NO_NODE: "a new pod fits no node",
+    Why.PENDING: "a new pod stays Pending",
     Why.POD_REFUSED: "the API server refuses a new pod",
     Why.NOT_MOUNTED: "a new pod cannot mount its volume",
     Why.FAILING_NOW: "pods of {0} are not ready, and nothing shows that new ones would be",
@@ -114,36 +115,26 @@ REASONS: Mapping[Why, str] = {
         "does it help in the whole cluster, too? With all changes together, {0} has no answer ({data[0]})."
     ),
     Why.WORSE_TOGETHER: "do you have the capacity for it? With all changes together, {0} gets worse ({data[0]}).",
-    Why.CREATE_POD: "create the pod again, which a Deployment would do by itself",
+    Why.ACT: "act",
     Why.ROLL_BACK: "roll the release back",
     Why.ROLL_BACK_AND_DELETE: "roll the release back and delete its broken pods",
     Why.REPAIR_RELEASE: "repair the release",
-    Why.START_IN_PARALLEL: (
-        "set podManagementPolicy: Parallel, because OrderedReady waits for a first pod that needs the second"
-    ),
-    Why.START_ONE_ALONE: "let one of them start alone",
-    Why.RESTORE_BACKUP: "restore a backup, because its data was on a worker that is gone",
-    Why.RETURN_ANY_WORKER: "bring a worker back",
-    Why.RETURN_ZONE: "bring a worker of that zone back, because its data is there",
-    Why.RETURN_DATA: "bring the worker back or restore a backup, because its data is there",
-    Why.RETURN_CAPACITY: "bring the worker back, because its pods fit on no other",
-    Why.DELETE_WEBHOOK: "delete its webhook configuration, which refuses every new pod",
-    Why.DELETE_NODE: "delete the Node (many clouds do that for you)",
-    Why.DELETE_PODS: "delete its pods on the lost worker, which tolerate that permanently",
+    Why.DELETE_NODE: "delete the Node",
+    Why.CREATE_POD: "create the pod again",
+    Why.DELETE_WEBHOOK: "delete the webhook configurations",
+    Why.RETURN_WORKER: "bring the worker back",
+    Why.RETURN_WORKERS: "bring the workers back",
+    Why.DELETE_PODS: "delete the pods that are not ready",
     Why.ALLOW_SLOW_START: "give its containers more time",
     Why.CHANGE_LIMITS: "change the LimitRange, or what its containers request",
     Why.CORRECT_SELECTOR: "correct its selector",
     Why.RESTORE_ACCESS: "let it reach {0}",
     Why.RENEW: "renew the certificate in the Secret {0}",
     Why.REPAIR_SERVICE: "repair {0}",
-    Why.ADD_MEMORY: "add a worker, because the others run out of memory",
-    Why.REPAIR_PODS: "repair what keeps its pods from starting now",
-    Why.INVESTIGATE: "find out why its pods do not answer",
 }
 _WITH_QUOTE: Mapping[Why, str] = {
     Why.NOT_MOUNTED: "a new pod never starts: {}",
-    Why.START_ONE_ALONE: "let one of them start alone ({})",
-    Why.INVESTIGATE: "act ({})",
+    Why.PENDING: "a new pod stays Pending: {}",
 }
 """The words around what the model says. For the other reasons, it replaces the drill's own words."""
 _SHARE_VOLUME = (
@@ -173,7 +164,8 @@ def action_text(outcome: Outcome) -> str:
     """The reason for the grade of an outcome or, if it has none, what the user has to do; empty without either."""
     if outcome.grade in (Grade.UNFINISHED, Grade.NO_ANSWER):
         return reason_text(outcome.stuck.why if outcome.stuck else outcome.unknown)
-    return reason_text(outcome.remedy)
+    obstacle = reason_text(outcome.remedy and outcome.remedy.obstacle).rstrip(".")
+    return reason_text(outcome.remedy) + f" ({obstacle})" * bool(obstacle)
 
 
 def diagnosis_of(reason: Reason) -> Diagnosis:

@@ -1,11 +1,11 @@
-"""The table of a drill: a row for each address and each Service, a column for each event that does harm."""
+"""The table of a drill: a line for each application, a column for each event that does harm."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.report.findings import Harm
-from clusterproof.checker.drill.report.words import cell, plural
+from clusterproof.checker.drill.report.findings import Cell
+from clusterproof.checker.drill.report.words import cell
 from clusterproof.data_classes import frozen
 
 WIDTH, GAP = 100, 2
@@ -44,31 +44,47 @@ def _is_harm(outcome: Outcome) -> bool:
     return outcome.grade not in (Grade.OK, Grade.NOT_POSSIBLE) and not outcome.is_blip
 
 
+def table_rows(rows: Sequence[ServiceResult], told: Sequence[Cell] = ()) -> list[ServiceResult]:
+    """One row for each application: a Service has none if its address shows all its outages.
+
+    told: the cells that the report describes. They keep their row unless the address has the same cell.
+    """
+    fronts = {row.services[0]: row for row in rows if len(row.services) == 1}
+
+    def is_shown_by(front: ServiceResult, row: ServiceResult) -> bool:
+        same = (cell(front.outcomes[e.event.name]) == cell(e.outcome) for e in told if e.row.name == row.name)
+        return all(same) and all(_level(front.outcomes[e]) >= _level(each) for e, each in row.outcomes.items())
+
+    return [row for row in rows if row.name not in fronts or not is_shown_by(fronts[row.name], row)]
+
+
+def _level(outcome: Outcome) -> tuple[int, int]:
+    return outcome.badness[0], outcome.shown.badness[0]
+
+
 def table_of(
     rows: Sequence[ServiceResult],
     events: Sequence[Event],
     names: Mapping[str, str],
     limit: int | None,
-    told: Sequence[Harm] = (),
+    told: Sequence[Cell] = (),
 ) -> Table:
     """The table of the events that do harm.
 
     limit: the most lines of cells. None gives each row its own, and puts further columns into a second table.
-    told: the harms that the report goes on to describe. Their rows and events are the last to lose their place.
+    told: the cells that the report describes. Their rows come first, and their events are the last to be left out.
     """
     wanted = harmful(rows, events)
     if not wanted:
         return Table()
+    rows = rows if limit is None else table_rows(rows, told)
     columns = wanted if limit is None else _fitting(rows, wanted, [each.event for each in told])
-    first = [row.name for each in told for row in (each.row, *each.down[:1])]
-    addresses, services = [row for row in rows if row.is_address], [row for row in rows if not row.is_address]
-    groups = _groups(addresses, columns, limit and max((limit + 2) // 3, limit - len(services)), first)
-    groups += _groups(services, columns, limit and limit - len(groups), first)
+    groups = _groups(rows, columns, limit, [each.row.name for each in told])
     worst = [[max((row.outcomes[event.name] for row in group), key=_badness) for group in groups] for event in columns]
     pods = _column(("", "pods"), map(_pods, groups))
     others = [_column(event.heading, map(cell, cells)) for event, cells in zip(columns, worst, strict=True)]
     longest = MAX_LABEL if limit is None else min(MAX_LABEL, WIDTH - sum(len(each[0]) for each in (pods, *others)))
-    labels = ["", "", *(_label(each, rows, columns, names, longest) for each in groups)]
+    labels = ["", "", *(_label(each, columns, names, longest) for each in groups)]
     width, blocks = min(max(map(len, labels)), longest), [pods]
     for column in others:
         if width + len(blocks[-1][0] + column[0]) > WIDTH:
@@ -109,59 +125,39 @@ def _fitting(rows: Sequence[ServiceResult], events: Sequence[Event], first: Sequ
 
 
 def _groups(rows: Group, events: Sequence[Event], limit: int | None, first: Sequence[str]) -> list[Group]:
-    """The rows of each line, the worst first.
+    """The rows of each line: those in `first` with what they take down, and then the worst.
 
-    Equal rows share a line. If that is not enough, rows share one whose outages differ only in their length. If that
-    is not enough either, the last line takes those that show no new kind of outage, and then the mildest.
+    Equal rows share a line. If that is not enough, the last line takes the rest.
     """
-    ordered = sorted(rows, key=lambda row: sorted(row.outcomes[e.name].badness for e in events)[::-1], reverse=True)
 
-    def grouped(key: Callable[[ServiceResult], object]) -> list[Group]:
-        alike: dict[object, list[ServiceResult]] = {}
-        for row in ordered:
-            alike.setdefault(key(row), []).append(row)
-        return [sorted(each, key=lambda row: (*first, row.name).index(row.name)) for each in alike.values()]
+    def order(row: ServiceResult) -> tuple[object, ...]:
+        needed = (name for each in row.outcomes.values() if row.pods != 1 for name in each.fails_with)
+        place = min((first.index(n) for n in (row.name, *row.services, *needed) if n in first), default=len(first))
+        return -place, row.is_address, sorted((row.outcomes[e.name].badness for e in events), reverse=True)
 
-    groups = grouped(lambda row: row.name if limit is None else _cells(row, events))
+    alike: dict[object, list[ServiceResult]] = {}
+    for row in sorted(rows, key=order, reverse=True):
+        alike.setdefault(row.name if limit is None else _cells(row, events), []).append(row)
+    groups: list[Group] = [*alike.values()]
     if limit is None or len(groups) <= limit:
         return groups
-    groups = grouped(lambda row: _kinds(row, events))
-    if len(groups) <= limit:
-        return groups
-    seen, new = set[object](), list[bool]()
-    for group in groups:
-        new.append(not seen.issuperset(_kinds(group[0], events)))
-        seen.update(_kinds(group[0], events))
-    kept = sorted(range(len(groups)), key=lambda n: (not new[n], groups[n][0].name not in first))[: limit - 1]
-    rest = [row for number, group in enumerate(groups) if number not in kept for row in group]
-    return [*(groups[number] for number in sorted(kept)), rest]
+    return [*groups[: limit - 1], [row for group in groups[limit - 1 :] for row in group]]
 
 
 def _cells(row: ServiceResult, events: Sequence[Event]) -> tuple[str, ...]:
     return _pods([row]), *(cell(row.outcomes[event.name]) for event in events)
 
 
-def _kinds(row: ServiceResult, events: Sequence[Event]) -> frozenset[object]:
-    """The outages of a row, without their lengths."""
-    found = ((event.name, row.outcomes[event.name]) for event in events)
-    return frozenset((name, o.badness[0], o.shown.badness[0], bool(o.stuck)) for name, o in found if o.shown.badness[0])
-
-
 def _badness(outcome: Outcome) -> tuple[object, ...]:
     return outcome.badness, outcome.shown.badness, bool(outcome.may_fail_with), outcome.is_possible
 
 
-def _label(group: Group, rows: Group, events: Sequence[Event], names: Mapping[str, str], longest: int) -> str:
+def _label(group: Group, events: Sequence[Event], names: Mapping[str, str], longest: int) -> str:
     """The first name, and the others or their number. Only a label that is longer than a whole line is cut."""
-    shown, more, sorts = [names[row.name] for row in group], len(group) - 1, {row.sort for row in group}
-    many = f"{len(group)} {plural(group[0].sort) if len(sorts) == 1 else 'rows'}"
-    is_all = len(group) == sum(row.sort in sorts for row in rows)
+    if len({_cells(row, events) for row in group}) > 1:  # a name would be misleading beside the outage of another row
+        return f"{len(group)} more, at worst"
+    shown, more = [names[row.name] for row in group], len(group) - 1
     labels = [", ".join(shown), *[f"{shown[0]} and {more} more", f"{shown[0]} +{more}"] * (more > 0)]
-    if len({_cells(row, events) for row in group}) > 1:  # a name would be misleading beside an outage of another kind
-        named = labels if len({_kinds(row, events) for row in group}) == 1 else ()
-        labels = [f"{each}, at worst" for each in (*named, many if is_all else f"{len(group)} more")]
-    elif more and is_all:
-        labels.insert(1, f"both {plural(group[0].sort)}" if more == len(sorts) == 1 else f"all {many}")
     label = next((each for each in labels if len(each) <= longest), labels[-1])
     return label if len(label) <= WIDTH else f"{label[: WIDTH // 2]}...{label[3 - WIDTH // 2 :]}"
 

@@ -6,7 +6,7 @@ from datetime import UTC, datetime, timedelta
 from math import ceil, inf
 
 from clusterproof.checker.drill.model.events import Event, Kind
-from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome
+from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, ServiceResult
 from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.render.escape import printable
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
@@ -133,9 +133,9 @@ def short_names(names: Iterable[str]) -> dict[str, str]:
     }
 
 
-def plural(sort: str) -> str:
-    """The plural of `ServiceResult.sort`."""
-    return f"{sort}es" if sort == "address" else f"{sort}s"
+def pods_text(row: ServiceResult) -> str:
+    """The pods of a row, to follow "has"."""
+    return "a pod on each node" if row.pods is None else "one pod" if row.pods == 1 else f"{row.pods} pods"
 
 
 def some_names(names: Iterable[str]) -> str:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, note_on
+from clusterproof.checker.drill.model.notes import Note, note_on
 from clusterproof.checker.drill.plan.quorums import is_protected
 from clusterproof.checker.drill.rules.rule import Facts, assumption, warning
 from clusterproof.models.kubernetes.setup.workloads import full_name
@@ -48,17 +48,19 @@ def reset_replicas(facts: Facts) -> Iterator[Note]:
             yield note_on(workload, replicas=scaler.reset_to, least=scaler.min_replicas, most=scaler.max_replicas)
 
 
-@assumption(
-    "One drain at a time", "One drain at a time. Without a PodDisruptionBudget, faster ones can stop all pods of {0}."
+@warning(
+    "Several pods have no PodDisruptionBudget",
+    "{0} {0:has|have} no PodDisruptionBudget, so nothing keeps a drain from taking the last pod.",
+    "The drill drained one worker at a time.",
 )
 def drain_pace(facts: Facts) -> Iterator[Note]:
     """The Services that survive an upgrade only because of its pace: no budget holds back the next drain."""
     own = ((each, one.as_written.pod_disruption_budgets) for one in facts.applications for each in one.workloads)
     unprotected = {full_name(workload) for workload, budgets in own if not is_protected(workload, budgets)}
-    for row in facts.services:
+    for row in () if facts.present.only_nodes else facts.services:
         is_exposed = row.takes_requests and row.broken is None and unprotected.issuperset(row.workloads)
         if is_exposed and row.survives_with_several_pods("upgrade"):
-            yield note_on(row.name, origin=Basis.ASSUMED)
+            yield note_on(row.name)
 
 
 _REPLACED = (

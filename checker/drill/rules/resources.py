@@ -26,6 +26,8 @@ DISK = "ephemeral-storage"
 MIN_LIMIT = 2**12
 """One page of memory or block of a disk, in bytes. A lower limit comes from a missing unit, or from m for Mi."""
 LARGE_VOLUME = 2**30
+NEAR_LIMIT = 90
+"""In percent of the limit."""
 _JAVA = re.compile(r"(?<![\w-])(?:-Xmx|-XX:MaxHeapSize=)(\d{1,15})([kmgt]?)\b", re.IGNORECASE)
 _NODE = re.compile(r"(?<![\w-])--max[-_]old[-_]space[-_]size[= ](\d{1,9})\b")
 _UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30, "t": 2**40}
@@ -164,13 +166,28 @@ def _heaps(text: str) -> Iterator[tuple[str, int]]:
     yield from ((found[0], int(found[1]) * MEBIBYTE) for found in _NODE.finditer(text))
 
 
-@assumption(
-    "The use of memory is one sample",
-    "The use of memory is one sample, no peak[[; {node} is {full}% full]]"
-    "[[; {closest} is at {percent}% of its limit]].",
+@warning(
+    "A container is close to its limit of memory",
+    "A container of {0} uses {percent}% of its memory limit, {limit:bytes}.",
 )
+def near_memory_limit(facts: Facts) -> Iterator[Note]:
+    """The fullest container of each workload, the fullest first. The use includes caches."""
+    present = facts.present
+    shares = [
+        (100 * use / limit, name, limit)
+        for name, real in present.workloads.items()
+        for pod in real.pods
+        for container, use in present.status.memory.get((pod.namespace, pod.name), {}).items()
+        if present.is_exact and container in pod.resources and (limit := pod.resources[container].memory_limit)
+    ]
+    fullest = {name: (share, name, limit) for share, name, limit in sorted(shares) if share > NEAR_LIMIT}
+    for share, name, limit in sorted(fullest.values(), reverse=True):
+        yield note_on(name, percent=round(share), limit=limit)
+
+
+@assumption("The use of memory is one sample", "The use of memory is one sample, no peak[[; {node} is {full}% full]].")
 def memory_headroom(facts: Facts) -> Iterator[Note]:
-    """The fullest worker, and the container that is closest to its limit. The use includes caches."""
+    """With the fullest worker."""
     present, used = facts.present, Counter[str]()
     if not (present.is_exact and present.status.memory):
         return
@@ -179,15 +196,7 @@ def memory_headroom(facts: Facts) -> Iterator[Note]:
     nodes = facts.nodes if facts.sizes_known else ()
     sizes = {node.name: size for node in nodes if (size := node.allocatable.get("memory"))}
     full, node = max(((ceil(100 * used[name] / size), name) for name, size in sizes.items()), default=(0, ""))
-    shares = [
-        (ceil(100 * use / limit), Ref.named(name))
-        for name, real in present.workloads.items()
-        for pod in real.pods
-        for container, use in present.status.memory.get((pod.namespace, pod.name), {}).items()
-        if container in pod.resources and (limit := pod.resources[container].memory_limit)
-    ]
-    percent, closest = max(shares, default=(0, None))
-    yield Note(data={"node": node, "full": full, "closest": closest, "percent": percent})
+    yield Note(data={"node": node, "full": full})
 
 
 @unchecked(

@@ -3,7 +3,8 @@
 A certain block also changes the cells of its client.
 """
 
-from collections.abc import Iterator
+import re
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
@@ -12,11 +13,13 @@ from clusterproof.checker.drill.rules.rule import Facts, assumption, mistake, qu
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Backend
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY
+from clusterproof.models.kubernetes.manifests.routes import routes
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 
 _PLUGIN = "Does a policy of the network plugin let {0} reach {server}? {1:kind} does not."
 _NO_OTHER = "no other policy in the manifests allows it."
 _ALLOW = "Allow {direction} port {ports} of the pods."
+_SERVICE_KEY = re.compile(r"(service|svc|backend|upstream)(name|ref)?s?$", re.IGNORECASE)
 
 
 def _backends(facts: Facts) -> list[Backend]:
@@ -45,6 +48,30 @@ def proxy(facts: Facts) -> Iterator[Note]:
         if each.missing_controller or (each.controller and f"Service/{each.controller}" not in facts.rows)
     )
     return (note_on(Ref(ADDRESS, address), proxy=proxy) for address, proxy in dict.fromkeys(missing))
+
+
+@unchecked("unread objects that name a Service", "{0:kind}, which {0:names|name} a Service but {0:was|were} not read.")
+def unread_kind(facts: Facts) -> Iterator[Note]:
+    """Such an object may be a route, whose address then has no row."""
+    manifests = facts.manifests
+    others = {each.source for each in manifests.others} - {each.by.source for each in routes(manifests.written)}
+    services = {each.metadata.name for each in manifests.services}
+    for each in manifests.written:
+        if each.source in others and not services.isdisjoint(_service_names(each.value("spec"))):
+            yield note_on(each)
+
+
+def _service_names(value: object, *, is_reference: bool = False) -> Iterator[str]:
+    """The names below a key such as `services`, `backendRef` or `serviceName`, or beside `kind: Service`."""
+    if isinstance(value, Mapping):
+        is_reference |= value.get("kind") == "Service"
+        for key, each in value.items():
+            is_name = bool(_SERVICE_KEY.search(key)) or (is_reference and key == "name")
+            yield from _service_names(each, is_reference=is_name)
+    elif isinstance(value, list):
+        yield from (name for each in value for name in _service_names(each, is_reference=is_reference))
+    elif isinstance(value, str) and is_reference:
+        yield re.split("[.:]", value.rpartition("//")[2])[0]
 
 
 @assumption(

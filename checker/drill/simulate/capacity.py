@@ -7,7 +7,7 @@ import attrs
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import ZONE
-from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
+from clusterproof.models.kubernetes.decisions.scheduler import may_run_on, node_rules
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
     STANDARD_RESOURCES,
     capacity_of,
@@ -49,12 +49,13 @@ def has_ample_capacity(manifests: api.Manifests, nodes: Nodes) -> bool:
         if count is None:
             on_each_node += requests
             continue
-        rules = repr((spec.node_name, spec.tolerations, spec.node_selector, spec.required_node_affinity))
-        if rules not in usable_by_rules:
-            without_requests = attrs.evolve(spec, containers=(), init_containers=(), overhead={})
-            usable_by_rules[rules] = frozenset(node.name for node in nodes if may_run_on(without_requests, node))
-        usable = usable_by_rules[rules]
-        if _depends_on_other_pods(spec):
+        rules = node_rules(spec)
+        if repr(rules) not in usable_by_rules:
+            usable_by_rules[repr(rules)] = frozenset(node.name for node in nodes if may_run_on(rules, node))
+        usable = usable_by_rules[repr(rules)]
+        if _depends_on_other_pods(spec):  # such rules also refuse the nodes that lack their topologyKey
+            without_requests = attrs.evolve(spec, containers=(), init_containers=(), overhead={}, requests={})
+            usable = frozenset(node.name for node in nodes if may_run_on(without_requests, node))
             constrained[usable] = constrained.get(usable, Counter()) | requests
         demands.setdefault(usable, Counter()).update({name: count * amount for name, amount in requests.items()})
         largest[usable] = largest.get(usable, Counter()) | requests

@@ -100,6 +100,8 @@ class DrilledCluster:
     """For the event `change`, the version with which the cluster begins."""
     spare_names: int = 0
     """The further pod names for each replica, which a run gets once it has run out of them."""
+    tries_remedies: bool = False
+    """Whether the user may delete any Node."""
 
     def with_applications(self, applications: Iterable[Application]) -> DrilledCluster:
         """The same cluster with changed applications."""
@@ -334,7 +336,9 @@ def scope_of(cluster: DrilledCluster, new_nodes: Sequence[api.NodeSpec] = ()) ->
     names |= {"exhaust-memory": None} if cluster.present.may_run_out_of_memory else {}
     failing = filter(cluster.present.is_failing, map(full_name, cluster.site.workloads))
     replaced = tuple(node.name for node in (*nodes, *new_nodes)) if new_nodes else ()
-    targets = {"delete_node": replaced, "exclude_from_balancers": replaced}
+    deletable = tuple(node.name for node in (*nodes, *new_nodes)) if cluster.tries_remedies else replaced
+    names |= {"delete-node": None} if deletable else {}
+    targets = {"delete_node": deletable, "exclude_from_balancers": replaced}
     # `Calls` adds the outages of a proxy to its addresses, so that the fixes of applications need no proxy.
     backends = tuple(attrs.evolve(b, controller="") for each in cluster.applications for b in each.backends)
     return Scope(

@@ -1,7 +1,7 @@
 """A simulated cluster that a drill deploys, strikes, and takes back to an earlier moment."""
 
 from collections import deque
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import cached_property
 from itertools import pairwise, starmap
@@ -243,6 +243,15 @@ class World:
         run.timelines = self.needs.with_endless_loops(timelines)
         run.fewer_pods = {name for name in found if sim.watched((name, "running")) < running[name]}
         return run
+
+    def follow(self, steps: Iterable[EventStep]) -> None:
+        """Take some steps without a record, and go on until the cluster is quiet. Raises LimitError."""
+        self._follow(deque(steps))
+
+    def apply_again(self) -> None:
+        """Apply the manifests with which the cluster was deployed. Raises LimitError."""
+        self._send(0, self.documents["good"].start)
+        self.follow(())
 
     def on_rows(self, event: Event, script: Script) -> tuple[Compiled, Path]:
         """Play a script, and return its steps as a check takes them. They begin once kubectl knows what to send."""

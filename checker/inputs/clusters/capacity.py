@@ -14,10 +14,9 @@ from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, p
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
-from clusterproof.models.kubernetes.decisions.scheduler import NodeInfo, PlacedPod
+from clusterproof.models.kubernetes.decisions.scheduler import NODE_FILTERS, NodeInfo, PlacedPod, node_rules
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import inter_pod_affinity
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import node_affinity
-from clusterproof.models.kubernetes.decisions.scheduling.node_name import node_name
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import node_ports
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
     STANDARD_RESOURCES,
@@ -30,14 +29,11 @@ from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread imp
     hard_constraints,
     pod_topology_spread,
 )
-from clusterproof.models.kubernetes.decisions.scheduling.scheduling_gates import scheduling_gates
-from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import taint_toleration
 from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 
-_NODE_FILTERS = (scheduling_gates, node_name, taint_toleration, node_affinity)
 _POD_FILTERS = (node_ports, pod_topology_spread, inter_pod_affinity)
-"""The scheduler's filters that read only the node, and those that read other pods. Resources are checked separately."""
+"""The scheduler's filters that read other pods. Resources are checked separately."""
 _UNLIMITED = (*STANDARD_RESOURCES, "pods")
 """A node that does not state these resources has enough of them, as in `fits_request`."""
 
@@ -129,13 +125,11 @@ class _Cluster:
             self.node_classes.setdefault(kind, []).append(node)
 
     def _usable_for(self, pod: PlacedPod) -> frozenset[str]:
-        spec = pod.spec
-        key = repr(
-            (spec.scheduling_gates, spec.node_name, spec.tolerations, spec.node_selector, spec.required_node_affinity)
-        )
+        pod = PlacedPod(spec=node_rules(pod.spec))
+        key = repr(pod.spec)
         if key not in self._usable:
             infos = [NodeInfo(spec=node) for node in self.nodes]
-            self._usable[key] = frozenset(i.spec.name for i in infos if not any(f(pod, i, ()) for f in _NODE_FILTERS))
+            self._usable[key] = frozenset(i.spec.name for i in infos if not any(f(pod, i, ()) for f in NODE_FILTERS))
             self._selected.append(frozenset(i.spec.name for i in infos if node_affinity(pod, i, ()) is None))
         return self._usable[key]
 

@@ -43,6 +43,11 @@ class Documents:
         """Every object, for a check that reads all of them again."""
         return cls({_key(*each.key): Resource(each.node, each.source.file) for each in manifests.written})
 
+    def value(self, head: Yaml) -> Yaml:
+        """The plain value of the object that a patch is for; empty if there is none."""
+        found = self.by_key.get(key_of(head))
+        return value_of(found.node) if found else {}
+
     def patched(self, patches: Iterable[Yaml], source: Source) -> Documents:
         """The documents after some strategic merge patches. source: the place of an object that is new."""
         changed: dict[Key, Resource | None] = {}

@@ -24,7 +24,6 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_ports import host_
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import node_resources_fit
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import (
     hard_constraints,
-    pod_topology_spread,
     spread_filter,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
@@ -39,8 +38,6 @@ Label = tuple[str, str]
 ANY_LABEL: Label = ("", "")
 """A label that every pod has. Selectors that name no label are indexed under it."""
 
-_POD_FILTERS = (node_ports, node_resources_fit, volume_binding, pod_topology_spread, inter_pod_affinity)
-_NODE_FILTERS = tuple(each for each in filters.FILTERS if each not in _POD_FILTERS)
 _RESOURCE_SCORES = ("NodeResourcesFit", "NodeResourcesBalancedAllocation")
 
 
@@ -74,6 +71,8 @@ class SchedulerIndex:
         self._priorities: Counter[int] = Counter()
         self._positions = {p: number for number, p in enumerate(scope.neighbours)}
         self._incoming: dict[tuple[OwnerId | None, Hashable], PlacedPod] = {}
+        self._rules: dict[int, tuple[str, PlacedPod, PodSpec]] = {}
+        """By the id of a spec: the key of its node rules, a pod with only these, and the spec, to keep the id taken."""
         self._eligible: dict[Hashable, list[NodeId]] = {}
         self._full: dict[NodeId, NodeInfo] = {}
         self._resource_scores: dict[NodeId, dict[Hashable, int | None]] = {n: {} for n in scope.nodes}
@@ -223,19 +222,15 @@ class SchedulerIndex:
 
     def _eligible_nodes(self, pod: PlacedPod) -> list[NodeId]:
         """The nodes that pass the filters which look at no other pod."""
-        spec = pod.spec
-        key = (
-            spec.tolerations,
-            tuple(spec.node_selector.items()),
-            spec.required_node_affinity,
-            spec.node_name,
-            spec.scheduling_gates,
-        )
+        if id(pod.spec) not in self._rules:
+            rules = filters.node_rules(pod.spec)
+            self._rules[id(pod.spec)] = repr(rules), PlacedPod(spec=rules), pod.spec
+        key, bare, _ = self._rules[id(pod.spec)]
         found = self._eligible.get(key)
         if found is None:
             nodes = [(n, node) for n, node in self._empty.items() if node is not None]
             found = self._eligible[key] = [
-                n for n, node in nodes if not any(each(pod, node, ()) for each in _NODE_FILTERS)
+                n for n, node in nodes if not any(each(bare, node, ()) for each in filters.NODE_FILTERS)
             ]
         return found
 

@@ -44,6 +44,8 @@ from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import v
 
 __all__ = [
     "FILTERS",
+    "NODE_FIELDS",
+    "NODE_FILTERS",
     "NodeInfo",
     "PlacedPod",
     "depends_on_pods",
@@ -53,6 +55,7 @@ __all__ = [
     "fit_error",
     "is_constrained_by",
     "may_run_on",
+    "node_rules",
     "static_feasible",
     "status_code",
 ]
@@ -73,6 +76,18 @@ FILTERS: tuple[Filter, ...] = (
 
 Source: pkg/scheduler/apis/config/v1/default_plugins.go
 """
+NODE_FILTERS: tuple[Filter, ...] = FILTERS[: FILTERS.index(node_ports)]
+"""The filters that look neither at other pods nor at resources."""
+NODE_FIELDS = ("scheduling_gates", "node_name", "tolerations", "node_selector", "required_node_affinity")
+"""All that they read of a pod."""
+
+
+def node_rules(spec: PodSpec) -> PodSpec:
+    """A spec with only the `NODE_FIELDS`.
+
+    A cache has to use it both as its key and as the input of the filters, so that the two cannot differ.
+    """
+    return PodSpec(**{name: getattr(spec, name) for name in NODE_FIELDS})
 
 
 def feasible(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeInfo]) -> Refusal | None:
@@ -134,7 +149,7 @@ def static_feasible(pod: PodSpec, node: NodeSpec, lasting_taints: Sequence[Taint
     """
     incoming = PlacedPod(spec=pod)
     bare = NodeInfo(spec=node, taints=node.taints if lasting_taints is None else tuple(lasting_taints))
-    for each in (scheduling_gates, node_name, taint_toleration, node_affinity, node_resources_fit):
+    for each in (*NODE_FILTERS, node_resources_fit):
         reason = each(incoming, bare, (bare,))
         if reason is not None:
             return reason

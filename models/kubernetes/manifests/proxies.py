@@ -14,7 +14,7 @@ from functools import cached_property
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.written import ObjectKey, WrittenObject, at, items_of
-from clusterproof.models.kubernetes.manifests.routes import gateways_of
+from clusterproof.models.kubernetes.manifests.routes import TRAEFIK_ROUTES, gateways_of
 
 NGINX = "ingress-nginx"
 
@@ -92,6 +92,8 @@ class Proxies:
         """The class of an Ingress, or of the first Gateway of a route."""
         if route.kind == "Route":
             return RouteClass(name="openshift-default")
+        if route.kind in TRAEFIK_ROUTES:
+            return RouteClass(name="traefik")
         if route.kind == "Ingress":
             name = route.value("spec.ingressClassName") or route.metadata.annotations.get("kubernetes.io/ingress.class")
             return self._class("IngressClass", name or self._default_class, "spec.controller")

@@ -1,8 +1,9 @@
-"""Reads the backends of Ingresses, Gateway API routes, OpenShift Routes and Istio VirtualServices.
+"""Reads the backends of Ingresses, Gateway API routes, and the routes of OpenShift, Istio and Traefik.
 
 Sources: https://kubernetes.io/docs/concepts/services-networking/ingress/,
-https://gateway-api.sigs.k8s.io/reference/spec/, openshift/api (route/v1/types.go), and
-https://istio.io/latest/docs/reference/config/networking/virtual-service/
+https://gateway-api.sigs.k8s.io/reference/spec/, openshift/api (route/v1/types.go),
+https://istio.io/latest/docs/reference/config/networking/virtual-service/, and
+https://doc.traefik.io/traefik/routing/providers/kubernetes-crd/
 """
 
 from __future__ import annotations
@@ -27,6 +28,8 @@ Source: https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/gu
 CANARY = "nginx.ingress.kubernetes.io/canary"
 GATEWAY_API, ISTIO = "gateway.networking.k8s.io", "networking.istio.io"
 GATEWAY_ROUTES = ("HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute")
+TRAEFIK = ("traefik.io", "traefik.containo.us")
+TRAEFIK_ROUTES = ("IngressRoute", "IngressRouteTCP", "IngressRouteUDP")
 
 
 @frozen(kw_only=True)
@@ -62,6 +65,8 @@ def routes(written: Sequence[WrittenObject]) -> Iterator[Route]:
             yield from _openshift_routes(each)
         elif (group, each.kind) == (ISTIO, "VirtualService"):
             yield from _virtual_service_routes(each)
+        elif group in TRAEFIK and each.kind in TRAEFIK_ROUTES:
+            yield from _traefik_routes(each)
 
 
 def gateways_of(route: WrittenObject) -> list[ObjectKey]:
@@ -116,9 +121,7 @@ def _ingress_routes(ingress: WrittenObject) -> Iterator[Route]:
             yield from _route(ingress, address, name, number, is_idle=is_idle)
             continue
         for target in _action_targets(ingress, _text(name)):
-            service, target_port = at(target, "serviceName"), at(target, "servicePort")
-            if isinstance(target_port, str) and re.fullmatch(r"[0-9]{1,5}", target_port):
-                target_port = int(target_port)
+            service, target_port = at(target, "serviceName"), _number(at(target, "servicePort"))
             yield from _route(ingress, address, service, target_port, is_idle=at(target, "weight") == 0)
 
 
@@ -183,6 +186,34 @@ def _virtual_service_routes(service: WrittenObject) -> Iterator[Route]:
             port, is_idle = at(target, "destination", "port", "number"), len(targets) > 1 and not at(target, "weight")
             for address in (("" if host == "*" else host) + path for host in hosts for path in paths):
                 yield from _route(service, address, named[1], port, named[2] or "", is_idle=is_idle) if named else ()
+
+
+def _traefik_routes(route: WrittenObject) -> Iterator[Route]:
+    """The routes of an IngressRoute to Services. A name with @ is that of another provider, such as api@internal."""
+    for rule in items_of(route.value("spec.routes")):
+        match = _text(at(rule, "match"))
+        hosts = [each for each in _arguments("Host|HostSNI", match) if each != "*"] or [""]
+        paths = [*map(_path, _arguments("Path|PathPrefix", match))] or [""]
+        for target in items_of(at(rule, "services")):
+            name, namespace, is_idle = at(target, "name"), _text(at(target, "namespace")), at(target, "weight") == 0
+            if at(target, "kind") in (None, "Service") and "@" not in _text(name):
+                for address in (host + path for host in hosts for path in paths):
+                    yield from _route(route, address, name, _number(at(target, "port")), namespace, is_idle=is_idle)
+
+
+def _arguments(matchers: str, rule: str) -> list[str]:
+    """The arguments of some matchers in a rule of Traefik, unless they are negated.
+
+    >>> _arguments("Host", "(Host(`a.io`, `b.io`) || Host(`c.io`)) && !Host(`d.io`)")
+    ['a.io', 'b.io', 'c.io']
+    """
+    calls = re.findall(rf"(?<![!\w])(?:{matchers})\(([^()]*)\)", rule)
+    return [each for call in calls for each in re.findall(r'[`"]([^`"]*)[`"]', call)]
+
+
+def _number(port: object) -> object:
+    """A port that may be a number in quotes."""
+    return int(port) if isinstance(port, str) and re.fullmatch(r"[0-9]{1,5}", port) else port
 
 
 def _route(

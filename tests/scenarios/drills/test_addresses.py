@@ -30,7 +30,7 @@ def test_an_address_is_down_with_its_proxy() -> None:
 
     assert [found.cell(ADDRESS)[key] for key in ("outcome", "fails_with")] == ["down", ["Service/edge"]]
     assert [each["object"] for each in found.data["findings"]] == ["Service/edge"]
-    assert found.said.startswith("When a container crashes, both addresses can be down for up to 10s.")
+    assert found.said.startswith("When a container crashes, shop.example.com can be down for 10s, together with edge,")
     assert "edge has one pod. It is down for 10s when a container crashes. That takes down shop" in found.said
 
 
@@ -115,7 +115,7 @@ def test_the_stop_race_is_told_once_and_gets_no_column() -> None:
     assert ([found.cell(name)["partly_seconds"] for name in (ADDRESS, "web")], found.code) == ([5, 2], 0)
     assert found.said.startswith(f"No outage: {ADDRESS} and 1 Service keep answering. Drilled 1 of 1 workload.")
     assert "A few requests fail, for at most 5s, when a rollout is restarted." in found.said
-    assert "For web: a preStop pause ends the errors (up to 5s)" in found.said
+    assert "web has no preStop pause: requests fail for up to 5s" in found.said
     assert "ingress or gateway pods" in found.said
 
 

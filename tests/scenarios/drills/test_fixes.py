@@ -99,10 +99,10 @@ def test_no_probe_for_udp() -> None:
 
 
 def test_the_cause_of_a_recreated_deployment() -> None:
-    """If a Deployment with the strategy Recreate cannot surge, the cause is that all pods stop at once."""
+    """If a Deployment with the strategy Recreate cannot surge, the cause is that field as it is written."""
     found = fixes_for("rollout", 2, (web(2, ports(80, hostPort=80), strategy=RECREATE),))
 
-    assert found["no-surge"]["cause"] == "A rollout stops all pods at once"
+    assert found["no-surge"]["cause"] == "strategy: {type: Recreate}"
 
 
 def test_a_daemon_set_that_stops_everywhere() -> None:
@@ -168,7 +168,7 @@ def test_a_second_pod_makes_another_budget_unnecessary() -> None:
     """If a budget keeps the only pod from being drained, a second pod is proposed, and not another budget, too."""
     [(kind, fix)] = fixes_for("upgrade", 2, (web(1), budget(minAvailable=1))).items()
 
-    assert (kind, fix["cause"]) == ("second-pod", "One pod, which a PodDisruptionBudget does not let go")
+    assert (kind, fix["cause"]) == ("second-pod", "replicas: 1")
 
 
 def test_a_new_budget_gets_a_free_name() -> None:
@@ -274,7 +274,7 @@ def test_pods_that_tolerate_everything() -> None:
     """Pods that tolerate every taint stay on a lost worker permanently, until they name their taints."""
     [effect] = fixes_for(*HELPED["leave-lost-nodes"])["leave-lost-nodes"]["effects"]
 
-    assert effect["before"]["action"] == "delete its pods on the lost worker, which tolerate that permanently"
+    assert effect["before"]["action"] == "delete the Node"
     assert effect["after"]["seconds"] == 360
     assert "leave-lost-nodes" in fixes_for("worker-lost", 2, (web(pod=TOLERANT),))  # one of two pods stays missing
 
@@ -364,7 +364,7 @@ def test_second_pods_that_take_the_capacity_of_a_neighbour() -> None:
     nginx = {"image": "nginx", **requests(cpu=1)}
     apps = app("a", nginx | ports(80) | NO_PROBE), app("b", nginx), app("db", nginx | REDIS)
 
-    found = drill("worker-lost bad-release", *apps, options=f"{SMALL} -v")
+    found = drill("worker-lost bad-release", *apps, options=f"{SMALL} -v --twice=all")
 
     assert "readiness-probe" in found.kinds("changes")
     assert ("second-pod" in found.kinds("changes"), "second-pod" in found.kinds("questions")) == (False, True)
@@ -373,7 +373,13 @@ def test_second_pods_that_take_the_capacity_of_a_neighbour() -> None:
 
 def test_no_outage_ends_while_the_database_is_down() -> None:
     """A second pod ends no outage of an address whose Service needs a database that stays down."""
-    found = drill("container-crash", app("web", {"image": "nginx"}, needs="db"), app("db", REDIS), ingress())
+    found = drill(
+        "container-crash",
+        app("web", {"image": "nginx"}, needs="db"),
+        app("db", REDIS),
+        ingress(),
+        options="--twice=web",
+    )
 
     [fix] = found.data["changes"]
     assert "it ends its own outages (container crashes), but it still fails with db" in found.said

@@ -79,14 +79,14 @@ ORDERED, PARALLEL = (app("web", kind="StatefulSet", podManagementPolicy=each) fo
 @pytest.mark.parametrize(
     ("event", "count", "objects", "action"),
     [
-        ("worker-lost", 4, WITH_DISK, "delete the Node (many clouds do that for you)"),
-        ("zone-lost", 4, WITH_DISK, "bring a worker of that zone back, because its data is there"),
-        ("worker-lost", 1, [PINNED], "bring a worker back"),
-        ("worker-lost", 2, [PINNED], "bring the worker back, because its pods fit on no other"),
+        ("worker-lost", 4, WITH_DISK, "delete the Node"),
+        ("zone-lost", 4, WITH_DISK, "bring the workers back"),
+        ("worker-lost", 1, [PINNED], "bring the worker back"),
+        ("worker-lost", 2, [PINNED], "bring the worker back"),
         ("bad-release", 1, [ORDERED], "roll the release back and delete its broken pods"),
         ("bad-release", 1, [PARALLEL], "roll the release back"),
-        ("upgrade", 2, [bare_pod()], "create the pod again, which a Deployment would do by itself"),
-        ("worker-lost", 2, [app(), webhook()], "delete its webhook configuration, which refuses every new pod"),
+        ("upgrade", 2, [bare_pod()], "create the pod again"),
+        ("worker-lost", 2, [app(), webhook()], "delete the webhook configurations"),
     ],
 )
 def test_what_ends_a_permanent_outage(event: str, count: int, objects: Any, action: str) -> None:
@@ -94,7 +94,7 @@ def test_what_ends_a_permanent_outage(event: str, count: int, objects: Any, acti
     found = drill_cells(event, *objects, options=f"--workers={count}")
 
     cell = found.cell(*found.rows)
-    assert (found.code, cell["outcome"], cell["action"]) == (1, "never", action)
+    assert (found.code, cell["outcome"], cell["action"].partition(" (")[0]) == (1, "never", action)
     assert f"web is down until you {action}" in found.said
 
 

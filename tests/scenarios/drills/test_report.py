@@ -6,7 +6,19 @@ import json
 import re
 
 import pytest
-from support.kubernetes.builder import app, budget, disk, env, ingress, mounts, on_nodes, postgres, service, webhook
+from support.kubernetes.builder import (
+    RECREATE,
+    app,
+    budget,
+    disk,
+    env,
+    ingress,
+    mounts,
+    on_nodes,
+    postgres,
+    service,
+    webhook,
+)
 from support.kubernetes.drills import drill, workers
 
 LONG = "a-very-long-name-that-goes-on-and-on-and-on-to-here"
@@ -35,7 +47,8 @@ def test_the_default_report_fits_one_screen(folders: int) -> None:
     text = drill(events, *objects, options=options, file=f"{LONG}/" * folders + "k8s.yaml").out
 
     assert len(text.splitlines()) <= 40
-    assert max(map(len, text.splitlines())) <= 100
+    assert all(len(line) <= 100 or max(map(len, line.split())) > 90 for line in text.splitlines())
+    assert f"{LONG}/" * folders + "k8s.yaml:" in text  # a path is never cut
     assert "\n1. dead-" in text
     assert folders or " ..." not in text  # only paragraphs that would fill the screen are cut
 
@@ -51,7 +64,7 @@ def test_findings_are_ranked_by_what_they_take_down() -> None:
 
 
 def test_the_headline_is_about_the_first_finding() -> None:
-    """A database that only probably takes three addresses down comes after what certainly takes one down."""
+    """A database that is only guessed to take three addresses down comes after what certainly takes one down."""
     callers = [
         each for name in "abc" for each in (app(name, env(DB_HOST="db"), replicas=2), ingress(name, f"{name}.io"))
     ]
@@ -59,16 +72,40 @@ def test_the_headline_is_about_the_first_finding() -> None:
 
     said = drill(CRASH, *objects, options=workers(2)).said
 
-    assert said.startswith("When a container crashes, shop.example.com can be down for 10s.")
+    assert said.startswith("When a container crashes, shop.example.com and db can be down")
     assert ("1. web has one pod." in said, "2. db has one pod." in said) == (True, True)
 
 
-def test_workloads_with_one_cause_are_one_finding() -> None:
-    """The one behind an address stands for the others, although their outages are longer."""
+def test_only_equal_outages_are_one_finding() -> None:
+    """The workload behind an address stands for another with the same outage, but not for one with a longer one."""
     said = drill(CRASH, *map(app, ("a", "b", "web")), ingress(), options="--set deployment/a.startup=5m").said
 
-    assert "1. web has one pod." in said
-    assert "The same cause affects a and b." in said
+    assert ("1. web has one pod." in said, "2. a has one pod." in said) == (True, True)
+    assert "The same outage hits b." in said
+
+
+def test_the_surprise_comes_first() -> None:
+    """A stuck drain comes before two pods that go down, and single pods come last, whatever they take down."""
+    objects = app("web"), ingress(), app("pair", replicas=2, strategy=RECREATE), app("held", replicas=2)
+
+    found = drill("rollout upgrade", *objects, budget("held", maxUnavailable=0), options=workers(3))
+
+    assert re.findall(r"(?m)^\d\. (\w+)", found.out) == ["held", "pair", "web"]
+    assert found.said.startswith("The cluster upgrade never ends for held. When a rollout is restarted, pair is down")
+    assert "Cause: maxUnavailable: 0 in PodDisruptionBudget/held." in found.said
+    assert re.findall(r"(?m)^(web|shop.example.com)  ", found.out) == ["shop.example.com"]  # one line in the table
+
+
+def test_an_unread_kind_that_names_a_service() -> None:
+    """The first screen names it, but neither an IngressRoute nor an object that names a ServiceAccount."""
+    head = "{{apiVersion: {}/v1, kind: {}, metadata: {{name: edge}}, spec: {}}}".format
+    rule = "{match: 'Host(`a.io`) && PathPrefix(`/x`)', services: [{name: web, port: 80}, {name: api@internal}]}"
+    others = head("b.io", "Tunnel", "{to: {service: 'http://web:80'}}"), head("b.io", "Task", "{serviceAccount: web}")
+
+    found = drill(CRASH, app("web"), head("traefik.io", "IngressRoute", f"{{routes: [{rule}]}}"), *others)
+
+    assert ([*found.rows], found.warned("missing-backend")) == (["a.io/x", "web"], [])
+    assert "Not checked: Tunnel/edge, which names a Service but was not read." in found.said
 
 
 def test_a_webhook_says_what_it_blocks() -> None:
@@ -111,7 +148,7 @@ def test_a_rule_has_one_name_everywhere() -> None:
 
 @pytest.mark.parametrize("budgets", [[], [budget()]])
 def test_an_upgrade_without_a_budget_rests_on_its_pace(budgets: list[object]) -> None:
-    """The assumption is named only for pods that no budget protects."""
+    """The warning is given only for pods that no budget protects."""
     found = drill("upgrade", app("web", replicas=2), *budgets, options=workers(3))
 
     assert bool(found.warned("drain-pace")) == (not budgets)

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.kubernetes.builder import NO_PROBE, app, as_text, ports
 
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.html_report import drill_document
@@ -115,12 +116,20 @@ def test_accepted_outages_are_not_red(shop: DrillResult) -> None:
     assert rows["prices and mail"].grade == "bad"
 
 
-def test_each_workload_has_its_own_yaml(shop: DrillResult) -> None:
+def test_each_workload_has_its_own_yaml(tmp_path: Path) -> None:
     """Where a change names the container, the page has the YAML of every workload under its name."""
-    [card] = [card for card in drill_document(shop).cards if "no readiness probe" in card.title]
+    file = tmp_path / "all.yaml"
+    file.write_text(as_text(*(app(name, {"name": name, **ports(80), **NO_PROBE}) for name in "ab")))
+    choice = DrillChoice(events=("bad-release",), placements=0)
 
-    assert len(card.code_by_workload) == 4
-    assert all(f"name: {name.removeprefix('Deployment/')}\n" in code for name, code in card.code_by_workload)
+    [card] = drill_document(
+        planned_drill(expanded(Request(target="", manifests=(str(file),), drill=choice))).run()
+    ).cards
+
+    assert [(name, f"name: {name[-1]}\n" in code) for name, code in card.code_by_workload] == [
+        ("Deployment/a", True),
+        ("Deployment/b", True),
+    ]
 
 
 def test_a_way_is_as_strong_as_its_weakest_link() -> None:

@@ -128,7 +128,7 @@ def test_a_fix_needs_an_answer_for_every_event(report, monkeypatch, limited) -> 
     limit_runs(monkeypatch, lambda world, event: event.name == limited and world.cluster.pods == 2)
     text = app("web", NGINX | NO_PROBE)
     monkeypatch.setattr(search, "FIX_RULES", [RULES_BY_NAME["second-pod"]])
-    found = report(text, "--event", "container-crash", "--event", "bad-release")
+    found = report(text, "--event", "container-crash", "--event", "bad-release", "--twice", "all")
 
     assert found["services"][0]["events"]["bad-release"]["outcome"] == "never"
     assert [each["kind"] for each in (*found["changes"], *found["questions"])] == ["second-pod"] * (not limited)
@@ -137,7 +137,7 @@ def test_a_fix_needs_an_answer_for_every_event(report, monkeypatch, limited) -> 
 def test_a_fix_without_an_answer_in_the_whole_cluster(report, monkeypatch) -> None:
     """Fixes that help alone become questions if the cluster with all of them has no answer."""
     limit_runs(monkeypatch, lambda world, _: world.cluster.pods == 4)
-    found = report(as_text(ONE_POD, app("api", NGINX | NO_PROBE)), "--event", "container-crash")
+    found = report(as_text(ONE_POD, app("api", NGINX | NO_PROBE)), "--event", "container-crash", "--twice=all")
 
     assert found["changes"] == []
     assert {each["question"].partition("together, ")[2] for each in found["questions"]} == {

@@ -11,13 +11,13 @@ from support.kubernetes.builder import (
     RECREATE,
     autoscaler,
     budget,
-    env,
     ports,
     read,
     said,
     service,
     workload,
 )
+from support.kubernetes.fix_cases import HOST_PATH
 from support.kubernetes.notes import noted
 
 from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
@@ -58,16 +58,11 @@ def fix(kind: str, one: Application) -> Any:
         ("oliver006/redis_exporter:v1", {}, {}, Twice.UNKNOWN),
         ("registry:5000/shop/web:1", {}, {}, Twice.UNKNOWN),
         ("gitlab-org/vault-demo/frontend:2", {}, {}, Twice.UNKNOWN),
-        ("own:1", {"args": ["--leader-elect=false"]}, {}, Twice.UNKNOWN),
-        ("own:1", {"args": ["--leader-election-namespace=a"]}, {}, Twice.UNKNOWN),
-        ("nginx:1", {}, {"others": ()}, Twice.UNKNOWN),
-        ("own-operator:1", {}, SURGE, Twice.UNKNOWN),
-        ("own:1", ELECTS, {"pod": {"hostNetwork": True}}, Twice.UNKNOWN),
-        ("own:1", ELECTS, {"others": ()}, Twice.YES),
-        ("own:1", env(ENABLE_LEADER_ELECTION="true"), {}, Twice.YES),
-        ("pgbouncer:1", ports(5432), {}, Twice.YES),
-        ("own:1", {}, {"others": (SERVICE, autoscaler())}, Twice.YES),
-        ("own:1", {}, SURGE, Twice.YES),
+        ("own:1", ELECTS, {}, Twice.UNKNOWN),
+        ("pgbouncer:1", ports(5432), {}, Twice.UNKNOWN),
+        ("own:1", {}, {"others": (SERVICE, autoscaler())}, Twice.UNKNOWN),
+        ("own:1", {}, SURGE, Twice.UNKNOWN),
+        ("nginx:1", {}, {"pod": HOST_PATH, "twice": ["all"]}, Twice.UNKNOWN),
         ("own:1", {}, {"twice": ["all"]}, Twice.YES),
         ("redis:7", {}, {"marks": said(may_run_twice="true")}, Twice.YES),
         ("nginx:1", {}, {"marks": said(may_run_twice="false")}, Twice.FORBIDDEN),
@@ -75,7 +70,7 @@ def fix(kind: str, one: Application) -> Any:
     ],
 )
 def test_evidence_for_a_second_pod(image: str, container: Any, more: Any, expected: Twice) -> None:
-    """A second pod is a fix with evidence for it, a question without evidence, and absent with evidence against."""
+    """A second pod is a fix if the user allows it, absent with evidence against it, and otherwise a question."""
     one = application(image, container, **more)
 
     found = fix("second-pod", one)

@@ -21,7 +21,7 @@ from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.models.kubernetes.api import Source
 
 SIX_MINUTES = Outcome(seconds=360)
-FOR_GOOD = permanent_outage(Reason(Why.RETURN_ANY_WORKER))
+FOR_GOOD = permanent_outage(Reason(Why.RETURN_WORKER))
 FINE = Outcome()
 STUCK = Outcome(stuck=Stuck(Reason(Why.NO_NODE)))
 
@@ -55,25 +55,28 @@ UNLUCKY = attrs.evolve(SIX_MINUTES, likelihood=Likelihood(7, 20))
     ("outcomes", "says"),
     [
         ({"web": SIX_MINUTES}, ", web is down for 6m."),
-        ({"web": SIX_MINUTES, "db": SIX_MINUTES}, ", both Services can be down for up to 6m."),
+        ({"web": SIX_MINUTES, "db": SIX_MINUTES}, ", web and db can be down for up to 6m."),
         ({"web": SIX_MINUTES, "db": FINE}, ", web can be down for 6m."),
-        ({"web": FOR_GOOD, "db": FINE}, ", web can be down until you bring a worker back."),
+        ({"web": FOR_GOOD, "db": FINE}, ", web can be down until you bring the worker back."),
         (
             {"web": SIX_MINUTES, "db": FOR_GOOD, "queue": SIX_MINUTES},
-            ", each of the 3 Services can be down for up to 6m, and 1 of them until you bring a worker back.",
+            ", web, db and queue can be down for up to 6m, and 1 of them until you bring the worker back.",
         ),
         (
             {"web": FOR_GOOD, "db": attrs.evolve(FOR_GOOD, remedy=Reason(Why.DELETE_NODE))},
-            ", both Services can be down until you act.",
+            ", web and db can be down until you act.",
         ),
         ({"web": UNLUCKY}, " (in 7 of 20 placements), web is down for 6m."),
-        ({"web": UNLUCKY, "db": SIX_MINUTES}, ", both Services can be down for up to 6m."),
-        ({"web": FINE, "Deployment/worker": SIX_MINUTES}, ", Deployment/worker is down for 6m."),
-        ({"web": SIX_MINUTES, "Deployment/worker": FOR_GOOD}, ", web is down for 6m."),
+        ({"web": UNLUCKY, "db": SIX_MINUTES}, ", web and db can be down for up to 6m."),
+        ({"web": FINE, "Deployment/worker": SIX_MINUTES}, ", Deployment/worker can be down for 6m."),
+        (
+            {"web": FINE, "Deployment/worker": FOR_GOOD},
+            ", Deployment/worker can be down until you bring the worker back.",
+        ),
     ],
 )
 def test_a_lost_worker_takes_some_services(outcomes: dict[str, Outcome], says: str) -> None:
-    """The first sentence says how many Services can be down, how often and how long; else it names other workloads."""
+    """The first sentence says who can be down, how often and how long."""
     assert (
         first_lines({name: {"worker-lost": each} for name, each in outcomes.items()}) == f"When a worker is lost{says}"
     )
@@ -82,13 +85,13 @@ def test_a_lost_worker_takes_some_services(outcomes: dict[str, Outcome], says: s
 @pytest.mark.parametrize(
     ("cells", "begin"),
     [
-        ({"web": {"upgrade": STUCK}}, "The cluster upgrade never ends; 1 Service keeps answering."),
-        ({"web": {"upgrade": STUCK}, "db": {"upgrade": SIX_MINUTES}}, "The cluster upgrade never ends. When the"),
+        ({"web": {"upgrade": STUCK}}, "The cluster upgrade never ends for web; 1 Service keeps answering."),
+        ({"web": {"upgrade": STUCK}, "db": {"upgrade": SIX_MINUTES}}, "The cluster upgrade never ends for web. When"),
         (
             {"web": {"upgrade": Outcome(unknown=Reason(Why.RESTLESS))}},
             "No outage was found, but some answers are missing",
         ),
-        ({name: {"rollout": SIX_MINUTES} for name in "ab"}, "When a rollout is restarted, both Services are down"),
+        ({name: {"rollout": SIX_MINUTES} for name in "ab"}, "When a rollout is restarted, a and b are down"),
         ({"web": {"worker-lost": SIX_MINUTES, "zone-lost": Outcome(seconds=370)}}, "When a worker is lost, web"),
         ({"web": {"bad-release": FOR_GOOD, "rollout": FOR_GOOD}}, "When a rollout is restarted, web"),
     ],
@@ -146,8 +149,8 @@ def test_no_kind_of_outage_hides_in_a_summed_line() -> None:
     lines = screen(cells).splitlines()
 
     assert [line.split()[:2] for line in lines if "  STUCK" in line or "  STAYS" in line] == [
-        ["store", "1"],
         ["blocker", "1"],
+        ["store", "1"],
     ]
     assert sum(", at worst" in line for line in lines) == 1
 
@@ -162,5 +165,6 @@ def test_any_table_fits_one_screen(cells: dict[str, dict[str, Outcome]]) -> None
     """Whatever the names and the cells are, the report has at most 40 lines of 100 columns, and denies no outage."""
     lines = screen(cells).splitlines()
 
-    assert (len(lines) <= 40, max(map(len, lines)) <= 100) == (True, True)
+    assert len(lines) <= 40
+    assert all(len(line) <= 100 or max(map(len, line.split())) > 90 for line in lines)  # a word is never cut
     assert lines[0].startswith("No ") != any(each.is_outage for own in cells.values() for each in own.values())

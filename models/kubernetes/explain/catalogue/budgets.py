@@ -30,8 +30,6 @@ from clusterproof.models.kubernetes.setup.workloads import (
 
 JOB_NAME = "job-name"
 """The label that the pods of Jobs have in every version of Kubernetes."""
-_CAUSE = "A drain takes too many pods at a time"
-_BLOCKS = "A drain never ends, because a PodDisruptionBudget lets no pod go"
 
 
 def one_budget(target: Target) -> Fix | None:
@@ -43,7 +41,7 @@ def deleting(budgets: Sequence[api.PodDisruptionBudget]) -> Fix:
     """Delete some budgets, because another one selects their pods, too."""
     found = object_fix(*({**head_of_budget(each), "$patch": "delete"} for each in budgets))
     names = " and ".join(f"PodDisruptionBudget/{each.metadata.name}" for each in budgets)
-    return found.saying("A drain fails, because several PodDisruptionBudgets select the same pods", f"delete {names}")
+    return found.saying(f"delete {names}")
 
 
 def one_at_a_time(target: Target) -> Fix | None:
@@ -62,7 +60,7 @@ def _new_budget(target: Target) -> Fix | None:
     selector = label_selector(_without_jobs(selector_of(workload), target))
     budget = {**_head(name, workload.metadata.namespace), "spec": {"maxUnavailable": 1, "selector": selector}}
     what_to_do = "add a PodDisruptionBudget that lets one pod go at a time"
-    return Fix(resources=(budget,), shown=budget).saying(_CAUSE, what_to_do, if_endless=_BLOCKS)
+    return Fix(resources=(budget,), shown=budget).saying(what_to_do)
 
 
 def _changed_budget(target: Target, old: api.PodDisruptionBudget) -> Fix | None:
@@ -80,7 +78,7 @@ def _changed_budget(target: Target, old: api.PodDisruptionBudget) -> Fix | None:
     spec = spec if old.min_available is None else {"minAvailable": None, **spec}
     question = "may its only pod stop during a drain?" if replicas_of(target.workload) == 1 and not may_grow else ""
     found = object_fix({**head_of_budget(old), "spec": spec})
-    return found.saying(_CAUSE, what_to_do, question, if_endless=_BLOCKS)
+    return found.saying(what_to_do, question)
 
 
 def _without_jobs(selector: api.LabelSelector, target: Target) -> api.LabelSelector:

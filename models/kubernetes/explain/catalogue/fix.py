@@ -28,13 +28,7 @@ class Fix:
     """The patches that kustomize cannot apply, so that the user has to make the fix by hand."""
     shown: Yaml
     """The part of the patches that a report shows. It is the same for similar workloads."""
-    cause: str = ""
-    """The problem that it solves."""
-    cause_if_endless: str = ""
-    """Replaces `cause` if a drain or a rollout does not end."""
     what_to_do: str = ""
-    evidence: str = ""
-    """The reason why it is safe for this workload, if it is not safe for all."""
     question: str = ""
     """A question for the user. The fix does harm unless the answer is yes, so `--write-fixes` skips it."""
 
@@ -43,9 +37,9 @@ class Fix:
         """The patches and the new objects."""
         return *self.patches, *self.resources
 
-    def saying(self, cause: str, what_to_do: str, question: str = "", *, if_endless: str = "") -> Fix:
+    def saying(self, what_to_do: str, question: str = "") -> Fix:
         """The same patches with their words."""
-        return attrs.evolve(self, cause=cause, what_to_do=what_to_do, question=question, cause_if_endless=if_endless)
+        return attrs.evolve(self, what_to_do=what_to_do, question=question)
 
 
 def head_of(api_version: str, kind: str, name: str, namespace: str = "") -> dict[str, Any]:
@@ -89,7 +83,7 @@ def pod_fix(workload: Workload, spec: Yaml) -> Fix:
 
 def field_fix(head: Yaml, field: str, value: Any, what_to_do: str) -> Fix:
     """A fix of one field, such as spec.paused, which its words state completely. The value None removes the field."""
-    return Fix(patches=(field_patch(head, field, value),), shown={}).saying(f"A wrong {field}", what_to_do)
+    return Fix(patches=(field_patch(head, field, value),), shown={}).saying(what_to_do)
 
 
 def field_patch(head: Yaml, field: str, value: Any) -> Yaml:

@@ -32,7 +32,6 @@ PLACES = (HOSTNAME, ZONE)
 SHORT_SECONDS = 30
 """The proposed time for which pods stay on a lost node, instead of the usual five minutes."""
 UNREACHABLE, NOT_READY = "node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready"
-_ONE_PLACE = "The pods may run in one place only"
 
 
 def allow_more_nodes(target: Target) -> Fix | None:
@@ -53,7 +52,7 @@ def allow_more_nodes(target: Target) -> Fix | None:
     if not patch:
         return _label_more_nodes(workload)
     question = "can the pods do without what is only there?"
-    return pod_fix(workload, patch).saying(_ONE_PLACE, "let them run elsewhere, too", question)
+    return pod_fix(workload, patch).saying("let them run elsewhere, too", question)
 
 
 def _label_more_nodes(workload: Workload) -> Fix | None:
@@ -64,7 +63,7 @@ def _label_more_nodes(workload: Workload) -> Fix | None:
     wanted = ",".join(f"{key}={value}" for key, value in spec.node_selector.items())
     shown = {"kind": "Node", "metadata": {"labels": dict(spec.node_selector)}}
     found = Fix(unwritable=pod_fix(workload, {"nodeSelector": None}).patches, shown=shown)
-    return found.saying(_ONE_PLACE, f"give more workers the label {wanted}", "can other workers run the pods?")
+    return found.saying(f"give more workers the label {wanted}", "can other workers run the pods?")
 
 
 def _elsewhere(terms: Sequence[api.NodeSelectorTerm]) -> tuple[api.NodeSelectorTerm, ...] | None:
@@ -84,16 +83,14 @@ def leave_at_all(target: Target) -> Fix | None:
     That does not help pods whose replacements may go to the lost nodes, too. These have to tolerate less.
     """
     spec = template_of(target.workload).spec
-    cause = "Pods tolerate lost workers permanently, so that they are never replaced"
     if isinstance(target.workload, api.DaemonSet):
         return None
     if not _returns_to_lost_nodes(spec):
-        found = leave_early(target) if tolerates_lost_node(spec) else None
-        return found and attrs.evolve(found, cause=cause)
+        return leave_early(target) if tolerates_lost_node(spec) else None
     named = [toleration(each) for each in spec.tolerations if each.key and each.key != UNREACHABLE]
     question = "can you name the taints that the pods need? New pods go to lost workers, too."
     found = pod_fix(target.workload, {"tolerations": named})
-    return found.saying(cause, "tolerate only these, and add them to this list", question)
+    return found.saying("tolerate only these, and add them to this list", question)
 
 
 def leave_early(target: Target) -> Fix | None:
@@ -111,8 +108,7 @@ def leave_early(target: Target) -> Fix | None:
         what_to_do += ", with these in front of the other tolerations"
     if written.has_host_path or (target.twice.answer is Twice.HAS_DATA and not written.claims):
         question = "may a reboot of its worker cost the data in its pod? The pod is then replaced."
-    cause = "Pods on a lost worker are replaced after 5 minutes"
-    return attrs.evolve(found, shown={"tolerations": short}).saying(cause, what_to_do, question)
+    return attrs.evolve(found, shown={"tolerations": short}).saying(what_to_do, question)
 
 
 def tolerates_lost_node(spec: api.PodSpec) -> bool:

@@ -35,7 +35,7 @@ def add_pause(workload: Workload, services: Iterable[api.Service], delay: int, v
         after_pause = max(grace - max((each.pre_stop_sleep_seconds or 0 for each in on_path), default=0), 0)
         written = {"terminationGracePeriodSeconds": max(seconds + after_pause, grace), **written}
         words.append("lengthen the grace period")
-    found = pod_fix(workload, written).saying("Pods stop while requests still come", ", and ".join(words))
+    found = pod_fix(workload, written).saying(", and ".join(words))
     return found if written and not commands else attrs.evolve(found, patches=())
 
 

@@ -30,7 +30,7 @@ def add_readiness_probe(target: Target) -> Fix | None:
     declared |= {number for each in as_written if (number := listening_port(each, ()))}
     question = next((f"does it listen on port {port}?" for port in ports.values() if port not in declared), "")
     found = pod_fix(target.workload, {"containers": containers})
-    return found.saying("No readiness probe", "add a readiness probe on the application's port", question)
+    return found.saying("add a readiness probe on the application's port", question)
 
 
 def _reached(target: Target) -> Iterator[tuple[api.Container, int]]:
@@ -52,8 +52,7 @@ def ask_earlier(target: Target) -> Fix | None:
     late = [{"name": each.name, **early} for each in template_of(target.workload).spec.containers if _is_late(each)]
     if not late:
         return None
-    cause = "The initial delay of the readiness probe is longer than a start takes"
-    return pod_fix(target.workload, {"containers": late}).saying(cause, "let the probe ask from the beginning")
+    return pod_fix(target.workload, {"containers": late}).saying("let the probe ask from the beginning")
 
 
 def _is_late(container: api.Container) -> bool:
@@ -67,6 +66,5 @@ def add_readiness_gate(target: Target) -> Fix | None:
         return None
     metadata = {"name": target.workload.metadata.namespace, "labels": dict.fromkeys(target.gate_labels, "enabled")}
     return object_fix({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}).saying(
-        "No readiness gate, so old pods go before new ones get requests",
-        f"label the Namespace with {min(target.gate_labels)}, so that pods wait for their health check",
+        f"label the Namespace with {min(target.gate_labels)}, so that pods wait for their health check"
     )

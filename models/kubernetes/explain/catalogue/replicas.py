@@ -17,7 +17,7 @@ from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twic
 
 
 def more_pods(target: Target) -> Fix | None:
-    """Run enough pods, and raise full ResourceQuotas for them. Without evidence, a second pod is a question."""
+    """Run enough pods, and raise full ResourceQuotas for them. Unless it is allowed, a second pod is a question."""
     workload, twice = target.workload, target.twice
     if not isinstance(workload, api.Deployment | api.StatefulSet) or not 0 < workload.replicas < target.pods_needed:
         return None
@@ -31,8 +31,7 @@ def more_pods(target: Target) -> Fix | None:
     if isinstance(workload, api.StatefulSet) and workload.volume_claim_templates:
         question = "do its pods copy their data to each other?"
     question = question if workload.replicas == 1 and twice.answer is Twice.UNKNOWN else ""
-    endless = "One pod, which a PodDisruptionBudget does not let go"
-    return attrs.evolve(found.saying("One pod", what_to_do, question, if_endless=endless), evidence=twice.reason)
+    return found.saying(what_to_do, question)
 
 
 def _scaled(target: Target) -> tuple[Fix, str]:
@@ -57,7 +56,5 @@ def more_instances(target: Target) -> Fix | None:
         return None
     head = head_of(maker.api_version, maker.kind, maker.metadata.name, maker.metadata.namespace)
     return object_fix(field_patch(head, maker.replicas_field, maker.safe_replicas)).saying(
-        "One pod of an operator",
-        "let the operator run a second instance",
-        if_endless="One pod of an operator, whose budget does not let it go",
+        "let the operator run a second instance"
     )

@@ -35,13 +35,8 @@ def raise_quota(target: Target) -> Fix | None:
     patches = raised_quotas(target) if target.refused_pods > 0 or replicas_of(target.workload) == 1 else []
     if not patches:
         return None
-    if target.refused_pods > 0:
-        return object_fix(*patches).saying("A ResourceQuota refuses some pods", "raise it for them and one more")
-    return object_fix(*patches).saying(
-        "A ResourceQuota refuses a second pod, even while the first one is stopping or lost",
-        "raise it for one more pod",
-        if_endless="A rollout never ends, because a ResourceQuota refuses the new pod beside the old one",
-    )
+    more = "the pods that it refuses, and one more" if target.refused_pods > 0 else "one more pod"
+    return object_fix(*patches).saying(f"raise the ResourceQuota for {more}")
 
 
 def raised_quotas(target: Target, added: int = 0) -> list[Yaml]:
@@ -85,5 +80,4 @@ def request_memory(target: Target) -> Fix | None:
                 changed.setdefault(key, []).append({"name": each.name, "resources": resources})
     if not changed:
         return None
-    cause = "The pods use more memory than they request, so a full worker evicts them"
-    return pod_fix(target.workload, changed).saying(cause, "request what they use, and a fifth more")
+    return pod_fix(target.workload, changed).saying("request what they use, and a fifth more")

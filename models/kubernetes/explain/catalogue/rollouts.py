@@ -12,7 +12,6 @@ from clusterproof.models.kubernetes.explain.catalogue.readiness import add_readi
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twice
 
 _SIDE_BY_SIDE = "may old and new pods run side by side?"
-_OLD_FIRST = "A rollout stops old pods before new ones are ready"
 
 
 def start_first(target: Target) -> Fix | None:
@@ -25,7 +24,7 @@ def start_first(target: Target) -> Fix | None:
     is_alone = workload.replicas == 1 and workload.max_surge in (0, "0%") and twice.answer is Twice.UNKNOWN
     question = _SIDE_BY_SIDE if is_alone or workload.strategy == "Recreate" else ""
     found = _rolling(workload, surge=1, unavailable=0)
-    return found and found.saying(_OLD_FIRST, "start the new pod first", question)
+    return found and found.saying("start the new pod first", question)
 
 
 def start_first_on_each_node(target: Target) -> Fix | None:
@@ -34,7 +33,7 @@ def start_first_on_each_node(target: Target) -> Fix | None:
     if not isinstance(workload, api.DaemonSet) or workload.strategy != "RollingUpdate":
         return None
     found = _rolling(workload, surge=1, unavailable=0)
-    return found and found.saying(_OLD_FIRST, "start the new pod first", "may two of its pods run on one node?")
+    return found and found.saying("start the new pod first", "may two of its pods run on one node?")
 
 
 def start_first_with_probe(target: Target) -> Fix | None:
@@ -43,9 +42,7 @@ def start_first_with_probe(target: Target) -> Fix | None:
     if probed is None or rolled is None:
         return None
     return spec_fix(target.workload, {**rolled.shown["spec"], "template": {"spec": probed.shown}}).saying(
-        "A rollout stops old pods before new ones answer",
-        "start the new pod first, and wait until it listens",
-        rolled.question or probed.question,
+        "start the new pod first, and wait until it listens", rolled.question or probed.question
     )
 
 
@@ -65,8 +62,7 @@ def stop_first(target: Target) -> Fix | None:
     else:
         found = spec_fix(workload, {"strategy": {"type": "Recreate", "rollingUpdate": None}})
         question = "may it be down during each rollout, and after a bad release until you roll back?"
-    endless = "A rollout never ends, because a new pod cannot start beside the old one"
-    return found and found.saying("A rollout stops all pods at once", what_to_do, question, if_endless=endless)
+    return found and found.saying(what_to_do, question)
 
 
 def _rolling(workload: api.Deployment | api.DaemonSet, *, surge: int, unavailable: int) -> Fix | None:
@@ -86,12 +82,9 @@ def keep_in_releases(target: Target) -> Fix | None:
     found = Fix(patches=({**head, "metadata": head["metadata"] | removed},), shown={"metadata": removed})
     if target.recreated_by.endswith("/hook"):
         return found.saying(
-            "The workload is a hook, so each release deletes it and creates it anew",
             "remove the annotation that makes it a hook",
             "can it be released without waiting for other hooks, and can the release adopt the existing object?",
         )
     return found.saying(
-        "Force=true with Replace=true, so Argo CD deletes the workload in each sync",
-        "remove these two sync options",
-        "do its releases leave the selector and other immutable fields alone?",
+        "remove these two sync options", "do its releases leave the selector and other immutable fields alone?"
     )

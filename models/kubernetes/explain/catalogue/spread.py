@@ -53,7 +53,7 @@ def even_spread(key: str, selector: api.LabelSelector, kind: str) -> dict[str, A
 def over_workers(target: Target) -> Fix | None:
     """Spread the pods evenly over the workers."""
     found = _spread(target.workload, HOSTNAME)
-    return found and found.saying("Too many pods may be on one worker", "spread the pods over the workers")
+    return found and found.saying("spread the pods over the workers")
 
 
 def over_zones(target: Target) -> Fix | None:
@@ -61,7 +61,7 @@ def over_zones(target: Target) -> Fix | None:
     found = _spread(target.workload, ZONE)
     has_disks = isinstance(target.workload, api.StatefulSet) and target.workload.volume_claim_templates
     what_to_do = "spread the pods over the zones; they then run only on workers that have the label of a zone"
-    return found and found.saying("Too many pods may be in one zone", what_to_do, _VOLUMES_APART if has_disks else "")
+    return found and found.saying(what_to_do, _VOLUMES_APART if has_disks else "")
 
 
 def _spread(workload: Workload, key: str) -> Fix | None:
@@ -76,20 +76,14 @@ def each_release(target: Target) -> Fix | None:
     constraints = template_of(target.workload).spec.topology_spread_constraints
     lacking = (each for each in constraints if each.label_selector is not None and not each.match_label_keys)
     found = _with_fields(target.workload, lacking, EACH_RELEASE) if kind_of(target.workload) == "Deployment" else None
-    return found and found.saying(
-        "A rollout undoes the spread, because the constraints count the old pods, too",
-        "add matchLabelKeys, so that only pods of the same release count",
-    )
+    return found and found.saying("add matchLabelKeys, so that only pods of the same release count")
 
 
 def leave_out_tainted(target: Target) -> Fix | None:
     """Stop counting nodes as empty places if a taint keeps the pods out, as on cordoned and lost nodes."""
     hard = hard_constraints(template_of(target.workload).spec)
     found = _with_fields(target.workload, (e for e in hard if e.node_taints_policy != "Honor"), WITHOUT_TAINTED_NODES)
-    return found and found.saying(
-        "Pods wait for a worker that is cordoned or lost, because a spread constraint counts it as empty",
-        "add nodeTaintsPolicy: Honor, so that only workers that accept the pods count",
-    )
+    return found and found.saying("add nodeTaintsPolicy: Honor, so that only workers that accept the pods count")
 
 
 def _with_fields(workload: Workload, constraints: Iterable[api.TopologySpreadConstraint], new: Yaml) -> Fix | None:
@@ -109,8 +103,7 @@ def share_workers(target: Target) -> Fix | None:
         return None
     even = even_spread(HOSTNAME, selector_of(workload), kind_of(workload))
     return pod_fix(workload, {"affinity": {"podAntiAffinity": {_REQUIRED: None}}, **even}).saying(
-        "Pods that never share a worker need more workers than there are",
-        "replace the required podAntiAffinity by an even spread, or add workers",
+        "replace the required podAntiAffinity by an even spread, or add workers"
     )
 
 
@@ -121,4 +114,4 @@ def keep_apart(target: Target) -> Fix | None:
         return None
     term = {"topologyKey": HOSTNAME, "labelSelector": label_selector(workload.selector)}
     found = pod_fix(workload, {"affinity": {"podAntiAffinity": {_REQUIRED: [term]}}})
-    return found.saying("Two pods may be on one worker", "keep the pods apart")
+    return found.saying("keep the pods apart")

@@ -24,10 +24,13 @@ from clusterproof.models.kubernetes.setup.workloads import (
 def start_in_parallel(target: Target) -> Fix | None:
     """Let a StatefulSet create all its pods at once."""
     workload = target.workload
-    if not isinstance(workload, api.StatefulSet) or workload.pod_management_policy == "Parallel":
+    if (
+        not isinstance(workload, api.StatefulSet)
+        or workload.pod_management_policy == "Parallel"
+        or workload.replicas < 2
+    ):
         return None
     return spec_fix(workload, {"podManagementPolicy": "Parallel"}).saying(
-        "OrderedReady creates the second pod when the first is ready, and the first needs a quorum for that",
         "let the StatefulSet create all pods at once",
         "can you create the StatefulSet anew (kubectl delete --cascade=orphan keeps its pods)?",
     )
@@ -44,7 +47,6 @@ def pull_if_not_present(target: Target) -> Fix | None:
     if not written:
         return None
     return pod_fix(target.workload, written).saying(
-        "With imagePullPolicy Always, each restart of a container needs the registry",
         "start from the image that the node has",
         "does every release get a new tag, so that a node never has an outdated image?",
     )
@@ -61,8 +63,7 @@ def leave_out_own_namespace(target: Target) -> Fix | None:
     if not patches:
         return None
     question = "may the other workloads of its namespace do without the webhook?" if target.shares_its_namespace else ""
-    cause = "A webhook refuses the pods that answer it"
-    return object_fix(*patches).saying(cause, "leave its own namespace out of the webhook", question)
+    return object_fix(*patches).saying("leave its own namespace out of the webhook", question)
 
 
 def _narrowed(configuration: WebhookConfiguration, other: api.Requirement) -> list[dict[str, Any]]:

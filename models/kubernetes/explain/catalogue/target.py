@@ -30,12 +30,13 @@ class Twice(Enum):
 
 @frozen
 class Evidence:
-    """Whether a workload may run twice, and how that is known."""
+    """Whether a workload may run twice, and why."""
 
     answer: Twice
     reason: str = ""
-    detail: str = ""
-    """The image or port that the reason rests on."""
+    """The facts of the manifest that the user needs to decide, such as what the pod mounts."""
+    is_guess: bool = False
+    """Whether these facts only suggest the answer."""
 
     @property
     def is_against(self) -> bool:
