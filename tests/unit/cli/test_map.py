@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support.kubernetes.builder import NO_PROBE, app, as_text, ports
+from support.kubernetes import builder
 
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.html_report import drill_document
@@ -119,7 +119,9 @@ def test_accepted_outages_are_not_red(shop: DrillResult) -> None:
 def test_each_workload_has_its_own_yaml(tmp_path: Path) -> None:
     """Where a change names the container, the page has the YAML of every workload under its name."""
     file = tmp_path / "all.yaml"
-    file.write_text(as_text(*(app(name, {"name": name, **ports(80), **NO_PROBE}) for name in "ab")))
+    file.write_text(
+        builder.as_text(*(builder.app(n, {"name": n, **builder.ports(80), **builder.NO_PROBE}) for n in "ab"))
+    )
     choice = DrillChoice(events=("bad-release",), placements=0)
 
     [card] = drill_document(
