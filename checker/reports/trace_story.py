@@ -6,8 +6,18 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
+from attrs import evolve
+
 from clusterproof.checker.render.html.document import Facts, Frame, Story
-from clusterproof.checker.render.phrases import RUN_KIND, WITNESS_KINDS, change_cells, ending, reasons, starved_text
+from clusterproof.checker.render.phrases import (
+    RUN_KIND,
+    WITNESS_KINDS,
+    change_cells,
+    ending,
+    loop_steps,
+    reasons,
+    starved_text,
+)
 from clusterproof.checker.render.sequence import diagram_of, drawing
 from clusterproof.checker.reports.cluster_run import ClusterRun
 from clusterproof.checker.reports.picture_state import picture_state
@@ -31,6 +41,8 @@ def trace_story(trace: Trace, replay: str, whole: Compiled) -> Story:
     start = 0 if any(step.at_seconds is not None for step in trace.steps) else None
     frames = [Frame(text=BEFORE, doc="" if pictures else "; ".join(trace.initial), seconds=start, state=states[0])]
     frames += [frame_of(step, state) for step, state in zip(trace.steps, states[1:], strict=True)]
+    for number in loop_steps(trace) if trace.is_whole else ():
+        frames[number] = evolve(frames[number], who=f"{frames[number].who} (repeats forever)".lstrip())
     facts: Facts = tuple((heading.capitalize(), tuple(lines)) for heading, lines in reasons(trace))
     starved = tuple(map(starved_text, trace.starved))
     return Story(

@@ -312,3 +312,12 @@ def forget(s: Post, me: NodeId) -> None:
 
 
 sequential = System(Post(), components=[reader, starter], budgets={forget: 1, reader.steps["look"]: 2})
+
+
+def any_start() -> Post:
+    """An initial function."""
+    return choose([Post()])
+
+
+chosen_start: System[Post] = System(any_start)
+generated_starts: System[Post] = System(Post() for _ in range(2))

@@ -261,7 +261,7 @@ class _TraceBuilder:
         inside = {path.rows[number] for number in self.loop}
         for number in self.loop if fair else ():
             for step in self.compiled.steps(path.rows[number]).steps:
-                if step.instance in fair and step.row not in inside:
+                if step.instance in fair and step.label and step.row not in inside:
                     fair.discard(step.instance)
                     yield step.instance, step.label
 

@@ -147,10 +147,12 @@ def test_a_loop_names_the_action_that_it_starves(command) -> None:
     with pytest.raises(PropertyFailed) as failure:
         assert_fixed(load_object(target), ["people.dodge()"] * 2, property_name="they-pass", loop_from=0)
 
-    for text in (command("check", target).out, str(failure.value)):
+    for text in (command("check", target, "--html", "page.html").out, str(failure.value)):
         assert "+ 2  people.dodge()" in text
         assert "people.squeeze() is possible in 1 of 2 states of the loop, but never happens" in text
         assert "strong fairness would rule out this loop" in text
+        assert "may never choose" not in text
+    assert Path("page.html").read_text().count("people (repeats forever)") == 2
 
 
 def test_the_rest_is_not_checked_after_the_first_refutation(command) -> None:
